@@ -40,9 +40,9 @@ export interface Provider {
   readonly capabilities: ReadonlySet<Capability>;
   /** True if a failed `up` leaves its machines in place, and the next `up` continues with them. */
   readonly resumesUp: boolean;
-  /** Options with which a worker opens this provider for its copy of a frozen cluster. Absent if clusters cannot be copied. */
+  /** The provider's options in a worker process, which runs a copy of a frozen cluster. Absent if clusters cannot be copied. */
   readonly copyOptions?: object;
-  /** Returns the facts about the host that will be stored in the record of each run. Absent if they are only known once a machine runs. */
+  /** Returns the facts about the host that will be stored in the record of each run. Absent if that needs a running machine. */
   expectedHost?(): Promise<{ accelerator: string; host: Readonly<Record<string, string>> }>;
   /**
    * Starts every node of the topology with its name, addresses and keys, and waits until it is reachable. Nothing is provisioned. If
@@ -90,7 +90,7 @@ export interface Lab {
   readonly network: LabNetwork;
   /** The same object as `network` if the network is the fabric (the virtual switch of `lab`); otherwise undefined. */
   readonly fabric: Fabric | undefined;
-  /** Switches the power off or on at once. `on` resets a machine that is running, and does not wait for the system to boot. */
+  /** Switches the power off or on at once. `on` does not wait for the boot. If the machine is already running, `on` resets it. */
   power(node: string, state: 'on' | 'off'): Promise<void>;
   powerState(node: string): Promise<'running' | 'paused' | 'off'>;
   pause(node: string): Promise<void>;

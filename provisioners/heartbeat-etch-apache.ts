@@ -6,17 +6,17 @@ import { layout, serviceAddresses, topology, web } from './heartbeat-etch-apache
 import { periodPlan } from './heartbeat-etch-apache/period.ts';
 import { settings, validate } from './heartbeat-etch-apache/settings.ts';
 import type { ClusterModel, HealthCheck } from './model/cluster-model.ts';
-import { addressPart, mountPart, partShownBy } from './model/parts.ts';
+import { addressPart, mountPart, partCheckedBy } from './model/parts.ts';
 import { filesOn } from './model/replicas.ts';
 import { stackOf } from './model/stack-of.ts';
 import { commonService, volumeOf } from './parts/cluster/machines.ts';
-import { tried } from './parts/guest/conditions.ts';
+import { checkThat } from './parts/guest/conditions.ts';
 import { followLogs } from './parts/guest/logging.ts';
 import { parseMailLine } from './parts/guest/mail.ts';
 import { storagePhases } from './parts/heartbeat/haresources-takeover.ts';
-import { hasSerialLine, withSerialPort } from './parts/heartbeat/heartbeat-media.ts';
+import { hasSerialLine, heartbeatLinks } from './parts/heartbeat/heartbeat-media.ts';
 import { heartbeat } from './parts/heartbeat/manager.ts';
-import { safeguarded } from './parts/heartbeat/safeguards.ts';
+import { safeSettings } from './parts/heartbeat/safeguards.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
 import { webClients } from './parts/web/web-clients.ts';
 
@@ -26,7 +26,7 @@ export const heartbeatEtchApache: Stack = withPeriodEdition(
     name: 'heartbeat-etch-apache',
     title: 'Highly available Apache with DRBD, heartbeat (haresources) and alerts by mail',
     settings,
-    recommended: safeguarded,
+    recommended: safeSettings,
     validate,
     topology,
     secretNames: ['authkeys'],
@@ -42,7 +42,7 @@ function cluster(values: Settings): ClusterModel {
   return {
     manager: heartbeat(values, {
       networks: [network],
-      links: withSerialPort(nic, values),
+      links: heartbeatLinks(nic, values),
       log: layout.haLog,
       baud: layout.baud,
     }),
@@ -59,7 +59,7 @@ function cluster(values: Settings): ClusterModel {
         parts: [
           ...serviceAddresses.map(addressPart),
           mountPart(layout.mountPoint, layout.device),
-          partShownBy('apache', '/etc/ha.d/resource.d/apache2 status', /^running$/, [
+          partCheckedBy('apache', '/etc/ha.d/resource.d/apache2 status', /^running$/, [
             'Apache runs',
             'Apache does not run',
           ]),
@@ -83,7 +83,7 @@ const alertArrived: HealthCheck = async (lab, { active: [server = 'no server'], 
   const { mailHost, mailUser, mailbox } = layout;
   const [to, alert] = [`${mailUser}@${mailHost}`, 'the alert about the last takeover'];
   const command = `[ ! -r ${mailbox} ] || grep -a '^Subject: .* Takeover in progress at ' ${mailbox} | tail -n 1`;
-  const arrived = await tried(`${to} received ${alert}`, `${to} did not receive ${alert}`, async () => {
+  const arrived = await checkThat(`${to} received ${alert}`, `${to} did not receive ${alert}`, async () => {
     const last = (await lab.machine(mailHost).exec(command, { timeoutMs: 30_000, signal })).stdout.trim();
     return last.endsWith(` on ${server}`)
       ? []

@@ -14,9 +14,9 @@ import { addressPart, mountPart } from './model/parts.ts';
 import { stackOf } from './model/stack-of.ts';
 import { commonService, volumeOf } from './parts/cluster/machines.ts';
 import { storagePhases } from './parts/heartbeat/haresources-takeover.ts';
-import { withSerialPort } from './parts/heartbeat/heartbeat-media.ts';
+import { heartbeatLinks } from './parts/heartbeat/heartbeat-media.ts';
 import { heartbeat } from './parts/heartbeat/manager.ts';
-import { safeguarded } from './parts/heartbeat/safeguards.ts';
+import { safeSettings } from './parts/heartbeat/safeguards.ts';
 import { iscsiPort } from './parts/iscsi/iscsi-initiator.ts';
 import { nfsdPart } from './parts/nfs/service.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
@@ -37,7 +37,7 @@ export const heartbeatEtchIscsi: Stack = withPeriodEdition(
     name: 'heartbeat-etch-iscsi',
     title: 'Highly available NFS and iSCSI on DRBD over LVM, with heartbeat (haresources) and bonded cards',
     settings,
-    recommended: safeguarded,
+    recommended: safeSettings,
     validate,
     topology,
     secretNames: ['authkeys'],
@@ -52,7 +52,7 @@ function cluster(values: Settings): ClusterModel {
   const ha = flagSetting(values, 'iscsi.ha');
   const manager = heartbeat(values, {
     networks: ['cluster'],
-    links: withSerialPort(layout.nic, values),
+    links: heartbeatLinks(layout.nic, values),
     log: layout.haLog,
     extraResourceCount: ha ? 1 : 0,
   });

@@ -8,9 +8,9 @@ import { settings, validate } from './heartbeat-lenny-vm/settings.ts';
 import type { ClusterModel } from './model/cluster-model.ts';
 import { stackOf } from './model/stack-of.ts';
 import { volumeOf } from './parts/cluster/machines.ts';
-import { withSerialPort } from './parts/heartbeat/heartbeat-media.ts';
+import { heartbeatLinks } from './parts/heartbeat/heartbeat-media.ts';
 import { heartbeat } from './parts/heartbeat/manager.ts';
-import { safeguarded } from './parts/heartbeat/safeguards.ts';
+import { safeSettings } from './parts/heartbeat/safeguards.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
 import { consoleLog, parseConsoleLine } from './parts/vm/vm-host.ts';
 
@@ -20,7 +20,7 @@ export const heartbeatLennyVm: Stack = withPeriodEdition(
     name: 'heartbeat-lenny-vm',
     title: 'Redundant virtual machines with DRBD and heartbeat (haresources)',
     settings,
-    recommended: safeguarded,
+    recommended: safeSettings,
     validate,
     topology,
     plan: currentPlan,
@@ -33,7 +33,7 @@ export const heartbeatLennyVm: Stack = withPeriodEdition(
 function cluster(values: Settings): ClusterModel {
   const manager = heartbeat(values, {
     networks: ['crossover'],
-    links: withSerialPort(layout.crossoverNic, values),
+    links: heartbeatLinks(layout.crossoverNic, values),
     log: layout.haLog,
   });
   return {

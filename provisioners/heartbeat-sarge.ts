@@ -10,7 +10,7 @@ import type { ClusterModel } from './model/cluster-model.ts';
 import { stackOf } from './model/stack-of.ts';
 import { volumeOf } from './parts/cluster/machines.ts';
 import { storagePhases } from './parts/heartbeat/haresources-takeover.ts';
-import { withSerialPort } from './parts/heartbeat/heartbeat-media.ts';
+import { heartbeatLinks } from './parts/heartbeat/heartbeat-media.ts';
 import { heartbeat } from './parts/heartbeat/manager.ts';
 import { clientStateOf } from './parts/nfs/nfs-client.ts';
 import { allowsReclaim, nfsService } from './parts/nfs/service.ts';
@@ -38,7 +38,7 @@ function cluster(values: Settings): ClusterModel {
   return {
     manager: heartbeat(values, {
       networks: ['cluster'],
-      links: withSerialPort(layout.nic, values),
+      links: heartbeatLinks(layout.nic, values),
       log: layout.haLog,
     }),
     volumes: [volumeOf(layout, 'cluster', values)],

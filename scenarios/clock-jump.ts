@@ -1,6 +1,6 @@
 import { clockJump } from '../lab/faults/clock-jump.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { whileBroken } from './parts/recovery.ts';
+import { measureDuringFault } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 const jumpSeconds = 3600;
@@ -13,7 +13,7 @@ export const clockJumpScenario: Scenario = {
 
   async run(stage) {
     const server = await stage.active();
-    await whileBroken(stage, server, {
+    await measureDuringFault(stage, server, {
       fault: clockJump(jumpSeconds),
       forMs: 2 * stage.detectionMs,
       window: { name: 'jump', title: `the clock of ${server} is an hour ahead` },

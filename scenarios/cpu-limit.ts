@@ -1,6 +1,6 @@
 import { cpuLimit } from '../lab/faults/cpu-limit.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { whileBroken } from './parts/recovery.ts';
+import { measureDuringFault } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 const [percent, forMs] = [5, 60_000];
@@ -13,7 +13,7 @@ export const cpuLimitScenario: Scenario = {
 
   async run(stage) {
     const server = await stage.active();
-    await whileBroken(stage, server, {
+    await measureDuringFault(stage, server, {
       fault: cpuLimit(percent),
       forMs,
       window: { name: 'limit', title: `${server} gets too little CPU time` },

@@ -2,7 +2,7 @@ import { partition } from '../lab/faults/partition.ts';
 import { powerOff } from '../lab/faults/power-off.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutFaultTargets } from './parts/skip-reasons.ts';
-import { loseReplica, networkReturns, othersThan, waitsForStandby } from './parts/recovery.ts';
+import { loseReplica, networkReturns, othersThan, standbyLossOutage } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 const powerLoss = powerOff();
@@ -18,7 +18,7 @@ export const cutWhileBooting: Scenario = {
     const { networks, replication, bootAlone, clusterService } = stage.faultTargets();
     const server = await stage.active();
     const standby = stage.peerOf(server);
-    // With more than two servers, the standby is isolated, so that the active server keeps its quorum.
+    // With more than two servers, cut off the standby rather than the active server, which thus keeps its quorum.
     const isolated = stage.servers.length > 2 ? standby : server;
     const cut = partition({
       networks: [...new Set([...networks.heartbeat, networks.replication])],
@@ -42,8 +42,8 @@ export const cutWhileBooting: Scenario = {
         name: 'cut',
         title: `${standby} boots and is cut off`,
         from: server,
-        ...waitsForStandby(stage, standby),
-        // The shortest outage to expect is 0: the cut may come before DRBD has connected, and then no write waits for the standby.
+        ...standbyLossOutage(stage, standby),
+        // `eachOutageMs` is the shortest outage to expect. It is 0: if the cut comes before DRBD connects, no write waits for the standby.
         eachOutageMs: 0,
       },
       async () => {
@@ -54,7 +54,7 @@ export const cutWhileBooting: Scenario = {
         );
         await stage.observe(1000);
         await stage.inject(cut, isolated);
-        await stage.observe(2 * stage.detectionMs + bootAlone.waitMs);
+        await stage.observe(2 * stage.detectionMs + bootAlone.waitMs); // `waitMs`: how long a lone server waits after its boot.
         await stage.clientsWrite();
       },
     );

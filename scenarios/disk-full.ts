@@ -1,7 +1,7 @@
 import { diskFull } from '../lab/faults/disk-full.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { skippedWhere } from './parts/skip-reasons.ts';
-import { whileBroken } from './parts/recovery.ts';
+import { measureDuringFault } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 const outageMs = 15_000;
@@ -13,7 +13,7 @@ export const diskFullScenario: Scenario = {
   needs: [],
   unsuited: skippedWhere((_targets, { stack, settings }) => {
     const isTwin = stack.twin !== undefined;
-    // Other stacks are taken to keep their data on the replicated file system. In a twin, only NFS and Samba clients surely write to it.
+    // In a twin, only NFS and Samba clients are known to write to the replicated file system. For all other stacks, assume that they do.
     return isTwin && !['nfs-append', 'smb-append'].includes(stack.workload(settings).kind)
       ? 'its clients do not write files to the replicated disk'
       : undefined;
@@ -22,7 +22,7 @@ export const diskFullScenario: Scenario = {
   async run(stage) {
     const server = await stage.active();
     const { mountPoint } = stage.faultTargets().replication;
-    await whileBroken(stage, server, {
+    await measureDuringFault(stage, server, {
       fault: diskFull(mountPoint),
       forMs: outageMs,
       // The shortest outage to expect (`eachOutageMs`) is 0, because clients that overwrite allocated blocks are not affected.

@@ -1,7 +1,7 @@
 import { diskStall } from '../lab/faults/disk-stall.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
-import { whileBroken } from './parts/recovery.ts';
+import { measureDuringFault } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 export const diskStallScenario: Scenario = {
@@ -14,7 +14,7 @@ export const diskStallScenario: Scenario = {
   async run(stage) {
     const server = await stage.active();
     const outageMs = 2 * stage.detectionMs;
-    await whileBroken(stage, server, {
+    await measureDuringFault(stage, server, {
       fault: diskStall(stage.faultTargets().replication.backingDisk),
       forMs: outageMs,
       window: { name: 'stall', title: `the disk of ${server} hangs`, outageMs },

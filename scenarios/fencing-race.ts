@@ -2,7 +2,7 @@ import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { activeServerSurvives } from '../lab/checks/active-server-survives.ts';
 import { serverCount, skippedWhere } from './parts/skip-reasons.ts';
-import { networkReturns, outlastDetection, waitsForStandby } from './parts/recovery.ts';
+import { networkReturns, outlastDetection, standbyLossOutage } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 export const fencingRace: Scenario = {
@@ -27,7 +27,7 @@ export const fencingRace: Scenario = {
     });
     const title = `${server} and ${standby} cannot hear each other`;
     await stage.baseline(3000);
-    await stage.window({ name: 'cut', title, from: server, ...waitsForStandby(stage, standby) }, () =>
+    await stage.window({ name: 'cut', title, from: server, ...standbyLossOutage(stage, standby) }, () =>
       outlastDetection(stage, cut, server),
     );
     await networkReturns(stage, cut, server);

@@ -1,7 +1,7 @@
 import { flap } from '../lab/faults/flap.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutFaultTargets } from './parts/skip-reasons.ts';
-import { whileBroken } from './parts/recovery.ts';
+import { measureDuringFault } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 export const flappingLink: Scenario = {
@@ -17,7 +17,7 @@ export const flappingLink: Scenario = {
     const outageMs = 2 * stage.detectionMs;
     const server = await stage.active();
     const [nic = ''] = stage.nicsOf(server, stage.faultTargets().networks.service);
-    await whileBroken(stage, server, {
+    await measureDuringFault(stage, server, {
       fault: flap(nic, { outMs: eachOutageMs, inMs: eachOutageMs }),
       forMs: outageMs,
       window: {

@@ -1,7 +1,7 @@
 import { interfaceDown } from '../lab/faults/interface-down.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutFaultTargets } from './parts/skip-reasons.ts';
-import { loseClients } from './parts/recovery.ts';
+import { cutOffFromClients } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 export const interfaceDownScenario: Scenario = {
@@ -10,6 +10,6 @@ export const interfaceDownScenario: Scenario = {
   question: 'Does the service move after an ifdown, and does only one server stay active?',
   needs: [],
   unsuited: withoutFaultTargets,
-  run: (stage) => loseClients(stage, interfaceDown, 'has its interface down'),
+  run: (stage) => cutOffFromClients(stage, interfaceDown, 'has its interface down'),
   checks: usualChecks,
 };

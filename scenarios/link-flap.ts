@@ -1,6 +1,6 @@
 import { linkCut } from '../lab/faults/link-cut.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { whileBroken } from './parts/recovery.ts';
+import { measureDuringFault } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 export const linkFlap: Scenario = {
@@ -13,7 +13,7 @@ export const linkFlap: Scenario = {
     const victim = await stage.active();
     const { nics = [] } = stage.topology.nodes.find(({ name }) => name === victim) ?? {};
     const outageMs = stage.detectionMs / 2;
-    await whileBroken(stage, victim, {
+    await measureDuringFault(stage, victim, {
       fault: linkCut(nics.find(({ name }) => name === 'eth1')?.guestName ?? 'eth1'),
       forMs: outageMs,
       window: { name: 'outage', title: `${victim} has no link`, outageMs },

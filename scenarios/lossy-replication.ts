@@ -1,7 +1,7 @@
 import { lossy } from '../lab/faults/slow-link.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutReplicas } from './parts/skip-reasons.ts';
-import { whileBroken } from './parts/recovery.ts';
+import { measureDuringFault } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 const lostShare = 0.1;
@@ -16,7 +16,7 @@ export const lossyReplication: Scenario = {
   async run(stage) {
     const server = await stage.active();
     const networks = [stage.faultTargets().networks.replication];
-    await whileBroken(stage, server, {
+    await measureDuringFault(stage, server, {
       fault: lossy({ networks, peer: stage.peerOf(server) }, lostShare),
       forMs: 15_000,
       window: { name: 'lossy', title: 'the link between the servers loses one frame in ten' },

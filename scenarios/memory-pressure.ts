@@ -1,6 +1,6 @@
 import { memoryPressure } from '../lab/faults/memory-pressure.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { whileBroken } from './parts/recovery.ts';
+import { measureDuringFault } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 const leftMib = 32;
@@ -13,7 +13,7 @@ export const memoryPressureScenario: Scenario = {
 
   async run(stage) {
     const server = await stage.active();
-    await whileBroken(stage, server, {
+    await measureDuringFault(stage, server, {
       fault: memoryPressure(leftMib),
       forMs: 2 * stage.detectionMs,
       window: { name: 'pressure', title: `${server} has only ${leftMib} MiB of memory` },

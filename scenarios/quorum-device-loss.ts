@@ -6,8 +6,8 @@ import { usualChecks } from './parts/usual-checks.ts';
 
 /** How long the surviving server stays alone after it has detected the loss of its peer. */
 const aloneMs = 15_000;
-/** Time allowed for both boots, until the cluster has quorum again. */
-const returnMs = 60_000;
+/** Time allowed for the boots of the server and the quorum device, until the cluster has quorum again. */
+const bootsMs = 60_000;
 
 export const quorumDeviceLoss: Scenario = {
   name: 'quorum-device-loss',
@@ -33,7 +33,7 @@ export const quorumDeviceLoss: Scenario = {
       },
     );
     // With SBD, the survivor resets itself, and after its boot it waits for its peer for up to `bootAlone.waitMs`.
-    const withoutQuorumMs = aloneMs + returnMs + bootAlone.waitMs;
+    const withoutQuorumMs = aloneMs + bootsMs + bootAlone.waitMs;
     await stage.window(
       {
         name: 'failover',

@@ -1,7 +1,7 @@
 import { linkCut } from '../lab/faults/link-cut.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutFaultTargets } from './parts/skip-reasons.ts';
-import { loseClients } from './parts/recovery.ts';
+import { cutOffFromClients } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 export const serviceCableCut: Scenario = {
@@ -11,6 +11,6 @@ export const serviceCableCut: Scenario = {
   needs: ['link'],
   unsuited: withoutFaultTargets,
 
-  run: (stage) => loseClients(stage, linkCut, 'has no cable to its clients'),
+  run: (stage) => cutOffFromClients(stage, linkCut, 'has no cable to its clients'),
   checks: usualChecks,
 };

@@ -1,7 +1,7 @@
 import { slowDisk } from '../lab/faults/slow-disk.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
-import { whileBroken } from './parts/recovery.ts';
+import { measureDuringFault } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 const [latencyMs, forMs] = [1000, 40_000];
@@ -15,7 +15,7 @@ export const slowDiskScenario: Scenario = {
 
   async run(stage) {
     const server = await stage.active();
-    await whileBroken(stage, server, {
+    await measureDuringFault(stage, server, {
       fault: slowDisk(stage.faultTargets().replication.backingDisk, latencyMs),
       forMs,
       // One write needs several requests: data, journal, the metadata of DRBD, and flushes.

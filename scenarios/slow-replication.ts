@@ -1,7 +1,7 @@
 import { delayed } from '../lab/faults/slow-link.ts';
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutReplicas } from './parts/skip-reasons.ts';
-import { whileBroken } from './parts/recovery.ts';
+import { measureDuringFault } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 const delayMs = 100;
@@ -16,7 +16,7 @@ export const slowReplication: Scenario = {
   async run(stage) {
     const server = await stage.active();
     const networks = [stage.faultTargets().networks.replication];
-    await whileBroken(stage, server, {
+    await measureDuringFault(stage, server, {
       fault: delayed({ networks, peer: stage.peerOf(server) }, { delayMs }),
       forMs: 15_000,
       window: { name: 'slow', title: 'the link between the servers is slow' },

@@ -3,7 +3,7 @@ import type { RunRecord } from '../results/record.ts';
 import { isTrouble } from '../results/state/story/happening.ts';
 import { happeningsOf } from '../results/state/story/happenings.ts';
 
-/** At the end the service is on the server that the settings define, and only there. */
+/** At the end the service runs on the server that the scenario and the settings predict, and only there. */
 export const serviceOnExpectedNode: Check = {
   name: 'service-on-expected-node',
   judge(record) {
@@ -22,7 +22,7 @@ export const serviceOnExpectedNode: Check = {
 
 /**
  * Returns `unknown` if a fenced server rebooted and served again, because the run then does not show that another server can take
- * over. This applies only if all faults are of one kind and hit that server; a broken fence device does not count. After a power-off or
+ * over. This applies only if all faults of the run, ignoring `fence-device`, are of one kind and hit that server. After a power-off or
  * a mix of faults, it may be correct that the cluster waits for that server.
  */
 function untestedTakeover({ faults, tenures: holdingPeriods, events }: RunRecord): Judgement | undefined {
@@ -45,9 +45,9 @@ function untestedTakeover({ faults, tenures: holdingPeriods, events }: RunRecord
   };
 }
 
-/** Returns a sentence if the server never had the service address. That includes a server that was only briefly DRBD primary. */
+/** Returns a sentence if the server never had the service address, even if it was DRBD primary for a time. */
 function missedTakeover(server: string, record: RunRecord): string | undefined {
-  const servingPeriods = record.tenures.filter(({ of }) => of !== 'replica');
+  const servingPeriods = record.tenures.filter(({ of }) => of !== 'replica'); // `tenures`: who held what, and when.
   if (servingPeriods.length === 0 || servingPeriods.some(({ node }) => node === server)) return undefined;
   const firstTrouble = happeningsOf(record).happenings.find(isTrouble);
   return `${server} did not take over${firstTrouble === undefined ? '' : `: ${firstTrouble.text}`}`;

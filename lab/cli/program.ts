@@ -1,7 +1,7 @@
 import { Command, Option } from '@commander-js/extra-typings';
 import { readFileSync } from 'node:fs';
 import type { Readable } from 'node:stream';
-import { labTimes } from '../providers/qemu/virtual-time/choice.ts';
+import { timeKinds } from '../providers/qemu/virtual-time/choice.ts';
 import { helpLayout } from './help.ts';
 
 const packageFile = new URL('../../package.json', import.meta.url);
@@ -29,7 +29,7 @@ export function createProgram() {
     .addOption(
       new Option('--time <kind>', 'time of emulated machines: virtual or real')
         .env('LAB_TIME')
-        .choices(labTimes),
+        .choices(timeKinds),
     )
     .version(version, '-V, --version', 'print the version')
     .configureHelp(helpLayout);

@@ -1,9 +1,9 @@
 import type { Fault } from '../fault.ts';
-import type { FaultBounds } from './parts/bounds.ts';
+import type { FaultTimeLimits } from './parts/bounds.ts';
 import { keepOpen } from './parts/keep-open.ts';
 
 /** A process keeps a file system's device open, as a backup or an LVM scan would. Unmounting works, but DRBD cannot demote the device. */
-export function busyDevice(mountPoint: string, bounds?: FaultBounds): Fault {
+export function busyDevice(mountPoint: string, limits?: FaultTimeLimits): Fault {
   const title = `busy device of ${mountPoint}`;
-  return keepOpen({ name: 'busy-device', title }, mountPoint, 'SOURCE', bounds);
+  return keepOpen({ name: 'busy-device', title }, mountPoint, 'SOURCE', limits);
 }

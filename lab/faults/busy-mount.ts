@@ -1,8 +1,8 @@
 import type { Fault } from '../fault.ts';
-import type { FaultBounds } from './parts/bounds.ts';
+import type { FaultTimeLimits } from './parts/bounds.ts';
 import { keepOpen } from './parts/keep-open.ts';
 
 /** The file system cannot be unmounted, because the processes that use it respawn faster than the resource agent can kill them. */
-export function busyMount(mountPoint: string, bounds?: FaultBounds): Fault {
-  return keepOpen({ name: 'busy-mount', title: `busy mount ${mountPoint}` }, mountPoint, 'TARGET', bounds);
+export function busyMount(mountPoint: string, limits?: FaultTimeLimits): Fault {
+  return keepOpen({ name: 'busy-mount', title: `busy mount ${mountPoint}` }, mountPoint, 'TARGET', limits);
 }

@@ -1,6 +1,6 @@
 import type { Fault, FaultContext } from '../fault.ts';
 import { shellQuote } from '../util/shell-quote.ts';
-import type { FaultBounds } from './parts/bounds.ts';
+import type { FaultTimeLimits } from './parts/bounds.ts';
 import { guestFault } from './parts/guest-fault.ts';
 import { faultFolder } from './parts/reversible-command.ts';
 
@@ -13,7 +13,7 @@ const perl = (program: string): string =>
 const printOffset = perl('printf "%.6f", clock_gettime(CLOCK_REALTIME) - clock_gettime(CLOCK_MONOTONIC)');
 
 /** The wall clock of a node jumps forward, or back if `seconds` is negative. Its monotonic clock is not affected. */
-export function clockJump(seconds: number, bounds?: FaultBounds): Fault {
+export function clockJump(seconds: number, limits?: FaultTimeLimits): Fault {
   const id = 'clock-jump';
   const offsetFile = `${faultFolder}/${id}.offset`;
   const setTo = (jump: string): string => {
@@ -49,7 +49,7 @@ export function clockJump(seconds: number, bounds?: FaultBounds): Fault {
         accepts: (output) => offsetBefore === undefined || Math.abs(jumped(output)) <= toleranceSeconds,
       },
     },
-    bounds,
+    limits,
   );
   return {
     ...fault,

@@ -1,6 +1,6 @@
 import type { Fault } from '../fault.ts';
 import { perlCommand } from '../util/guest-program.ts';
-import type { FaultBounds } from './parts/bounds.ts';
+import type { FaultTimeLimits } from './parts/bounds.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
 const slice = '/sys/fs/cgroup/system.slice';
@@ -14,7 +14,7 @@ my ($start, $used) = (time, clock); 1 while time < $start + 1; printf "%.0f", 10
  * All services together get only a share of one processor (systemd.resource-control(5), `CPUQuota`). The limit does not apply to
  * the kernel, nor to real-time processes, such as those that send heartbeats.
  */
-export function cpuLimit(percent: number, bounds?: FaultBounds): Fault {
+export function cpuLimit(percent: number, limits?: FaultTimeLimits): Fault {
   const limit = (value: string): string => `systemctl set-property --runtime system.slice CPUQuota=${value}`;
   const isLimited = `grep -qs '^[0-9]' ${slice}/cpu.max`;
   return guestFault(
@@ -42,6 +42,6 @@ export function cpuLimit(percent: number, bounds?: FaultBounds): Fault {
         accepts: (output) => output === 'gone',
       },
     },
-    bounds,
+    limits,
   );
 }

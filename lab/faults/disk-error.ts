@@ -1,5 +1,5 @@
 import type { Fault } from '../fault.ts';
-import type { FaultBounds } from './parts/bounds.ts';
+import type { FaultTimeLimits } from './parts/bounds.ts';
 import { directRead, otherTarget } from './parts/disk-table.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
@@ -7,7 +7,7 @@ import { guestFault } from './parts/guest-fault.ts';
  * Every request to a disk fails with an I/O error.
  * @param disk name of the device-mapper device on top of the disk, with a single linear target (dmsetup(8))
  */
-export function diskError(disk: string, bounds?: FaultBounds): Fault {
+export function diskError(disk: string, limits?: FaultTimeLimits): Fault {
   const read = `${directRead(disk)} 2>&1`;
   return guestFault(
     {
@@ -26,6 +26,6 @@ export function diskError(disk: string, bounds?: FaultBounds): Fault {
         accepts: (output) => output.endsWith('succeeded'),
       },
     },
-    bounds,
+    limits,
   );
 }

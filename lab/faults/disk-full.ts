@@ -2,13 +2,13 @@ import { posix } from 'node:path';
 import { crc32 } from 'node:zlib';
 import type { Fault } from '../fault.ts';
 import { shellQuote } from '../util/shell-quote.ts';
-import type { FaultBounds } from './parts/bounds.ts';
+import type { FaultTimeLimits } from './parts/bounds.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
 const fileName = '.lab-disk-full';
 
 /** One file takes every free block of a file system, including those reserved for root. */
-export function diskFull(mountPoint: string, bounds?: FaultBounds): Fault {
+export function diskFull(mountPoint: string, limits?: FaultTimeLimits): Fault {
   const file = shellQuote(posix.join(mountPoint, fileName));
   const tried = shellQuote(posix.join(mountPoint, `${fileName}.tried`));
   const write = `dd if=/dev/zero of=${tried} bs=64k count=1 conv=fsync 2>&1; rm -f ${tried}`;
@@ -40,6 +40,6 @@ export function diskFull(mountPoint: string, bounds?: FaultBounds): Fault {
         accepts: (output) => output === 'succeeded',
       },
     },
-    bounds,
+    limits,
   );
 }

@@ -1,6 +1,6 @@
 import type { Fault } from '../fault.ts';
 import { shellQuote } from '../util/shell-quote.ts';
-import type { FaultBounds } from './parts/bounds.ts';
+import type { FaultTimeLimits } from './parts/bounds.ts';
 import { directRead } from './parts/disk-table.ts';
 import { guestFault } from './parts/guest-fault.ts';
 import { faultFolder } from './parts/reversible-command.ts';
@@ -12,7 +12,7 @@ const readWaitsSeconds = 2;
  * A disk hangs: requests neither fail nor return until the fault is healed.
  * @param disk name of the device-mapper device on top of the disk (dmsetup(8), `suspend`)
  */
-export function diskStall(disk: string, bounds?: FaultBounds): Fault {
+export function diskStall(disk: string, limits?: FaultTimeLimits): Fault {
   const name = shellQuote(disk);
   const id = `disk-stall-${disk}`;
   const state = `"$(dmsetup info -c --noheadings -o suspended ${name})"`;
@@ -44,6 +44,6 @@ export function diskStall(disk: string, bounds?: FaultBounds): Fault {
         accepts: (output) => output === 'succeeded',
       },
     },
-    bounds,
+    limits,
   );
 }

@@ -2,7 +2,7 @@ import { crc32 } from 'node:zlib';
 import { fenceAgentPath, fenceBehaviourLine, type FenceBehaviour } from '../machines/fabric/fencing.ts';
 import type { Fault } from '../fault.ts';
 import { shellQuote } from '../util/shell-quote.ts';
-import type { FaultBounds } from './parts/bounds.ts';
+import type { FaultTimeLimits } from './parts/bounds.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
 /**
@@ -12,7 +12,7 @@ import { guestFault } from './parts/guest-fault.ts';
 export function fenceDevice(
   behaviour: FenceBehaviour,
   devices: readonly string[] = ['*'],
-  bounds?: FaultBounds,
+  limits?: FaultTimeLimits,
 ): Fault {
   const id = `fence-device-${crc32(devices.join()).toString(16)}`;
   const file = `/run/lab-fence-${id}`;
@@ -39,7 +39,7 @@ export function fenceDevice(
         accepts: (output) => output === 'gone',
       },
     },
-    bounds,
+    limits,
   );
   return { ...fault, onlySlows: behaviour.fails !== true };
 }

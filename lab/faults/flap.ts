@@ -2,8 +2,8 @@ import { labClock } from '../util/lab-clock.ts';
 import type { Fault, FaultContext } from '../fault.ts';
 import { messageOf, InfrastructureError } from '../util/errors.ts';
 import { pause, waitFor } from '../util/wait.ts';
-import { sysfs, untilCarrier } from './parts/node-polling.ts';
-import { guestNameOf, providerNameOf } from '../machines/topology.ts';
+import { nicSysfsPath, untilCarrier } from './parts/node-polling.ts';
+import { guestNicName, providerNicName } from '../machines/topology.ts';
 
 export interface FlapOptions {
   /** How long the cable is pulled out, and then how long it is plugged in, each time. */
@@ -15,14 +15,14 @@ export interface FlapOptions {
 /** The fault is proven after this many carrier changes. */
 const changesNeeded = 4;
 
-/** The link of a NIC goes down and up until the fault is healed. Every change is recorded. */
+/** The link of a NIC goes down and up until the fault is healed. `nic` is its name in the guest; the provider may use another name. */
 export function flap(nic: string, { outMs, inMs, provenWithinMs = 120_000 }: FlapOptions): Fault {
   let changesBefore = 0;
   let running: { stop: AbortController; ended: Promise<void>; failure: () => unknown } | undefined;
-  const cable = ({ lab, node }: FaultContext): string => providerNameOf(lab.topology, node, nic);
+  const providerNic = ({ lab, node }: FaultContext): string => providerNicName(lab.topology, node, nic);
   const countChanges = async (context: FaultContext): Promise<number> => {
     const { lab, node, signal } = context;
-    const command = `cat ${sysfs(guestNameOf(lab.topology, node, cable(context)), 'carrier_changes')}`;
+    const command = `cat ${nicSysfsPath(guestNicName(lab.topology, node, providerNic(context)), 'carrier_changes')}`;
     return Number((await lab.machine(node).exec(command, { timeoutMs: 10_000, signal })).stdout.trim());
   };
 
@@ -32,19 +32,19 @@ export function flap(nic: string, { outMs, inMs, provenWithinMs = 120_000 }: Fla
     needs: ['link'],
 
     inject: async (context) => {
-      const { lab, node, tell } = context;
+      const { lab, node, tell: recordEvent } = context;
       changesBefore = await countChanges(context);
       const stop = new AbortController();
       let failure: unknown;
       const pullAndPlug = async (): Promise<void> => {
         while (!stop.signal.aborted) {
           const askedDownMs = labClock.nowMs();
-          await lab.link(node, cable(context), 'down');
-          tell('fault-struck', `${nic} has no link`, askedDownMs);
+          await lab.link(node, providerNic(context), 'down');
+          recordEvent('fault-struck', `${nic} has no link`, askedDownMs);
           await pause(outMs, stop.signal);
           const askedUpMs = labClock.nowMs();
-          await lab.link(node, cable(context), 'up');
-          tell('fault-lifted', `${nic} has its link back`, askedUpMs);
+          await lab.link(node, providerNic(context), 'up');
+          recordEvent('fault-lifted', `${nic} has its link back`, askedUpMs);
           await pause(inMs, stop.signal);
         }
       };
@@ -77,9 +77,9 @@ export function flap(nic: string, { outMs, inMs, provenWithinMs = 120_000 }: Fla
       running?.stop.abort();
       await running?.ended;
       running = undefined;
-      await context.lab.link(context.node, cable(context), 'up');
+      await context.lab.link(context.node, providerNic(context), 'up');
     },
 
-    healed: (context) => untilCarrier(context, cable(context), true),
+    healed: (context) => untilCarrier(context, providerNic(context), true),
   };
 }

@@ -1,13 +1,13 @@
 import type { Fault } from '../fault.ts';
 import { waitFor } from '../util/wait.ts';
-import { runsAgain, untilPowerState, type PowerBounds } from './parts/power-fault.ts';
+import { runsAgain, untilPowerState, type ProofTimeLimit } from './parts/power-fault.ts';
 import { untilSilent } from './parts/node-polling.ts';
 
 /**
  * The node freezes between two instructions, and later resumes as if no time had passed. SSH connections to it stay open, so that
  * the first lines that it logs after the freeze are recorded, too.
  */
-export function freeze({ provenWithinMs = 30_000 }: PowerBounds = {}): Fault {
+export function freeze({ provenWithinMs = 30_000 }: ProofTimeLimit = {}): Fault {
   return {
     name: 'freeze',
     title: 'freeze',

@@ -1,7 +1,7 @@
 import type { Fault, FaultContext } from '../fault.ts';
-import { guestNameOf, providerNameOf } from '../machines/topology.ts';
+import { guestNicName, providerNicName } from '../machines/topology.ts';
 import { shellQuote } from '../util/shell-quote.ts';
-import type { FaultBounds } from './parts/bounds.ts';
+import type { FaultTimeLimits } from './parts/bounds.ts';
 import { guestFault } from './parts/guest-fault.ts';
 import { faultFolder } from './parts/reversible-command.ts';
 
@@ -9,7 +9,7 @@ import { faultFolder } from './parts/reversible-command.ts';
  * A network interface is taken down inside the node, as by ifdown. Unlike with a cut cable, the interface loses its addresses. Healing
  * brings back the node's own address and its routes; restoring a service address is up to the cluster.
  */
-export function interfaceDown(nic: string, bounds?: FaultBounds): Fault {
+export function interfaceDown(nic: string, limits?: FaultTimeLimits): Fault {
   const byNode = new Map<string, Fault>();
   const faultFor = ({ lab: { topology }, node }: FaultContext): Fault => {
     const bond = topology.nodes
@@ -18,14 +18,14 @@ export function interfaceDown(nic: string, bounds?: FaultBounds): Fault {
     const fault =
       byNode.get(node) ??
       faultForInterface(
-        bond?.name ?? guestNameOf(topology, node, providerNameOf(topology, node, nic)),
-        bounds,
+        bond?.name ?? guestNicName(topology, node, providerNicName(topology, node, nic)),
+        limits,
       );
     byNode.set(node, fault);
     return fault;
   };
   return {
-    ...faultForInterface(nic, bounds),
+    ...faultForInterface(nic, limits),
     inject: (context) => faultFor(context).inject(context),
     proven: (context) => faultFor(context).proven(context),
     heal: (context) => faultFor(context).heal(context),
@@ -34,7 +34,7 @@ export function interfaceDown(nic: string, bounds?: FaultBounds): Fault {
   };
 }
 
-function faultForInterface(name: string, bounds: FaultBounds | undefined): Fault {
+function faultForInterface(name: string, limits: FaultTimeLimits | undefined): Fault {
   const id = `interface-down-${name}`;
   const [device, kept] = [shellQuote(name), shellQuote(`${faultFolder}/${id}.batch`)];
   const command = `[ -n "$(ip -o link show up dev ${device})" ] && echo up || echo down`;
@@ -53,6 +53,6 @@ function faultForInterface(name: string, bounds: FaultBounds | undefined): Fault
       proof: () => `${name} is down`,
       healed: { until: `${name} to be up`, command, accepts: (output) => output === 'up' },
     },
-    bounds,
+    limits,
   );
 }

@@ -1,7 +1,7 @@
 import type { Daemon } from '../stack/fault-targets.ts';
 import type { Fault } from '../fault.ts';
 import { shellQuote } from '../util/shell-quote.ts';
-import type { FaultBounds } from './parts/bounds.ts';
+import type { FaultTimeLimits } from './parts/bounds.ts';
 import { guestFault } from './parts/guest-fault.ts';
 import { faultFolder } from './parts/reversible-command.ts';
 
@@ -9,7 +9,7 @@ import { faultFolder } from './parts/reversible-command.ts';
 export function killDaemon(
   { process: name, service, startsAlone }: Daemon,
   signal: 'KILL' | 'STOP' = 'KILL',
-  bounds?: FaultBounds,
+  limits?: FaultTimeLimits,
 ): Fault {
   const id = `kill-daemon-${signal.toLowerCase()}-${name}`;
   const pids = `${faultFolder}/${id}.pids`;
@@ -47,6 +47,6 @@ export function killDaemon(
         withinMs: 180_000,
       },
     },
-    bounds,
+    limits,
   );
 }

@@ -1,12 +1,12 @@
 import type { Fault } from '../fault.ts';
-import type { FaultBounds } from './parts/bounds.ts';
+import type { FaultTimeLimits } from './parts/bounds.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
 /**
  * Large packets from a network are dropped silently, as by a switch whose MTU is too small. Pings and heartbeats pass.
  * @param cidr the addresses of that network
  */
-export function largeFrames(cidr: string, mostBytes: number, bounds?: FaultBounds): Fault {
+export function largeFrames(cidr: string, mostBytes: number, limits?: FaultTimeLimits): Fault {
   const id = `large-frames-${cidr.replace('/', '-')}`;
   const table = `ip lab_${id.replaceAll(/\W/g, '_')}`;
   const rule = `iif != lo ip saddr ${cidr} meta length > ${mostBytes} counter drop`;
@@ -34,6 +34,6 @@ export function largeFrames(cidr: string, mostBytes: number, bounds?: FaultBound
         accepts: (output) => output === '',
       },
     },
-    bounds,
+    limits,
   );
 }

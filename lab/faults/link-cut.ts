@@ -1,15 +1,15 @@
 import { UsageError } from '../util/errors.ts';
 import type { Fault, FaultContext } from '../fault.ts';
-import { guestNameOf, linkOf, providerNameOf } from '../machines/topology.ts';
+import { guestNicName, linkOf, providerNicName } from '../machines/topology.ts';
 import { untilCarrier, untilSilent } from './parts/node-polling.ts';
-import type { PowerBounds } from './parts/power-fault.ts';
+import type { ProofTimeLimit } from './parts/power-fault.ts';
 
 /**
  * A NIC loses its link: the guest loses carrier, and no frame passes. If the NIC is in a bond, every cable of the bond is cut;
  * otherwise the bond would fail over to another one.
  * @param nic its name inside the node
  */
-export function linkCut(nic: string, { provenWithinMs = 30_000 }: PowerBounds = {}): Fault {
+export function linkCut(nic: string, { provenWithinMs = 30_000 }: ProofTimeLimit = {}): Fault {
   const setLink = async (context: FaultContext, state: 'up' | 'down'): Promise<void> => {
     for (const each of cablesOf(context, nic)) await context.lab.link(context.node, each, state);
   };
@@ -23,7 +23,7 @@ export function linkCut(nic: string, { provenWithinMs = 30_000 }: PowerBounds = 
     proven: async (context) => {
       const cables = cablesOf(context, nic);
       for (const each of cables) await untilCarrier(context, each, false, provenWithinMs);
-      const names = cables.map((each) => guestNameOf(context.lab.topology, context.node, each));
+      const names = cables.map((each) => guestNicName(context.lab.topology, context.node, each));
       const where = `${names.join(', ')} of ${context.node}`;
       const carrier = `${where} ${cables.length === 1 ? 'has' : 'have'} no carrier`;
       const network = networkOf(context, nic);
@@ -44,12 +44,12 @@ export function linkCut(nic: string, { provenWithinMs = 30_000 }: PowerBounds = 
 
 function cablesOf({ lab, node }: FaultContext, nic: string): readonly string[] {
   const found = lab.topology.nodes.find(({ name }) => name === node);
-  return found === undefined ? [nic] : linkOf(found, providerNameOf(lab.topology, node, nic));
+  return found === undefined ? [nic] : linkOf(found, providerNicName(lab.topology, node, nic));
 }
 
 function networkOf({ lab, node }: FaultContext, nic: string): string {
   const nics = lab.topology.nodes.find(({ name }) => name === node)?.nics ?? [];
-  const found = nics.find(({ name }) => name === providerNameOf(lab.topology, node, nic));
+  const found = nics.find(({ name }) => name === providerNicName(lab.topology, node, nic));
   if (found === undefined)
     throw new UsageError(
       `${node} has no NIC ${nic}`,

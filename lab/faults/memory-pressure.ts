@@ -1,11 +1,11 @@
 import type { Fault } from '../fault.ts';
 import { guestProgram, perlCommand } from '../util/guest-program.ts';
-import type { FaultBounds } from './parts/bounds.ts';
+import type { FaultTimeLimits } from './parts/bounds.ts';
 import { guestFault } from './parts/guest-fault.ts';
 import { faultFolder } from './parts/reversible-command.ts';
 
 /** A process takes memory until only this much is available, and keeps it. */
-export function memoryPressure(leaveMib: number, bounds?: FaultBounds): Fault {
+export function memoryPressure(leaveMib: number, limits?: FaultTimeLimits): Fault {
   const id = 'memory-pressure';
   const pid = `${faultFolder}/${id}.pid`;
   const availableMib = "awk '/^MemAvailable:/ { print int($2 / 1024) }' /proc/meminfo";
@@ -32,6 +32,6 @@ export function memoryPressure(leaveMib: number, bounds?: FaultBounds): Fault {
         accepts: (output) => output !== '' && !isShort(output),
       },
     },
-    bounds,
+    limits,
   );
 }

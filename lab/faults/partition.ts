@@ -1,18 +1,18 @@
 import type { Fault } from '../fault.ts';
-import type { FaultBounds } from './parts/bounds.ts';
+import type { FaultTimeLimits } from './parts/bounds.ts';
 import { rulesFault, type RuleRequest } from './parts/network-rules.ts';
 
-/** Selects the frames between the node on which the fault is injected and other nodes. */
+/** Selects frames that travel between the fault's own node and its peers. The own node is the one on which the fault is injected. */
 export interface Between {
   networks: readonly string[];
   /** The other node, or several (default: all of them). */
   peer?: string | readonly string[];
-  /** The direction, as seen from the node on which the fault is injected (default: both). */
+  /** The direction, as seen from the own node (default: both). */
   direction?: 'both' | 'out' | 'in';
 }
 
 /** Frames are dropped silently; the NICs keep their link. */
-export function partition(between: Between, bounds: FaultBounds = {}): Fault {
+export function partition(between: Between, limits: FaultTimeLimits = {}): Fault {
   const { direction = 'both' } = between;
   const peer = [between.peer ?? 'all other nodes'].flat().join(' and ');
   const titles = {
@@ -24,7 +24,7 @@ export function partition(between: Between, bounds: FaultBounds = {}): Fault {
     { name: 'partition', title: titles[direction] },
     ({ node }) => rulesFor(node, between, { kind: 'drop' }),
     'dropped',
-    bounds,
+    limits,
   );
 }
 

@@ -1,5 +1,5 @@
 import type { Fault } from '../fault.ts';
-import type { FaultBounds } from './parts/bounds.ts';
+import type { FaultTimeLimits } from './parts/bounds.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
 /** How many times the counters are read before the port counts as idle. */
@@ -9,7 +9,7 @@ const polls = 5;
  * Packets from and to a TCP port are dropped, at either end of the connection. Other traffic passes. The rules are in an nftables
  * table of their own.
  */
-export function portCut(port: number, bounds?: FaultBounds): Fault {
+export function portCut(port: number, limits?: FaultTimeLimits): Fault {
   const table = `inet lab_port_cut_${port}`;
   const chain = (name: 'input' | 'output'): string =>
     [
@@ -53,6 +53,6 @@ export function portCut(port: number, bounds?: FaultBounds): Fault {
         accepts: (output) => output === 'gone',
       },
     },
-    bounds,
+    limits,
   );
 }

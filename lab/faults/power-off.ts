@@ -1,8 +1,8 @@
 import type { Fault } from '../fault.ts';
-import { powerFault, untilPowerState, type PowerBounds } from './parts/power-fault.ts';
+import { powerFault, untilPowerState, type ProofTimeLimit } from './parts/power-fault.ts';
 
 /** The power of the node is cut: nothing on the node can notice or react. */
-export function powerOff(bounds?: PowerBounds): Fault {
+export function powerOff(limits?: ProofTimeLimit): Fault {
   return powerFault(
     {
       name: 'power-off',
@@ -13,6 +13,6 @@ export function powerOff(bounds?: PowerBounds): Fault {
         return `${context.lab.provider} reports that ${context.node} is off`;
       },
     },
-    bounds,
+    limits,
   );
 }

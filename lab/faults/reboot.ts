@@ -1,11 +1,11 @@
 import type { Fault } from '../fault.ts';
-import { restartFault, untilKernelPrints, type PowerBounds } from './parts/power-fault.ts';
+import { restartFault, untilKernelPrints, type ProofTimeLimit } from './parts/power-fault.ts';
 
 /** Time limit for the shutdown, in which the services stop one after the other. */
 const shutdownMs = 180_000;
 
 /** An orderly reboot: the node stops its services, restarts, and boots. */
-export function reboot({ provenWithinMs = shutdownMs }: PowerBounds = {}): Fault {
+export function reboot({ provenWithinMs = shutdownMs }: ProofTimeLimit = {}): Fault {
   return restartFault(
     {
       name: 'reboot',

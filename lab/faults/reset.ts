@@ -1,9 +1,9 @@
 import type { Fault } from '../fault.ts';
 import { TimeoutError } from '../util/errors.ts';
-import { restartFault, type PowerBounds } from './parts/power-fault.ts';
+import { restartFault, type ProofTimeLimit } from './parts/power-fault.ts';
 
 /** The reset button: power is cut and restored at once, and the node boots. */
-export function reset(bounds?: PowerBounds): Fault {
+export function reset(limits?: ProofTimeLimit): Fault {
   let wasOff = false;
   return restartFault(
     {
@@ -19,6 +19,6 @@ export function reset(bounds?: PowerBounds): Fault {
           ? Promise.resolve(`${lab.provider} reported that ${node} was off`)
           : Promise.reject(new TimeoutError(`${node} to be off`, 0, 'running')),
     },
-    bounds,
+    limits,
   );
 }

@@ -1,6 +1,6 @@
 import type { Fault } from '../fault.ts';
 import { shellQuote } from '../util/shell-quote.ts';
-import type { FaultBounds } from './parts/bounds.ts';
+import type { FaultTimeLimits } from './parts/bounds.ts';
 import { directRead, otherTarget } from './parts/disk-table.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
@@ -8,7 +8,7 @@ import { guestFault } from './parts/guest-fault.ts';
  * Every read, write and flush of a disk takes longer.
  * @param disk name of the device-mapper device on top of the disk, with a single linear target
  */
-export function slowDisk(disk: string, latencyMs: number, bounds?: FaultBounds): Fault {
+export function slowDisk(disk: string, latencyMs: number, limits?: FaultTimeLimits): Fault {
   const table = `dmsetup table ${shellQuote(disk)}`;
   const msOf = (output: string): number => 1000 * Number(/ copied, (\S+) s/.exec(output)?.[1]);
   const fault = guestFault(
@@ -29,7 +29,7 @@ export function slowDisk(disk: string, latencyMs: number, bounds?: FaultBounds):
         accepts: (output) => output.includes(' linear '),
       },
     },
-    bounds,
+    limits,
   );
   return { ...fault, latencyMs };
 }

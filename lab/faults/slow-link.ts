@@ -1,5 +1,5 @@
 import type { Fault } from '../fault.ts';
-import type { FaultBounds } from './parts/bounds.ts';
+import type { FaultTimeLimits } from './parts/bounds.ts';
 import { rulesFault, type RuleRequest } from './parts/network-rules.ts';
 import { rulesFor, type Between } from './partition.ts';
 
@@ -7,28 +7,28 @@ import { rulesFor, type Between } from './partition.ts';
 export function delayed(
   between: Between,
   { delayMs, jitterMs = 0 }: { delayMs: number; jitterMs?: number },
-  bounds: FaultBounds = {},
+  limits: FaultTimeLimits = {},
 ): Fault {
   const jitter = jitterMs === 0 ? '' : ` ± ${jitterMs} ms`;
   const title = `${delayMs} ms${jitter} of delay`;
-  return degraded({ kind: 'delay', delayMs, jitterMs }, { title, counted: 'delayed' }, between, bounds);
+  return degraded({ kind: 'delay', delayMs, jitterMs }, { title, counted: 'delayed' }, between, limits);
 }
 
 /** Frames are lost with this probability, from 0 to 1. */
-export function lossy(between: Between, probability: number, bounds: FaultBounds = {}): Fault {
+export function lossy(between: Between, probability: number, limits: FaultTimeLimits = {}): Fault {
   const title = `${(probability * 100).toFixed(0)} % packet loss`;
-  return degraded({ kind: 'loss', probability }, { title, counted: 'dropped' }, between, bounds);
+  return degraded({ kind: 'loss', probability }, { title, counted: 'dropped' }, between, limits);
 }
 
 /** The bandwidth is limited, with a queue of a tenth of a second, but of at least one full frame. */
-export function throttled(between: Between, bytesPerSecond: number, bounds: FaultBounds = {}): Fault {
+export function throttled(between: Between, bytesPerSecond: number, limits: FaultTimeLimits = {}): Fault {
   const title = `bandwidth limit of ${bytesPerSecond} bytes/s`;
   const queueBytes = Math.max(bytesPerSecond / 10, 1514);
   return degraded(
     { kind: 'rate', bytesPerSecond, queueBytes },
     { title, counted: 'queued' },
     between,
-    bounds,
+    limits,
   );
 }
 
@@ -37,13 +37,13 @@ function degraded(
   effect: RuleRequest['effect'],
   { title, counted }: { title: string; counted: string },
   between: Between,
-  bounds: FaultBounds,
+  limits: FaultTimeLimits,
 ): Fault {
   const peer = [between.peer ?? 'all other nodes'].flat().join(' and ');
   return rulesFault(
     { name: effect.kind, title: `${title} to ${peer}` },
     ({ node }) => rulesFor(node, between, effect),
     counted,
-    bounds,
+    limits,
   );
 }

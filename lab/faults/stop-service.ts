@@ -1,10 +1,10 @@
 import type { Fault } from '../fault.ts';
 import { shellQuote } from '../util/shell-quote.ts';
-import type { FaultBounds } from './parts/bounds.ts';
+import type { FaultTimeLimits } from './parts/bounds.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
 /** A service of the node is stopped cleanly, as before maintenance. */
-export function stopService(service: string, bounds?: FaultBounds): Fault {
+export function stopService(service: string, limits?: FaultTimeLimits): Fault {
   const unit = shellQuote(service);
   const state = `systemctl show -p ActiveState --value ${unit}`;
   return guestFault(
@@ -29,6 +29,6 @@ export function stopService(service: string, bounds?: FaultBounds): Fault {
         withinMs: 180_000,
       },
     },
-    bounds,
+    limits,
   );
 }

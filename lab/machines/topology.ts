@@ -195,12 +195,12 @@ export function addressOn(topology: Topology, nodeName: string, network: string)
 }
 
 /** The name of a NIC inside its node, once the plan is applied. */
-export function guestNameOf({ nodes }: Topology, node: string, nic: string): string {
+export function guestNicName({ nodes }: Topology, node: string, nic: string): string {
   return nodes.find(({ name }) => name === node)?.nics.find(({ name }) => name === nic)?.guestName ?? nic;
 }
 
-/** The opposite of `guestNameOf`. A name that no NIC has inside the node is returned as it is. */
-export function providerNameOf({ nodes }: Topology, node: string, guestName: string): string {
+/** The opposite of `guestNicName`. A name that no NIC has inside the node is returned as it is. */
+export function providerNicName({ nodes }: Topology, node: string, guestName: string): string {
   return (
     nodes.find(({ name }) => name === node)?.nics.find((nic) => nic.guestName === guestName)?.name ??
     guestName

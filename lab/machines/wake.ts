@@ -1,5 +1,5 @@
 import { hasVirtualTime, labClock } from '../util/lab-clock.ts';
-import { labToken } from '../util/lab-token.ts';
+import { hexToken } from '../util/lab-token.ts';
 import type { Machine } from './machine.ts';
 import { guestProgram, perlCommand } from '../util/guest-program.ts';
 import { shellQuote } from '../util/shell-quote.ts';
@@ -20,14 +20,14 @@ export async function untilTakesCommands(
   );
 }
 
-/** Waits until a machine that was just booted or restored runs a first command. In real time, it then sets its clock. */
+/** Waits until a machine that was just booted or restored runs a first command. Then sets the machine's clock, except in virtual time. */
 export async function wake(
   machine: Machine,
   awaited: string,
   firstCommand: () => string,
   options: WaitOptions,
 ): Promise<void> {
-  machine.setAway(undefined); // It no longer counts as unreachable.
+  machine.setAway(undefined); // Clears the reason why the machine was unreachable.
   machine.wallClock.reset();
   machine.monotonicClock.reset();
   await waitFor(
@@ -41,25 +41,25 @@ export async function wake(
   );
 }
 
-/** Returns the command that sets the wall clock to the host's time, late by the command's latency. A no-op in virtual time. */
+/** Returns the command that sets the wall clock to the host's time as of this call. In virtual time, the command does nothing. */
 export function setClockCommand(): string {
   if (hasVirtualTime()) return ':';
   return `date -u -s @${(Date.now() / 1000).toFixed(3)} >/dev/null`;
 }
 
 /**
- * Sets the wall clock of a machine that has just started to the host's time, as exactly as it can be read. Otherwise NTP would
- * set it 20 s after a restore, in the middle of a measurement.
+ * Sets the wall clock of a machine that has just started to the host's time, as exactly as possible. Otherwise NTP would
+ * make the clock jump 20 s after a restore, in the middle of a measurement.
  */
 async function alignClock(machine: Machine): Promise<void> {
   if (hasVirtualTime()) return;
-  await machine.calibrate(8); // Read its clocks eight times.
+  await machine.calibrate(8); // Measures the offset of its clocks from the host's, with eight readings.
   const hostNowMs = labClock.nowMs();
-  // The host time at which the guest's clock shows the current time. It lies in the future if that clock is behind.
-  const guestReachesNow = machine.wallClock.toHost(Date.now());
-  if (guestReachesNow === undefined) return;
+  // When will the guest's clock show what the host's clock shows now? The time until then is how far the guest lags behind.
+  const guestCatchesUp = machine.wallClock.toHost(Date.now());
+  if (guestCatchesUp === undefined) return;
   const program = guestProgram(new URL('shift-clock.pl', import.meta.url));
-  const guestLagMs = (guestReachesNow.hostMs - hostNowMs).toFixed(3);
+  const guestLagMs = (guestCatchesUp.hostMs - hostNowMs).toFixed(3);
   await machine.exec(`${perlCommand(program, guestLagMs)} >/dev/null`, { timeoutMs: commandTimeoutMs });
   machine.wallClock.reset();
 }
@@ -69,5 +69,5 @@ async function alignClock(machine: Machine): Promise<void> {
  * kernel also reseeds its generator itself (device vmgenid; "crng reseeded due to virtual machine fork").
  */
 export function seedCommand(node: string): string {
-  return `echo ${shellQuote(labToken(`randomness of ${node}`, 64))} > /dev/urandom`;
+  return `echo ${shellQuote(hexToken(`randomness of ${node}`, 64))} > /dev/urandom`;
 }

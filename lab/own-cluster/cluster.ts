@@ -11,19 +11,19 @@ import type { Keepalived } from './formats/keepalived.ts';
 export interface OwnCluster {
   /** One for each server that has files of its own. */
   configurations: [Configuration, ...Configuration[]];
-  /** Gaps of a template in the user's files, such as `{{ address }}` or CHANGEME. In `sources`, made-up values replace them. */
+  /** Template fields that the user did not fill in, such as `{{ address }}` or CHANGEME. In `sources`, made-up values replace them. */
   placeholders: Line[];
   /** Files, lines and commands that were left out because they cannot be read. */
   unread: UnreadableError[];
-  /** What was left out and cannot change the result, with the reason. */
+  /** What `lab` ignored because it cannot change the result of the audit, with the reason. */
   skipped: Line[];
-  /** What was left out and may change the result. */
+  /** What `lab` could not check, although it may change the result of the audit. */
   unchecked: Line[];
   /** The given files that are not cluster configuration, e.g. logs. */
   others: Collected['others'];
 }
 
-/** The configuration of one server. A property is undefined if the files in that format were not given. */
+/** The configuration of one server. If their files were not given, `sbd`, `exports` and `nfsConf` are empty, other formats undefined. */
 export interface Configuration {
   /** The server's folder or archive; empty if all servers have the same files. */
   folder: string;
@@ -50,7 +50,7 @@ export interface Resource {
   params: Option[];
   meta: Option[];
   operations: Option[][];
-  /** Its group and its clone, the innermost first. */
+  /** The group and the clone that contain it, the innermost first. */
   parents: Parent[];
   at: Place;
 }

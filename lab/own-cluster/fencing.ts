@@ -3,7 +3,7 @@ import { propertyOf } from './formats/cib-pairs.ts';
 import { sectionsOf } from './formats/corosync.ts';
 import { locationsOf, resourcesOf } from './resources.ts';
 import { isOff, isOn, optionOf, secondsOf, valueOf, type Option, type Place } from './source.ts';
-import { isMadeUp } from './input/placeholders.ts';
+import { hasPlaceholder } from './input/placeholders.ts';
 import { attribute } from './tools/element.ts';
 
 /** How a cluster uses SBD. */
@@ -93,7 +93,7 @@ export function devicesAgainst(configuration: Configuration, node: string, nodes
     const named = [pacemakerHosts, pluginHosts].find(({ length }) => length > 0);
     const isListed =
       (valueOf(params, 'pcmk_host_check') ?? 'static-list') !== 'static-list' ||
-      (named?.some((each) => each === node.toLowerCase() || isMadeUp(each)) ?? true);
+      (named?.some((each) => each === node.toLowerCase() || hasPlaceholder(each)) ?? true);
     const isBanned = (other: string): boolean =>
       bans.some((each) => attribute(each, 'rsc') === id && attribute(each, 'node') === other);
     return (

@@ -4,7 +4,7 @@ import { sectionsOf } from './formats/corosync.ts';
 import type { Host } from './formats/drbd.ts';
 import { wordsOf } from './formats/heartbeat.ts';
 import { optionOf, valueOf, type Place } from './source.ts';
-import { isMadeUp } from './input/placeholders.ts';
+import { hasPlaceholder } from './input/placeholders.ts';
 
 export interface NamedNode {
   name: string;
@@ -24,7 +24,7 @@ export function nodeLists({ drbd, haCf, corosync, cib }: Configuration): NamedNo
     corosyncNodes(corosync),
   ]
     .map((nodes) => nodes.filter(({ name }) => name !== '' && isIP(name) === 0))
-    .filter((nodes) => nodes.length > 0 && !nodes.some(({ name }) => isMadeUp(name)));
+    .filter((nodes) => nodes.length > 0 && !nodes.some(({ name }) => hasPlaceholder(name)));
 }
 
 /** Returns the nodes with the names that the cluster manager uses; none if its files list no nodes. */

@@ -13,7 +13,7 @@ import type { Progress } from '../util/progress.ts';
 import type { Lab, LabRequest, Provider } from '../provider.ts';
 import { together } from '../util/concurrent.ts';
 import { providerCapabilities } from './capabilities.ts';
-import { hardwareOf, timeOf } from './qemu/arguments.ts';
+import { hardwareOf, timeKindOf } from './qemu/arguments.ts';
 import { ensureBase, type Base } from './qemu/base.ts';
 import { chooseAccelerator } from './qemu/choose-accelerator.ts';
 import { giveIdentity } from './qemu/give-identity.ts';
@@ -110,7 +110,7 @@ async function placeOf(home: string, request: LabRequest, machines: Machines): P
     hostFacts: {
       cores: String(cpus().length),
       cpu: cpus()[0]?.model ?? 'unknown',
-      ...(timeOf(accelerator) === 'virtual' ? hardwareFacts(accelerator) : {}),
+      ...(timeKindOf(accelerator) === 'virtual' ? hardwareFacts(accelerator) : {}),
       qemu: (await qemuVersion()).number,
       image,
       imageBuild,

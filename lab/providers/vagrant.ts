@@ -15,10 +15,10 @@ import { keepRulesOverReboots } from './vagrant/guest-network/rules.ts';
 import type { Hypervisor, MachineId } from './vagrant/hypervisor.ts';
 import { startFencing, stopFencing, untilFencingWorks } from './vagrant/fencing/client.ts';
 import { fencingFiles } from './vagrant/fencing/files.ts';
-import { fenceConfigOf, openVagrantLab, type VagrantPlace } from './vagrant/lab.ts';
+import { fenceConfigOf, openVagrantLab, type VagrantSetup } from './vagrant/lab.ts';
 import { makeMachines } from './vagrant/make.ts';
 import { machineId, readState } from './vagrant/state.ts';
-import { destroyMachines, madeMachines } from './vagrant/unmake.ts';
+import { destroyMachines, existingMachines } from './vagrant/unmake.ts';
 import { rememberStart } from '../machines/host/started.ts';
 
 /** The options of the libvirt and VirtualBox providers. */
@@ -51,7 +51,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
   };
 
   /** Returns undefined if a machine is missing or incomplete. */
-  const placeOf = async (request: LabRequest): Promise<VagrantPlace | undefined> => {
+  const placeOf = async (request: LabRequest): Promise<VagrantSetup | undefined> => {
     const directory = join(home, request.name);
     const state = await readState(directory, hypervisor.name, request.topology);
     const ids = await idsOf(request);
@@ -79,7 +79,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
 
   /** Opens the lab and waits until every node answers. If one does not, the machines are left running. */
   const opened = async (
-    place: VagrantPlace,
+    place: VagrantSetup,
     signal: AbortSignal,
     prepare?: typeof keepRulesOverReboots,
   ): Promise<Lab> => {
@@ -164,7 +164,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
       const directory = join(home, name);
       if (!purge) {
         await stopFencing(directory);
-        const ids = await madeMachines(directory, hypervisor.name);
+        const ids = await existingMachines(directory, hypervisor.name);
         await together(ids.map((id) => () => hypervisor.powerOff(id)));
         return;
       }
@@ -177,7 +177,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
 
 /** True when at least one machine of the lab runs. */
 export async function runsOnVagrant(home: string, name: string, hypervisor: Hypervisor): Promise<boolean> {
-  for (const id of await madeMachines(join(home, name), hypervisor.name)) {
+  for (const id of await existingMachines(join(home, name), hypervisor.name)) {
     const state = await hypervisor.state(id);
     if (state === 'running' || state === 'paused') return true;
   }

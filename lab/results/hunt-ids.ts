@@ -42,7 +42,7 @@ const legacyPatterns: Record<Situation, RegExp> = {
 };
 
 /** Migrates a try or a moment of an older hunt, which stored the state only as text. */
-export function withServers<T extends { state: string; servers?: Servers | undefined }>(
+export function addMissingServers<T extends { state: string; servers?: Servers | undefined }>(
   stored: T,
 ): T & { servers: Servers } {
   const words = stored.state.replace(/, just before.*/, '');
@@ -52,7 +52,7 @@ export function withServers<T extends { state: string; servers?: Servers | undef
 }
 
 /** Migrates a violation from an older hunt, which stored the cause only as text. */
-export function withCauseId<T extends { cause: string; causeId?: CauseId | undefined }>(stored: T): T {
+export function addMissingCauseId<T extends { cause: string; causeId?: CauseId | undefined }>(stored: T): T {
   const causeId = stored.causeId ?? causeIds.find((id) => causes[id] === stored.cause);
   return causeId === undefined ? stored : { ...stored, causeId };
 }

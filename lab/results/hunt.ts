@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { Servers, causeIds, withCauseId, withServers } from './hunt-ids.ts';
+import { Servers, causeIds, addMissingCauseId, addMissingServers } from './hunt-ids.ts';
 import { Step, roles } from './hunt-steps.ts';
 
 /** The kinds of harm that a hunt can find, most severe first. */
@@ -21,29 +21,29 @@ const StoredViolation = z.object({
   cause: z.string(),
   /** Absent if the cause is not known. `cause` then lists what the steps of the try did, e.g. a power-off and a partition. */
   causeId: z.enum(causeIds).optional(),
-  /** What the check says. */
+  /** The message of the check that failed. */
   message: z.string(),
 });
-const Violation = StoredViolation.transform(withCauseId);
+const Violation = StoredViolation.transform(addMissingCauseId);
 export type Violation = z.infer<typeof Violation>;
 
 /** A moment after the last step of a try, at which another step could follow. */
 const StoredMoment = z.object({
   when: Step.pick({ after: true, wait: true }),
-  /** A short description of both servers' state, plus the next event if it is imminent. */
+  /** The state of both servers in words, plus the next event if it is imminent. `servers` has that state as data. */
   state: z.string(),
   servers: Servers.optional(),
-  /** The cluster has settled and takes no further action. */
+  /** True if the cluster has settled and takes no further action. */
   isAtRest: z.boolean(),
   /** The servers that are down. */
   down: z.array(z.enum(roles)),
   /** The servers that lack an acknowledged write. */
   behind: z.array(z.enum(roles)),
 });
-const Moment = StoredMoment.transform(withServers);
+const Moment = StoredMoment.transform(addMissingServers);
 export type Moment = z.infer<typeof Moment>;
 
-/** What a hunt keeps of a run. */
+/** What a hunt keeps of a run. `run` is its id, and `digest` the hash of its events, writes and lock requests. */
 export const Outcome = z.object({
   run: z.string(),
   digest: z.string(),
@@ -54,10 +54,10 @@ export const Outcome = z.object({
   doubt: z.string().optional(),
   /** Harm to clients that was unavoidable, because no server could serve for a time. It does not count as a finding. */
   excused: z.string().optional(),
-  /** A step was not executed: the event that it waited for never came, or its server went down first. */
+  /** True if a step was not executed: the event that it waited for never came, or its server went down first. */
   isMissed: z.boolean(),
   moments: z.array(Moment),
-  /** The changes of state. */
+  /** How the state of the cluster changed during the run. */
   timeline: z.array(z.object({ seconds: z.number(), text: z.string() })),
 });
 export type Outcome = z.infer<typeof Outcome>;
@@ -65,7 +65,7 @@ export type Outcome = z.infer<typeof Outcome>;
 /** One sequence of steps and its outcome. `state` is the cluster state in which the last step was meant to run. */
 const Try = z
   .object({ steps: z.array(Step), state: z.string(), servers: Servers.optional(), outcome: Outcome })
-  .transform(withServers);
+  .transform(addMissingServers);
 export type Try = z.infer<typeof Try>;
 
 const HuntFinding = z.object({
@@ -95,9 +95,8 @@ export const Hunt = z.object({
   schema: z.literal(1),
   /** The name of the stack, or the path of the user's own stack. */
   stack: z.string(),
-  /** The name of the lab, and the arguments of `--set`. */
-  name: z.string(),
-  set: z.array(z.string()),
+  name: z.string(), // The name of the lab.
+  set: z.array(z.string()), // The arguments of `--set`.
   /** A hash of the stack's files and settings. The tries are only valid for a cluster with the same hash. */
   cluster: z.string().optional(),
   /** The value of `--max-stall`, as the user gave it. */
@@ -109,7 +108,7 @@ export const Hunt = z.object({
   lag: z.number(),
   /** The scenarios in which the audit expects harm. Absent in older hunts. */
   suspects: z.array(z.string()).optional(),
-  /** Every try is chosen at random. */
+  /** True with `--random`, which chooses every try at random. */
   isRandom: z.boolean().optional(),
   shard: z.object({ index: z.number(), of: z.number() }),
   limit: z.object({ tries: z.number().optional(), seconds: z.number().optional() }),

@@ -1,7 +1,7 @@
 import type { ClientResult, ReadBack, RunRecord } from './record.ts';
 
 /** Compresses ascending numbers into ranges of consecutive numbers, each as `[first, last]`. */
-export function seriesOf(numbers: readonly number[]): [number, number][] {
+export function rangesOf(numbers: readonly number[]): [number, number][] {
   const series: [number, number][] = [];
   for (const number of numbers) {
     const last = series.at(-1);

@@ -17,7 +17,7 @@ export interface StartWatch {
    */
   follow: () => void;
   /** Rejects when the servers keep being reset. */
-  readonly resetLoop: Promise<never>;
+  readonly rejectsOnResetLoop: Promise<never>;
   readonly servers: ReadonlyMap<string, { resets: number; log: string }>;
   /** The start time of the last successful command. Earlier log lines are not related to the failure. */
   commandMs: number;
@@ -53,7 +53,7 @@ export function watchStart(lab: Lab): StartWatch {
   let following: Promise<unknown> | undefined;
   return {
     follow: () => void (following ??= Promise.allSettled([...servers].map(follow))),
-    resetLoop: new Promise((_, reject) => (giveUp = reject)),
+    rejectsOnResetLoop: new Promise((_, reject) => (giveUp = reject)),
     servers,
     commandMs: -Infinity,
     async commandOnNodesMs() {
@@ -68,7 +68,7 @@ export function watchStart(lab: Lab): StartWatch {
 }
 
 /** Returns the error in a few lines, with what the servers have logged. Long output is added to `files`, which holds their logs. */
-export async function explained(
+export async function withLogQuotes(
   error: LabError,
   files: Map<string, string>,
   watch: StartWatch,

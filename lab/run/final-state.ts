@@ -85,7 +85,7 @@ export async function readVersions(lab: Lab, command: string): Promise<RunRecord
 const keptBytes = 2_000_000;
 
 /** Returns console output and log files of every node. The keys are paths below the folder of the run. */
-export async function keepLogs(lab: Lab, paths: readonly string[]): Promise<Map<string, string>> {
+export async function collectLogs(lab: Lab, paths: readonly string[]): Promise<Map<string, string>> {
   const files = new Map<string, string>();
   // Read the consoles (files on the host) first, so that host I/O timing cannot change the order in which the guests are queried.
   for (const machine of lab.machines)

@@ -78,7 +78,7 @@ export async function readLabs(
       .filter((entry) => entry.isDirectory())
       .map(async (entry): Promise<KnownLab | undefined> => {
         const directory = labDirectory(home, entry.name);
-        const description = await readDescription(directory);
+        const description = await readLabJson(directory);
         if (description === undefined) return undefined;
         const snapshotLost =
           description.snapshot !== null &&
@@ -99,7 +99,7 @@ export async function readLabs(
 }
 
 /** Reads lab.json. Returns undefined if provisioning never finished, or if the file is unreadable or belongs to another lab. */
-export async function readDescription(directory: string): Promise<LabDescription | undefined> {
+export async function readLabJson(directory: string): Promise<LabDescription | undefined> {
   try {
     const text = await readFile(join(directory, 'lab.json'), 'utf8');
     const description = LabDescription.safeParse(JSON.parse(text)).data;
@@ -109,14 +109,14 @@ export async function readDescription(directory: string): Promise<LabDescription
   }
 }
 
-export async function writeDescription(directory: string, description: LabDescription): Promise<void> {
+export async function writeLabJson(directory: string, description: LabDescription): Promise<void> {
   const file = join(directory, 'lab.json');
   await writeFile(`${file}.new`, `${JSON.stringify(description, null, 2)}\n`);
   await rename(`${file}.new`, file);
 }
 
 /** Deletes the description of a lab that is about to be provisioned again. */
-export async function removeDescription(directory: string): Promise<void> {
+export async function removeLabJson(directory: string): Promise<void> {
   await rm(join(directory, 'lab.json'), { force: true });
   await markClean(directory);
 }

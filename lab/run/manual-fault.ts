@@ -1,4 +1,4 @@
-import { unsupported } from '../stack/provider-support.ts';
+import { whyUnsupported } from '../stack/provider-support.ts';
 import { HostError, TimeoutError } from '../util/errors.ts';
 import type { Fault, FaultContext } from '../fault.ts';
 import type { Progress } from '../util/progress.ts';
@@ -77,7 +77,7 @@ async function untilHeard({ network }: Lab, node: string, signal: AbortSignal): 
 
 /** @throws HostError if the provider does not support what the fault needs */
 export function ensureSupported(provider: Pick<Provider, 'name' | 'capabilities'>, fault: Fault): void {
-  const reason = unsupported(provider, fault.needs);
+  const reason = whyUnsupported(provider, fault.needs);
   if (reason !== undefined)
     throw new HostError(
       `${reason}, which ${fault.name} needs`,

@@ -2,13 +2,13 @@ import { existsSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Fault } from '../fault.ts';
-import { failedLogsDirectory, labDirectory, markDirty, readDescription, withLock } from './lab-folder.ts';
+import { failedLogsDirectory, labDirectory, markDirty, readLabJson, withLock } from './lab-folder.ts';
 import type { Progress } from '../util/progress.ts';
 import type { Lab, Provider } from '../provider.ts';
 import { injectManually, ensureSupported, type ManualFaultOptions } from './manual-fault.ts';
 import type { LabSpec, UpOutcome } from './spec.ts';
 import { letSettle } from './settle.ts';
-import { bringUp, requestOf } from './up.ts';
+import { bringUp, labRequestOf } from './up.ts';
 import { makeFolder } from '../util/make-folder.ts';
 import { InfrastructureError, UsageError } from '../util/errors.ts';
 
@@ -16,7 +16,7 @@ const directoryOf = ({ home: labsFolder, name }: LabSpec): string => labDirector
 
 /**
  * Returns a healthy lab. `fresh` provisions it again even if it exists. A lab that cannot be provisioned is removed, but its logs are
- * kept until it comes up or is purged.
+ * kept until a later `up` succeeds or the lab is purged.
  */
 export async function up(
   spec: LabSpec,
@@ -45,9 +45,9 @@ export async function up(
  */
 export async function attach(spec: LabSpec, signal: AbortSignal): Promise<Lab> {
   const hint = `start it with: lab up ${spec.stack.name}`;
-  const description = await readDescription(directoryOf(spec));
-  if (description === undefined) throw new UsageError(`there is no lab '${spec.name}'`, hint);
-  const lab = await spec.provider.attach(requestOf(spec), signal, { evenBroken: true });
+  const stored = await readLabJson(directoryOf(spec));
+  if (stored === undefined) throw new UsageError(`there is no lab '${spec.name}'`, hint);
+  const lab = await spec.provider.attach(labRequestOf(spec), signal, { evenBroken: true });
   if (lab === undefined) throw new InfrastructureError(`lab '${spec.name}' is not running`, hint);
   return lab;
 }
@@ -68,7 +68,7 @@ export async function inject(
   });
 }
 
-/** Runs `work` on a running lab, with its lock. @throws UsageError if there is no such lab, InfrastructureError if it is not running */
+/** Runs `work` while holding the lab's lock. @throws UsageError if there is no such lab, InfrastructureError if it is not running */
 export async function onRunningLab<T>(
   spec: LabSpec,
   purpose: string,
@@ -95,8 +95,8 @@ export async function down(
   if (!existsSync(directory)) await provider.destroy(name, options);
   else
     await withLock(directory, 'taking it down', async () => {
-      // Without a description, the lab was never healthy, so nothing of it can be used again.
-      const purge = options.purge || (await readDescription(directory)) === undefined;
+      // lab.json is written once a lab is healthy. If it is missing, nothing of the lab can be used again.
+      const purge = options.purge || (await readLabJson(directory)) === undefined;
       await provider.destroy(name, { purge });
     });
   if (options.purge) await rm(failedLogsDirectory(labsFolder, name), { recursive: true, force: true });

@@ -20,16 +20,16 @@ import type { StartLockWatch } from './writers/nfs-lock.ts';
 import { buildRecord, emptyRecord } from './build-record.ts';
 import { watchConsoles } from './consoles.ts';
 import { delayFirstFault, drawFaultDelay, type Repeat } from './fault-delay.ts';
-import { comparisonOf, gatherFinalState, keepLogs, readVersions } from './final-state.ts';
+import { comparisonOf, gatherFinalState, collectLogs, readVersions } from './final-state.ts';
 import { hostFacts } from './host-facts.ts';
 import { startJournal, type Journal } from './journal.ts';
 import { judgeRun } from './judge-run.ts';
-import { labDirectory, markDirty, readDescription } from './lab-folder.ts';
+import { labDirectory, markDirty, readLabJson } from './lab-folder.ts';
 import { newSession } from './session.ts';
 import type { LabSpec } from './spec.ts';
 import { openStage, type OpenStage } from './stage.ts';
 import { holdings, isMoving } from './stage-rest.ts';
-import { unsupported } from '../stack/provider-support.ts';
+import { whyUnsupported } from '../stack/provider-support.ts';
 import { bringUp } from './up.ts';
 
 export interface ScenarioOptions {
@@ -72,7 +72,7 @@ export async function runOnLab(
 ): Promise<{ record: RunRecord; directory: string }> {
   const { outDirectory, progress, signal } = options;
   await openStore(outDirectory).makeReady();
-  const reason = unsupported(spec.provider, scenario.needs);
+  const reason = whyUnsupported(spec.provider, scenario.needs);
   if (reason !== undefined) return await keepRecord(emptyRecord(spec, scenario, reason), options);
   let lab: Lab;
   let failedLogs: ReadonlyMap<string, string> = new Map();
@@ -95,7 +95,7 @@ export async function runOnLab(
     const directory = labDirectory(spec.home, spec.name);
     await markDirty(directory, scenario.name);
     const { record, files, pcaps } = await measure(spec, scenario, lab, options, captureFolder);
-    const known = await readDescription(directory);
+    const known = await readLabJson(directory);
     const identity = known === undefined ? null : { name: known.name, createdAt: known.createdAt };
     const kept = await keepRecord({ ...record, lab: identity }, options, files);
     for (const pcap of pcaps) await rename(join(captureFolder ?? '', pcap), join(kept.directory, pcap));
@@ -195,7 +195,7 @@ async function measure(
     progress.note(`the run broke: ${failure.error.message}`);
   }
   await noteCrashes();
-  const files = await keepLogs(lab, stack.logFiles);
+  const files = await collectLogs(lab, stack.logFiles);
   const record = buildRecord({
     spec,
     scenario,

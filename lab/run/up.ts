@@ -1,5 +1,5 @@
 import { buildSettingsOf, platformOf } from '../stack/application-settings.ts';
-import { ensureAble } from '../stack/provider-support.ts';
+import { ensureProviderSupports } from '../stack/provider-support.ts';
 import { fenceAgentPath } from '../machines/fabric/fencing.ts';
 import type { Plan } from '../stack/plans/plan.ts';
 import { hostClock } from '../util/lab-clock.ts';
@@ -8,9 +8,9 @@ import {
   isDirty,
   labDirectory,
   markClean,
-  readDescription,
-  removeDescription,
-  writeDescription,
+  readLabJson,
+  removeLabJson,
+  writeLabJson,
   type LabDescription,
 } from './lab-folder.ts';
 import type { Progress } from '../util/progress.ts';
@@ -19,8 +19,8 @@ import { problemsOf } from '../results/health.ts';
 import type { Health } from '../stack.ts';
 import { unlessBroken } from '../util/concurrent.ts';
 import { waitFor } from '../util/wait.ts';
-import { explained, watchStart, type StartWatch } from './failed-start.ts';
-import { keepLogs } from './final-state.ts';
+import { withLogQuotes, watchStart, type StartWatch } from './failed-start.ts';
+import { collectLogs } from './final-state.ts';
 import { applyPlan, secretsOf } from './apply-plan.ts';
 import type { LabSpec, UpOutcome } from './spec.ts';
 import { sameSettings } from '../results/night.ts';
@@ -32,7 +32,7 @@ const healthTimeoutMs = 120_000;
 interface UpOptions {
   /** Provisions the lab again, even if it exists. */
   fresh?: boolean;
-  /** Restores the lab, even if it runs and is healthy. */
+  /** Restores the lab from its snapshot, even if it runs and is healthy. */
   pristine?: boolean;
   /** Gets console output and log files of a lab that did not become healthy. */
   onFailedLogs?: (files: ReadonlyMap<string, string>) => Promise<void>;
@@ -45,7 +45,7 @@ interface Startup {
   onFailedLogs: UpOptions['onFailedLogs'];
 }
 
-export function requestOf(spec: LabSpec): LabRequest {
+export function labRequestOf(spec: LabSpec): LabRequest {
   return {
     name: spec.name,
     topology: spec.stack.topology(spec.edition, spec.settings),
@@ -64,7 +64,7 @@ export async function bringUp(
   signal: AbortSignal,
   { fresh = false, pristine = false, onFailedLogs }: UpOptions = {},
 ): Promise<UpOutcome> {
-  ensureAble(spec.provider, spec.stack, spec.settings);
+  ensureProviderSupports(spec.provider, spec.stack, spec.settings);
   const startup = { spec, progress, signal, onFailedLogs };
   const startedMs = hostClock.nowMs();
   const directory = labDirectory(spec.home, spec.name);
@@ -74,10 +74,10 @@ export async function bringUp(
     health,
     seconds: (hostClock.nowMs() - startedMs) / 1000,
   });
-  const stored = fresh ? undefined : await readDescription(directory);
+  const stored = fresh ? undefined : await readLabJson(directory);
   if (stored !== undefined && sameLab(stored, spec)) {
     if (!pristine && !(await isDirty(directory))) {
-      const lab = await spec.provider.attach(requestOf(spec), signal);
+      const lab = await spec.provider.attach(labRequestOf(spec), signal);
       if (lab !== undefined) {
         try {
           const health = await spec.stack.health(lab, spec.settings, { thorough: false, signal });
@@ -108,7 +108,7 @@ export async function bringUp(
   }
   const { lab, health } = await provision(startup, directory);
   if (!pristine || lab.accelerator !== 'virtual') return outcome(lab, 'provisioned', health);
-  // In virtual time, the first run has to begin like all later ones, so that it comes out the same.
+  // In virtual time, the first run must start from the snapshot, as later runs do, so that they all give the same result.
   lab.close();
   const again = await restored(startup, healthySnapshot);
   if (again === undefined) throw new InfrastructureError('the new lab cannot be restored');
@@ -123,7 +123,7 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
         `the ${spec.edition} edition of ${spec.stack.name} cannot run with qemu, which has no image of its operating system`,
         `lab plan ${spec.stack.name} --edition ${spec.edition} prints its installation; lab up ${spec.stack.name} runs the current edition`,
       );
-  await removeDescription(directory);
+  await removeLabJson(directory);
   await spec.provider.destroy(spec.name, { purge: false });
   let opened: Lab | undefined;
   let watch: StartWatch | undefined;
@@ -133,14 +133,14 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
     const fences = planOf().sections.some(({ steps }) =>
       steps.some((step) => step.kind === 'file' && step.path === fenceAgentPath),
     );
-    const lab = (opened = await spec.provider.up({ ...requestOf(spec), fences }, progress, signal));
-    // Only now is it known whether the lab has virtual time, in which its secrets are fixed.
+    const lab = (opened = await spec.provider.up({ ...labRequestOf(spec), fences }, progress, signal));
+    // Make the plan again: its passwords are not random in virtual time, and only now is it known whether the lab has virtual time.
     const plan = planOf();
     const startWatch = (watch = watchStart(lab));
     await progress.step(
       `provision ${spec.stack.name}`,
       (inner) =>
-        unlessBroken(Promise.race([lab.broken, startWatch.resetLoop]), signal, (workSignal) =>
+        unlessBroken(Promise.race([lab.broken, startWatch.rejectsOnResetLoop]), signal, (workSignal) =>
           applyPlan(lab, plan, inner, workSignal, startWatch),
         ),
       'provision',
@@ -153,7 +153,7 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
     );
     const hasSnapshots = spec.provider.capabilities.has('snapshot');
     if (hasSnapshots) await lab.snapshot(healthySnapshot, progress, signal);
-    await writeDescription(directory, {
+    await writeLabJson(directory, {
       schema: 1,
       name: spec.name,
       stack: spec.stack.name,
@@ -170,7 +170,7 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
     const failure = opened && (await withLogs(startup, opened, error, watch));
     watch?.stop();
     opened?.close();
-    // Vagrant can continue with machines that were created, but not with a lab that was partly provisioned.
+    // Keep the machines only if the provider failed to start them and its next `up` can resume. A partly provisioned lab is useless.
     if (opened !== undefined || !spec.provider.resumesUp)
       await spec.provider.destroy(spec.name, { purge: true }).catch((destroyError: unknown) => {
         progress.note(`cannot remove the unfinished lab: ${messageOf(destroyError)}`);
@@ -190,8 +190,8 @@ async function withLogs(
   if (!(error instanceof LabError) || signal.aborted) return error;
   let failure = error;
   try {
-    const files = await keepLogs(lab, spec.stack.logFiles);
-    failure = await explained(error, files, watch);
+    const files = await collectLogs(lab, spec.stack.logFiles);
+    failure = await withLogQuotes(error, files, watch);
     await onFailedLogs?.(files);
   } catch (logError) {
     progress.note(`cannot save its logs: ${messageOf(logError)}`);
@@ -199,11 +199,11 @@ async function withLogs(
   return failure;
 }
 
-/** Restores the lab from its snapshot. Returns undefined, with a note, if that fails twice: a machine may just have died. */
+/** Restores the lab from its snapshot. Tries twice, because a machine may just have died; then returns undefined. */
 async function restored(startup: Startup, snapshot: string, retriesLeft = 1): Promise<Lab | undefined> {
   const { spec, progress, signal } = startup;
   try {
-    const lab = await spec.provider.restore(requestOf(spec), snapshot, progress, signal);
+    const lab = await spec.provider.restore(labRequestOf(spec), snapshot, progress, signal);
     if (lab === undefined) progress.note('its snapshot is missing or does not fit this host');
     return lab;
   } catch (error) {

@@ -21,15 +21,15 @@ const described: [name: string, description: string, schema: Setting['schema']][
   ['client.command', 'Your own client: a command that lab repeats on each client.', command],
   [
     'client.files',
-    'Files or folders that it needs, relative to the working folder.',
+    'Files or folders for your client, relative to the working folder.',
     listOf(/\s*,\s*/, z.string().regex(/^[^,]+$/, 'must be paths without a comma')),
   ],
   [
     'client.packages',
-    'Debian packages that it needs.',
+    'Debian packages for your client.',
     listOf(/[\s,]+/, z.string().regex(/^[a-z0-9][a-z0-9+.-]*[a-z0-9+]$/, 'must be names of Debian packages')),
   ],
-  ['client.verify', 'A command that checks its data at the end.', command],
+  ['client.verify', 'A command that checks the data after the scenario.', command],
   [
     'client.intervalMs',
     `Shortest time between the starts of two calls; by default ${applicationDefaults.intervalMs}.`,
@@ -37,12 +37,12 @@ const described: [name: string, description: string, schema: Setting['schema']][
   ],
   [
     'client.wait',
-    `Seconds to wait for its first success, its last one, and the check; by default ${applicationDefaults.timeoutSeconds}.`,
+    `Seconds to wait for a successful call before and after the scenario, and for client.verify; by default ${applicationDefaults.timeoutSeconds}.`,
     wholeNumber(1, 3000),
   ],
   [
     'client.mayFail',
-    'With on, failed calls only count towards its stall.',
+    'If on, failed calls do not fail the run.',
     z.union([z.boolean(), z.stringbool()], 'must be on or off'),
   ],
   [
@@ -52,12 +52,12 @@ const described: [name: string, description: string, schema: Setting['schema']][
   ],
   [
     'load.rate',
-    'KiB per second on each client; by default little on emulated machines.',
+    'KiB per second on each client; the default is lower on emulated machines.',
     wholeNumber(1, 1_000_000),
   ],
 ];
 
-/** Settings that every stack accepts. They choose the applications that run beside the built-in writers. */
+/** Settings that every stack accepts. They choose what runs beside the built-in writers: the user's own client, and load. */
 export const applicationSettings: readonly Setting[] = described.map(([name, description, schema]) => ({
   ...{ name, description, schema },
   defaults: { period: '', current: '' },
@@ -79,7 +79,7 @@ export function buildSettingsOf(settings: Settings): Settings {
   return Object.fromEntries(Object.entries(settings).filter(([name]) => !isPerRun(name)));
 }
 
-/** Returns a message for each setting that would have no effect. */
+/** Returns a message for each setting that would have no effect, because `load` or `client.command` is not set. */
 export function unusedSettingMessages(settings: Settings): string[] {
   return applicationSettings.flatMap(({ name }) => {
     const needed = name.startsWith('load') ? 'load' : 'client.command';
@@ -105,5 +105,5 @@ export const writesToMount = ({ kind }: Workload): boolean => kind.endsWith('-ap
 export function whyNoLoad(stack: Stack, settings: Settings): string | undefined {
   if (!('load' in settings)) return undefined;
   const workloads = stack.services?.(settings).map(({ workload }) => workload) ?? [stack.workload(settings)];
-  return workloads.some(writesToMount) ? undefined : 'the load writes files, and its clients mount nothing';
+  return workloads.some(writesToMount) ? undefined : 'the clients have no mount for the load to write to';
 }

@@ -6,7 +6,7 @@ import { HostError } from '../util/errors.ts';
  * @param arch the architecture of the host, as in `process.arch`
  * @throws HostError if the host is ARM, where Vagrant creates ARM machines, and the cluster cannot run on ARM
  */
-export function ensureRunsOn(
+export function ensureRunsOnArch(
   arch: string,
   { stack, edition, settings }: { stack: Stack; edition: Edition; settings: Settings },
 ): void {

@@ -14,7 +14,7 @@ const names: Readonly<Record<Capability, string>> = {
 };
 
 /** Returns a sentence about the needs that a provider does not meet, or undefined if it meets them all. */
-export function unsupported(
+export function whyUnsupported(
   { name, capabilities }: Pick<Provider, 'name' | 'capabilities'>,
   needs: readonly Capability[],
 ): string | undefined {
@@ -23,13 +23,13 @@ export function unsupported(
 }
 
 /** @throws HostError if the provider does not support something that these settings need */
-export function ensureAble(
+export function ensureProviderSupports(
   provider: Pick<Provider, 'name' | 'capabilities'>,
   stack: Pick<Stack, 'name' | 'needs'>,
   settings: Settings,
 ): void {
   for (const { capability, setting } of stack.needs?.(settings) ?? []) {
-    const reason = unsupported(provider, [capability]);
+    const reason = whyUnsupported(provider, [capability]);
     if (reason !== undefined)
       throw new HostError(
         `${reason}, which ${stack.name} needs for ${setting}`,

@@ -50,7 +50,7 @@ export function checkedSettings(
   at: YamlPath,
 ): Record<string, unknown> {
   const values: Record<string, unknown> = {};
-  for (const { path, value } of leavesOf(settings)) {
+  for (const { path, value } of flattenSettings(settings)) {
     const name = path.join('.');
     const line = `${lineOf([...at, ...path])}: `;
     accept(stack, settingNamed(stack, name, line), value, line);
@@ -62,12 +62,12 @@ export function checkedSettings(
 /**
  * Flattens nested settings into their values, each with its path of keys. `nfs: {version: 3}` and `nfs.version: 3` name the same setting.
  */
-export function leavesOf(
+export function flattenSettings(
   value: unknown,
   path: readonly string[] = [],
 ): { path: readonly string[]; value: unknown }[] {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return [{ path, value }];
-  return Object.entries(value).flatMap(([key, inner]) => leavesOf(inner, [...path, key]));
+  return Object.entries(value).flatMap(([key, inner]) => flattenSettings(inner, [...path, key]));
 }
 
 /** @throws TypeError if the stack has no such numeric setting */

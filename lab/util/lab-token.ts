@@ -5,7 +5,7 @@ import { hasVirtualTime, labClock } from './lab-clock.ts';
  * Returns a unique hexadecimal token for names and keys inside a lab. In virtual time it is not random, but derived from `purpose` and the
  * lab's clock, so that a replay gets the same token.
  */
-export function labToken(purpose: string, bytes: number): string {
+export function hexToken(purpose: string, bytes: number): string {
   if (!hasVirtualTime()) return randomBytes(bytes).toString('hex');
   return createHash('sha512')
     .update(`${purpose}\0${Math.round(labClock.nowMs())}`)

@@ -48,7 +48,7 @@ const types: Readonly<Record<string, string>> = {
   boolean: 'true or false',
 };
 
-/** Replaces zod's own messages about types and values; other messages come from the schemas. */
+/** Rewords zod's own messages about types and values. Messages that our schemas define are returned unchanged. */
 export function plainMessage(issue: z.core.$ZodIssue): string {
   if (!issue.message.startsWith('Invalid ')) return issue.message;
   if (issue.message.endsWith('received undefined')) return 'missing';

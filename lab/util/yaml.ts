@@ -65,7 +65,7 @@ function valueOf(document: Document, file: string): unknown {
  * Turns a problem that zod found into an error with its line. For an unknown key, the hint suggests similar ones.
  * @param keysAt returns the allowed keys of the mapping at a path
  */
-export function yamlComplaint(
+export function yamlErrorOf(
   issue: z.core.$ZodIssue | undefined,
   lineOf: LineOf,
   keysAt: (path: YamlPath) => readonly string[],

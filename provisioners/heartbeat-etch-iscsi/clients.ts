@@ -2,10 +2,10 @@ import type { WriterData } from '../../lab/probe.ts';
 import type { Advice } from '../../lab/results/record.ts';
 import type { Health, Settings } from '../../lab/stack.ts';
 import { flagSetting, numberSetting } from '../../lab/stack/settings.ts';
-import { labToken } from '../../lab/util/lab-token.ts';
+import { hexToken } from '../../lab/util/lab-token.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
 import type { Clients, Reachable, Stored } from '../model/cluster-model.ts';
-import { belowRoot, parseEncoded, storedOn } from '../model/replicas.ts';
+import { relativeToMount, parseEncoded, replicaReader } from '../model/replicas.ts';
 import { clientsReadEachOther, filesIn, onEachClient } from '../parts/cluster/clients.ts';
 import { clients } from '../parts/cluster/machines.ts';
 import {
@@ -94,8 +94,8 @@ function clientStartCommand(client: string, settings: Settings): string {
 export function storedInLuns(ha: boolean): Stored {
   const fileOf = (client: string): string => lunFiles(ha)[lunOf(client)] ?? '/dev/null';
   if (ha)
-    return storedOn(layout, (writers) =>
-      printRecords(writers, (client) => belowRoot(fileOf(client), layout)),
+    return replicaReader(layout, (writers) =>
+      printRecords(writers, (client) => relativeToMount(fileOf(client), layout)),
     );
   return async (lab, _active, writers, signal) => {
     const script = `set -e; sync; echo 3 > /proc/sys/vm/drop_caches\n${printRecords(writers, fileOf)}`;
@@ -130,7 +130,7 @@ async function sessionHealth(
 
 /** The clients share files over NFS. Each also writes to its LUN, and reads the data back from the disk. */
 async function writeHealth(lab: Reachable, signal?: AbortSignal): Promise<Health> {
-  const [token, path] = [labToken('health', 16), `${mountPoint}/.health`];
+  const [token, path] = [hexToken('health', 16), `${mountPoint}/.health`];
   const command = `echo ${token} > ${path} && sync ${path} && echo 3 > /proc/sys/vm/drop_caches && cat ${path}`;
   const words = ['can write to its LUN and read it back', 'cannot use its LUN'] as const;
   const wrongContent = (stdout: string) => (stdout.trim() === token ? [] : ['it read something else']);

@@ -3,19 +3,19 @@ import type { Budget, Settings, Takeover } from '../../lab/stack.ts';
 import { phase } from '../../lab/stack/phase-marker.ts';
 import { flagSetting, numberSetting } from '../../lab/stack/settings.ts';
 import type { HealthCheck, ServiceModel } from '../model/cluster-model.ts';
-import { mountPart, partShownBy } from '../model/parts.ts';
-import { belowRoot, onReplica, storedOn, whileFrozen } from '../model/replicas.ts';
+import { mountPart, partCheckedBy } from '../model/parts.ts';
+import { relativeToMount, runOnReplicaCopy, replicaReader, withFsfreeze } from '../model/replicas.ts';
 import { serverNames } from '../model/server-state.ts';
 import { commonService } from '../parts/cluster/machines.ts';
-import { tried } from '../parts/guest/conditions.ts';
+import { checkThat } from '../parts/guest/conditions.ts';
 import { storagePhases } from '../parts/heartbeat/haresources-takeover.ts';
-import { checkDisk, diskProblem, printFromDisk } from '../parts/vm/vm-disk.ts';
-import { bootReport, guestPages } from '../parts/vm/vm-guest.ts';
+import { fsckCommand, diskProblem, printFromDisk } from '../parts/vm/vm-disk.ts';
+import { fsckReportPage, guestWebRoot } from '../parts/vm/vm-guest.ts';
 import { httpRequest, webClients } from '../parts/web/web-clients.ts';
 import { guest, layout, web } from './layout.ts';
 
 const { vm, service: address, port } = layout;
-const disk = belowRoot(guest.image, layout);
+const diskImage = relativeToMount(guest.image, layout);
 
 /**
  * Seconds allowed from the start of the virtual machine to its first response: booting the kernel, fsck, and starting the web server. On
@@ -36,15 +36,15 @@ export function vmService(settings: Settings): ServiceModel {
     title: vm,
     tcpPort: port,
     path: '/',
-    needsPreferred: flagSetting(settings, 'autoFailback'),
+    needsPreferred: flagSetting(settings, 'autoFailback'), // If true, the cluster is healthy only while the first server is active.
     mountPoint: layout.mountPoint,
     parts: [
       mountPart(layout.mountPoint, layout.device),
-      partShownBy('route', `ip -4 route show ${address}`, new RegExp(` dev ${layout.tap} `), [
+      partCheckedBy('route', `ip -4 route show ${address}`, new RegExp(` dev ${layout.tap} `), [
         `has a route to ${address}`,
         `has no route to ${address}`,
       ]),
-      partShownBy('vm', `/etc/ha.d/resource.d/vm ${vm} status`, /^running$/, [
+      partCheckedBy('vm', `/etc/ha.d/resource.d/vm ${vm} status`, /^running$/, [
         `${vm} runs`,
         `${vm} does not run`,
       ]),
@@ -54,7 +54,7 @@ export function vmService(settings: Settings): ServiceModel {
     // The phases of a start on the server `on`. The resource script announces the address before it boots the virtual machine.
     starts: (on) => [
       ...storagePhases(on, 'vm'),
-      // Either event ends the phase. Each is written as [kind, subject], here without a subject.
+      // An event of either of these two kinds ends the phase.
       phase('address', { on, ends: [['address-announced'], ['address-holder']] }),
       phase('boot', { on, governedBy: 'the kernel of the virtual machine' }),
       phase('fsck', { on, governedBy: 'e2fsck -f in the virtual machine', shorten: [skipCleanCheck] }),
@@ -62,23 +62,23 @@ export function vmService(settings: Settings): ServiceModel {
     ],
     terms: (takeover) => vmTerms(takeover, settings),
     clients: webClients(web, settings),
-    stored: storedOn(layout, (writers) =>
+    stored: replicaReader(layout, (writers) =>
       printFromDisk(
-        disk,
-        writers.map(({ path }) => `${guestPages}${path}`),
+        diskImage,
+        writers.map(({ path }) => `${guestWebRoot}${path}`),
       ),
     ),
   };
 }
 
-/** The budget is the same with vm.autostart=off, so that a run fails if nothing starts the virtual machine. */
+/** Returns what the virtual machine adds to a stall's budget. It is the same with vm.autostart=off, so that such a run fails. */
 function vmTerms({ cause, emulated }: Takeover, settings: Settings): Budget['terms'] {
   const machineKind = emulated ? 'emulated' : 'accelerated';
   const seconds = numberSetting(settings, 'vm.stopSeconds');
-  const from = `vm.stopSeconds=${seconds}: after that it is killed`;
+  const reason = `vm.stopSeconds=${seconds}: after that it is killed`;
   return [
     ...(cause === 'planned'
-      ? [{ name: 'shutdown of the virtual machine', seconds, from, phases: ['release'] }]
+      ? [{ name: 'shutdown of the virtual machine', seconds, from: reason, phases: ['release'] }]
       : []),
     {
       name: 'boot of the virtual machine',
@@ -96,10 +96,10 @@ export const vmHealth: HealthCheck = async (
   lab,
   { thorough, active, signal = new AbortController().signal },
 ) => {
-  const prefix = `the check of the file system of ${vm} failed`;
-  // `tried` returns a health condition with this title. It fails if the function throws or returns problems; those follow `prefix`.
-  const atBoot = await tried(`${vm} responds, and its file system was clean at boot`, prefix, async () => {
-    const request = httpRequest({ address, port }, 'GET', bootReport);
+  const failure = `the check of the file system of ${vm} failed`;
+  const cleanAtBoot = `${vm} responds, and its file system was clean at boot`;
+  const atBoot = await checkThat(cleanAtBoot, failure, async () => {
+    const request = httpRequest({ address, port }, 'GET', fsckReportPage);
     const { stdout } = await lab.machine('sv01').exec(request, { timeoutMs: 40_000, signal });
     const report = Buffer.from(stdout.trim(), 'base64').toString('utf8').trim().replaceAll('\n', ', ');
     const fsckFoundNothing = report.startsWith('status 0,');
@@ -107,15 +107,15 @@ export const vmHealth: HealthCheck = async (
   });
   if (!thorough) return [atBoot];
   const problemsOn = async (node: string): Promise<string[]> => {
-    const problem = diskProblem(await onReplica(lab, node, layout, checkDisk(disk), signal));
+    const problem = diskProblem(await runOnReplicaCopy(lab, node, layout, fsckCommand(diskImage), signal));
     return problem === undefined ? [] : [`on ${node} ${problem}`];
   };
-  const onReplicas = await tried(`the file system of ${vm} is clean on both replicas`, prefix, async () => {
+  const onDisks = await checkThat(`the file system of ${vm} is clean on both replicas`, failure, async () => {
     const [server, ...more] = active;
     if (server === undefined || more.length > 0) return ['none or both of the servers are active'];
     return (
-      await whileFrozen(lab, server, layout, () => Promise.all(serverNames(lab).map(problemsOn)), signal)
+      await withFsfreeze(lab, server, layout, () => Promise.all(serverNames(lab).map(problemsOn)), signal)
     ).flat();
   });
-  return [atBoot, onReplicas];
+  return [atBoot, onDisks];
 };

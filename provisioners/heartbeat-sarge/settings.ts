@@ -11,7 +11,7 @@ import { both, zeroOrMillisecondsBetween } from '../parts/guest/setting-values.t
 import { systemSetting } from '../parts/guest/system.ts';
 import { mediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
 import { heartbeatSettings } from '../parts/heartbeat/nfs-howto.ts';
-import { safeguarded, safeguardSettings } from '../parts/heartbeat/safeguards.ts';
+import { safeSettings, safeguardSettings } from '../parts/heartbeat/safeguards.ts';
 import { heartbeatProblems } from '../parts/heartbeat/settings.ts';
 import { mountOptionProblems } from '../parts/nfs/nfs-options.ts';
 import {
@@ -54,7 +54,7 @@ export const settings: readonly Setting[] = [
 
 /** The safeguards of heartbeat, and shorter NFS times so that clients wait less for their locks. */
 export const recommended: Settings = {
-  ...safeguarded,
+  ...safeSettings,
   'nfs.leaseTime': 30,
   'nfs.graceTime': 30,
 };

@@ -2,7 +2,7 @@ import { shellQuote } from '../../lab/util/shell-quote.ts';
 import type { Part } from './cluster-model.ts';
 
 /** Returns a part of a service that counts as present if the output of a command passes a test, such as a regular expression. */
-export function partShownBy(
+export function partCheckedBy(
   name: string,
   command: string,
   pattern: { test(output: string): boolean },
@@ -19,7 +19,7 @@ export function partShownBy(
 
 export function addressPart(address: string): Part {
   const words = [`has ${address}`, `lacks ${address}`] as const;
-  return partShownBy(
+  return partCheckedBy(
     'addresses',
     'ip -4 -o addr show',
     { test: (output) => output.includes(` ${address}/`) },
@@ -31,7 +31,7 @@ export function addressPart(address: string): Part {
 export function mountPart(directory: string, device?: string): Part {
   const isMount = ([source, target]: string[]): boolean =>
     target === directory && source === (device ?? source);
-  return partShownBy(
+  return partCheckedBy(
     'mounts',
     'cat /proc/mounts',
     { test: (output) => output.split('\n').some((line) => isMount(line.split(' '))) },
@@ -48,5 +48,5 @@ export function listensCommand(port: number, flags = '-s'): string {
 /** Returns a part that is present while a TCP port is open. It is `shared`, because the daemon may run on all servers. */
 export function portPart(port: number): Part {
   const words = [`port ${port} open`, `port ${port} closed`] as const;
-  return { ...partShownBy(`port${port}`, listensCommand(port), / 0A /, words), shared: true };
+  return { ...partCheckedBy(`port${port}`, listensCommand(port), / 0A /, words), shared: true };
 }

@@ -49,7 +49,7 @@ export function parseEncoded(
 }
 
 /** Returns the path of a file on the server, relative to the mount point of the replica. */
-export function belowRoot(path: string, { mountPoint }: { mountPoint: string }): string {
+export function relativeToMount(path: string, { mountPoint }: { mountPoint: string }): string {
   return `.${path.slice(mountPoint.length)}`;
 }
 
@@ -61,17 +61,17 @@ export function filesOn(
   replica: Replica & { mountPoint: string },
   onServer: (path: string) => string,
 ): Stored {
-  return storedOn(replica, (writers) =>
-    printEncoded(writers.map(({ path }) => belowRoot(onServer(path), replica))),
+  return replicaReader(replica, (writers) =>
+    printEncoded(writers.map(({ path }) => relativeToMount(onServer(path), replica))),
   );
 }
 
 /**
  * Reads the writers' records from every replica, below DRBD, which bypasses every cache of the service. A replica that is not UpToDate is
  * marked `cutOff`, and may be unreadable: its server can be powered off, or in the middle of a resync.
- * @param script returns the script that `onReplica` runs, which prints a line of base64 for each writer
+ * @param script returns the script that `runOnReplicaCopy` runs, which prints a line of base64 for each writer
  */
-export function storedOn(replica: Replica, script: (writers: readonly WriterData[]) => string): Stored {
+export function replicaReader(replica: Replica, script: (writers: readonly WriterData[]) => string): Stored {
   return async (lab, active, writers, signal) => {
     const { minor } = replica;
     const state =
@@ -85,7 +85,7 @@ export function storedOn(replica: Replica, script: (writers: readonly WriterData
     const read = async (node: string): Promise<Texts | string> => {
       const cutOff = (node === active ? disk : peerDisk) !== 'UpToDate';
       try {
-        const printed = await onReplica(lab, node, replica, script(writers), signal);
+        const printed = await runOnReplicaCopy(lab, node, replica, script(writers), signal);
         return parseEncoded(printed, `replica ${node}`, writers).map((text) => ({ ...text, cutOff }));
       } catch (error) {
         if (signal.aborted || !(error instanceof LabError)) throw error;
@@ -93,7 +93,7 @@ export function storedOn(replica: Replica, script: (writers: readonly WriterData
       }
     };
     const servers = serverNames(lab, replica).toSorted((a, b) => Number(b === active) - Number(a === active));
-    const found = await whileFrozen(lab, active, replica, () => Promise.all(servers.map(read)), signal);
+    const found = await withFsfreeze(lab, active, replica, () => Promise.all(servers.map(read)), signal);
     return {
       texts: found.filter((each) => typeof each !== 'string').flat(),
       unread: found.filter((each) => typeof each === 'string'),
@@ -115,7 +115,7 @@ const untilReplicated =
  * Runs `work` while the active server's file system is frozen, which leaves nothing in its journal. The freeze ends by itself
  * after a minute, whatever happens to this process.
  */
-export async function whileFrozen<T>(
+export async function withFsfreeze<T>(
   lab: Reachable,
   server: string,
   { mountPoint }: Pick<Replica, 'mountPoint'>,
@@ -145,7 +145,7 @@ const changesMib = 64;
  * replica is not modified. The active server's file system must be frozen. Temporary files are in memory, because the root file system may
  * be full.
  */
-export async function onReplica(
+export async function runOnReplicaCopy(
   lab: Reachable,
   node: string,
   {

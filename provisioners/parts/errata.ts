@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { z } from 'zod';
 import type { Erratum } from '../../lab/stack/plans/plan.ts';
 import { HostError, messageOf } from '../../lab/util/errors.ts';
-import { readYaml, yamlComplaint } from '../../lab/util/yaml.ts';
+import { readYaml, yamlErrorOf } from '../../lab/util/yaml.ts';
 
 const text = z
   .string({ error: ({ input }) => (input === undefined ? 'missing' : 'must be text') })
@@ -33,7 +33,7 @@ export function errataOf(stack: string): readonly Erratum[] {
 export function parseErrata(yaml: string, file: string): readonly Erratum[] {
   const { value, lineOf } = readYaml(yaml, file);
   const parsed = Errata.safeParse(value);
-  if (!parsed.success) throw yamlComplaint(parsed.error.issues[0], lineOf, () => Object.keys(shape));
+  if (!parsed.success) throw yamlErrorOf(parsed.error.issues[0], lineOf, () => Object.keys(shape));
   return Object.entries(parsed.data).flatMap(([section, errata]) =>
     errata.map((erratum) => ({ section, ...erratum })),
   );

@@ -8,7 +8,7 @@ import { phase } from '../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../lab/stack/settings.ts';
 import type { ClusterModel, Manager, ServiceModel, Volume } from '../model/cluster-model.ts';
 import { addressPart, mountPart, portPart } from '../model/parts.ts';
-import { slowestResyncMib } from '../parts/cluster/drbd.ts';
+import { drbdDefaultResyncMib } from '../parts/cluster/drbd.ts';
 import { mountDaemon } from '../parts/nfs/service.ts';
 import type { Design } from './design.ts';
 import { foldersOf, type Layout } from './layout.ts';
@@ -69,7 +69,7 @@ function volumesOf({ storage, networks }: Design, settings: Settings): Volume[] 
         dataDisk: backingDisk(minor),
         // ping-timeout is in tenths of a second.
         silenceMs: 1000 * drbd('ping-int', 10) + 100 * drbd('ping-timeout', 5),
-        resyncSeconds: numberSetting(settings, 'drbd.size') / slowestResyncMib,
+        resyncSeconds: numberSetting(settings, 'drbd.size') / drbdDefaultResyncMib,
         lacksVerifyAlg: valueOf(options, 'verify-alg') === undefined,
       })),
     ),

@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { isBelow } from '../../lab/own-cluster/resources.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
 import type { Stored } from '../model/cluster-model.ts';
-import { storedOn } from '../model/replicas.ts';
+import { replicaReader } from '../model/replicas.ts';
 import type { Layout } from './layout.ts';
 import type { Records } from './services/service.ts';
 import { storageHelper } from './shared-disks.ts';
@@ -32,7 +32,8 @@ export function storedRecords(layout: Layout, records: Records): Stored {
     };
     const place =
       mount === undefined ? '$snapshot' : `"$PWD"/${shellQuote(posix.relative(mount.directory, path))}`;
-    return await storedOn(replica, () => records.fromReplica(place, writers))(lab, active, writers, signal);
+    const read = replicaReader(replica, () => records.fromReplica(place, writers));
+    return await read(lab, active, writers, signal);
   };
 }
 

@@ -1,5 +1,5 @@
 import type { Configuration } from '../../lab/own-cluster/cluster.ts';
-import { withSections } from '../../lab/own-cluster/formats/drbd-dialects.ts';
+import { addToEveryResource } from '../../lab/own-cluster/formats/drbd-dialects.ts';
 import {
   isOn,
   statementsOf,
@@ -10,10 +10,10 @@ import {
 } from '../../lab/own-cluster/source.ts';
 import type { SettingLine, TwinFacts } from '../../lab/results/twin-facts.ts';
 import type { Settings } from '../../lab/stack.ts';
-import { addedValues, corosyncSections, drbdSections, sectionOf } from './additions.ts';
+import { addedOptions, corosyncSections, drbdSections, sectionOf } from './additions.ts';
 import { tunablesOf, type Tunable } from './tunables.ts';
 
-/** Returns the tunables whose value differs from the files, each with its new text. */
+/** Returns the tunables (values in the user's files that --set can change) that were changed. `text` is the new value. */
 export function changedTunables(
   configuration: Configuration,
   settings: Settings,
@@ -29,7 +29,7 @@ export function changedTunables(
 }
 
 /** Returns the text of a line before and after the value of an option. */
-function around(line: string, { name, value }: Option): Pick<SettingLine, 'before' | 'after'> | undefined {
+function splitLine(line: string, { name, value }: Option): Pick<SettingLine, 'before' | 'after'> | undefined {
   const [, before, after = ''] =
     new RegExp(`^(.*?${wordPattern(name)}(?:" value)?[\\s:="']+)${wordPattern(value)}(.*)$`, 'i').exec(
       line,
@@ -37,20 +37,20 @@ function around(line: string, { name, value }: Option): Pick<SettingLine, 'befor
   return before === undefined ? undefined : { before, after };
 }
 
-/** Returns a file with the values that settings have changed. Lines keep their numbers, unless an option is added. */
+/** Returns the text of a file, with the changed settings written into it. Lines keep their numbers, unless an option is added. */
 export function tunedText(source: Source, configuration: Configuration, settings: Settings): string {
   const lines = source.text.split('\n');
-  // One script can hold several sources. Each has all line numbers of the script, with empty lines where the other sources are.
+  // Each here-document of a script is a source of its own. Its text is the whole script, with all lines outside the here-document empty.
   const isInSource = ({ at }: Option): boolean => at.file === source.file && lines[at.line - 1] !== '';
-  for (const { written, text } of changedTunables(configuration, settings))
-    for (const option of written.filter(isInSource)) {
-      const parts = around(lines[option.at.line - 1] ?? '', option);
+  for (const { written: optionsInFiles, text } of changedTunables(configuration, settings))
+    for (const option of optionsInFiles.filter(isInSource)) {
+      const parts = splitLine(lines[option.at.line - 1] ?? '', option);
       if (parts === undefined)
         throw new TypeError(`${option.name} is not in line ${option.at.line} of ${source.file}`);
       lines[option.at.line - 1] = parts.before + text + parts.after;
     }
   const text = lines.join('\n');
-  const added = addedValues(configuration, settings);
+  const added = addedOptions(configuration, settings);
   if (source.kind === 'drbd')
     return addedToDrbd({ ...source, text }, configuration, new Map(added), settings);
   if (source.kind === 'corosync') return added.reduce(addedToCorosync, text);
@@ -63,16 +63,16 @@ function addedToDrbd(
   added: Map<string, string>,
   settings: Settings,
 ): string {
-  const written = (name: string) =>
+  const valueInFiles = (name: string) =>
     valueOf(
       drbd?.resources.flatMap(({ options }) => options),
       name,
     );
-  const [filesFence, settingsFence] = [written('fencing'), settings['drbd.fencing']].map(
+  const [hasFencingInFiles, hasFencingSetting] = [valueInFiles('fencing'), settings['drbd.fencing']].map(
     (each = 'dont-care') => each !== 'dont-care',
   );
   // If a setting turns fencing on, add the handlers too; without them, DRBD would block every takeover.
-  if (cib && !filesFence && settingsFence && written('fence-peer') === undefined)
+  if (cib && !hasFencingInFiles && hasFencingSetting && valueInFiles('fence-peer') === undefined)
     for (const name of drbdSections.handlers)
       added.set(`drbd.${name}`, added.get(`drbd.${name}`) ?? `/usr/lib/drbd/crm-${name}.sh`);
   const sections = [...added].flatMap(([setting, value]) => {
@@ -81,7 +81,7 @@ function addedToDrbd(
     return section ? `${section} { ${name} ${section === 'handlers' ? `"${value}"` : value}; }` : [];
   });
   if (sections.length === 0) return source.text;
-  const lines = withSections(statementsOf(source), sections.join(' '));
+  const lines = addToEveryResource(statementsOf(source), sections.join(' '));
   return lines.map(({ text }) => `${text}\n`).join('');
 }
 
@@ -108,7 +108,7 @@ export function settingLines(configuration: Configuration): Record<string, Setti
         const line = configuration.sources.find(({ file }) => file === option.at.file)?.text.split('\n')[
           option.at.line - 1
         ];
-        const parts = around(line?.trim() ?? '', option);
+        const parts = splitLine(line?.trim() ?? '', option);
         return parts === undefined ? [] : [[setting.name, { ...option.at, ...parts }] as const];
       }),
     ),

@@ -9,7 +9,7 @@ export type Locate = (at: Place) => Place;
 const textOf = ({ message, consequence, remedy }: AuditFinding): string =>
   `${message} ${consequence} ${remedy}`;
 
-/** False for stand-ins, which are not the user's problems, and for accepted findings, which GitHub would show even if marked so. */
+/** False for notes about a twin's stand-ins, and for findings that lab.yaml accepts: GitHub would show those even as suppressed. */
 export const isOpen = ({ id, accepted }: AuditFinding): boolean =>
   id !== 'stand-in' && accepted === undefined;
 

@@ -98,7 +98,7 @@ function withoutStandbyMs(stage: Stage, standby: string): number {
 }
 
 /** Describes a window in which the service stays, but writes wait until the active server stops waiting for the lost standby. */
-export function waitsForStandby(
+export function standbyLossOutage(
   stage: Stage,
   standby: string,
 ): Pick<ServiceStays, 'cause' | 'outageMs' | 'outageEnds'> {
@@ -159,7 +159,7 @@ interface TemporaryFault {
 }
 
 /** Injects a fault on the active server for a while, and expects the service to stay there. */
-export async function whileBroken(
+export async function measureDuringFault(
   stage: Stage,
   server: string,
   { fault, forMs, window }: TemporaryFault,
@@ -186,7 +186,7 @@ export async function whileStandbyHangs(
 ): Promise<void> {
   const server = await stage.active();
   const standby = stage.peerOf(server);
-  const outage = waitsForStandby(stage, standby);
+  const outage = standbyLossOutage(stage, standby);
   await stage.baseline(3000);
   await stage.window({ name: 'hang', title: `${standby} ${what}`, from: server, ...outage }, async () => {
     await stage.observe(Math.max(0, forMs - (await stage.inject(fault, standby)).elapsedMs));
@@ -198,7 +198,11 @@ export async function whileStandbyHangs(
 }
 
 /** Breaks every NIC that connects the active server to its clients, and heals them once the other server has taken over. */
-export async function loseClients(stage: Stage, fault: (nic: string) => Fault, what: string): Promise<void> {
+export async function cutOffFromClients(
+  stage: Stage,
+  fault: (nic: string) => Fault,
+  what: string,
+): Promise<void> {
   const victim = await stage.active();
   await stage.baseline(3000);
   const cables = stage.nicsOf(victim, stage.faultTargets().networks.service).map((nic) => fault(nic));

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { diskFull } from '../../lab/faults/disk-full.ts';
 import { waitFor } from '../../lab/util/wait.ts';
-import { onReplica } from '../../provisioners/model/replicas.ts';
+import { runOnReplicaCopy } from '../../provisioners/model/replicas.ts';
 import { lab, restoreLab } from './rig.ts';
 
 const signal = new AbortController().signal;
@@ -36,7 +36,7 @@ describe('a replica whose server died, on a real lab', () => {
   });
 
   const look = async (snapshotMountOptions: string): Promise<string> =>
-    onReplica(
+    runOnReplicaCopy(
       await lab(),
       node,
       { dataImage: image, snapshotMountOptions },

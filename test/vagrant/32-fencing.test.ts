@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { join } from 'node:path';
-import { isFencingServed } from '../../lab/providers/vagrant/fencing/client.ts';
+import { hasFenceServerIfNeeded } from '../../lab/providers/vagrant/fencing/client.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 import { waitFor } from '../../lab/util/wait.ts';
 import { lab, tool, workFolder } from './lab.ts';
@@ -46,13 +46,13 @@ describe('fencing on libvirt', () => {
   });
 
   it('ends when the machines end without lab', async () => {
-    expect(await isFencingServed(directory())).to.equal(true);
+    expect(await hasFenceServerIfNeeded(directory())).to.equal(true);
     for (const node of ['nfs01', 'nfs02', 'sv01', 'sv02'])
       await tool('virsh', ['destroy', `pacemaker-nfs-${node}`]);
     await waitFor(
       'the end of the fence server',
       async () =>
-        (await isFencingServed(directory()))
+        (await hasFenceServerIfNeeded(directory()))
           ? { done: false, state: 'it runs' }
           : { done: true, value: true },
       { timeoutMs: 60_000 },

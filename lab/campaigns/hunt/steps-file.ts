@@ -8,7 +8,7 @@ import { readConfigFile } from '../../util/config-file.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { strictShape } from '../../util/strict-schema.ts';
-import { readYaml, yamlComplaint } from '../../util/yaml.ts';
+import { readYaml, yamlErrorOf } from '../../util/yaml.ts';
 
 const StepsFile = strictShape({
   title: z.string().min(1).optional(),
@@ -20,7 +20,7 @@ export async function readStepsFile(file: string, builtIn: readonly Scenario[]):
   const { value, lineOf } = readYaml((await readConfigFile(file, file)) ?? '', file);
   const parsed = StepsFile.safeParse(value);
   if (!parsed.success)
-    throw yamlComplaint(parsed.error.issues[0], lineOf, (path) =>
+    throw yamlErrorOf(parsed.error.issues[0], lineOf, (path) =>
       Object.keys((path.length === 0 ? StepsFile : OwnStep).shape),
     );
   for (const [n, { do: action, command, mayFail, with: options }] of parsed.data.steps.entries()) {

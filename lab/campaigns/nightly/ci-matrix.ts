@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
 import type { NightCell } from '../../results/night.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
-import { labNameOf, variantOf } from './lab-name.ts';
+import { labNameOf, variantNameOf } from './lab-name.ts';
 import { splitCells, type Shard } from './shard.ts';
 
 /** A shard as a job of a CI system. */
@@ -10,27 +10,27 @@ interface CiJob {
   name: string;
   /** Arguments of `lab nightly`, quoted for a shell. */
   args: string;
-  /** Estimated from the history of this host. */
+  /** How long the job will take, estimated from earlier runs on this host. */
   minutes: number;
   cells: string[];
 }
 
 export function ciJobs(cells: readonly NightCell[], shards: number, moreArgs: readonly string[]): CiJob[] {
-  return splitCells(cells, shards).flatMap((part, i): CiJob[] => {
-    if (part.length === 0) return [];
+  return splitCells(cells, shards).flatMap((shardCells, i): CiJob[] => {
+    if (shardCells.length === 0) return [];
     const shard = { index: i + 1, of: shards };
     const shardText = `${shard.index}/${shards}`;
-    const secondsByLab = new Map(part.map((cell) => [labNameOf(cell), cell.estimate.provisionSeconds]));
+    const secondsByLab = new Map(shardCells.map((cell) => [labNameOf(cell), cell.estimate.provisionSeconds]));
     const seconds =
       [...secondsByLab.values()].reduce((sum, each) => sum + each, 0) +
-      part.reduce((sum, { repeats, estimate }) => sum + repeats * estimate.runSeconds, 0);
+      shardCells.reduce((sum, { repeats, estimate }) => sum + repeats * estimate.runSeconds, 0);
     return [
       {
         shard,
-        name: `${shardText} ${[...new Set(part.map(variantOf))].join(' ')}`,
+        name: `${shardText} ${[...new Set(shardCells.map(variantNameOf))].join(' ')}`,
         args: ['--shard', shardText, ...moreArgs].map(shellQuote).join(' '),
         minutes: Math.ceil(seconds / 60),
-        cells: part.map(({ key }) => key),
+        cells: shardCells.map(({ key }) => key),
       },
     ];
   });

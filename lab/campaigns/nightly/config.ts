@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { z } from 'zod';
 import { Rules } from '../../results/judgement.ts';
 import { UsageError } from '../../util/errors.ts';
-import { readYaml, yamlComplaint, type LineOf, type YamlPath } from '../../util/yaml.ts';
+import { readYaml, yamlErrorOf, type LineOf, type YamlPath } from '../../util/yaml.ts';
 import { durationPattern } from '../../util/duration.ts';
 import { readConfigFile } from '../../util/config-file.ts';
 
@@ -77,14 +77,14 @@ const NightConfig = z.strictObject({
 });
 type NightConfig = z.infer<typeof NightConfig>;
 
-/** The content of nightly.yaml. `lineOf` returns the line of a key for messages. */
-export interface ReadNightConfig {
+/** The content of nightly.yaml. `lineOf` returns the file and line of a key, for error messages. */
+export interface LoadedNightConfig {
   config: NightConfig;
   lineOf: LineOf;
 }
 
 /** The configuration if there is no nightly.yaml: every scenario runs once on every stack. */
-export const defaultNight: ReadNightConfig = { config: NightConfig.parse({}), lineOf: () => nightlyFile };
+export const defaultNight: LoadedNightConfig = { config: NightConfig.parse({}), lineOf: () => nightlyFile };
 
 /**
  * Reads a file of settings for nights.
@@ -95,7 +95,7 @@ export const defaultNight: ReadNightConfig = { config: NightConfig.parse({}), li
 export async function readNightConfig(
   cwd: string,
   named: string | undefined,
-): Promise<ReadNightConfig | undefined> {
+): Promise<LoadedNightConfig | undefined> {
   const file = named ?? nightlyFile;
   const text = await readConfigFile(resolve(cwd, file), file);
   if (text !== undefined) return parseNightConfig(text, file);
@@ -114,10 +114,10 @@ export function checkedUrl(text: string, flag: string): string {
 }
 
 /** @throws UsageError if the text has a mistake; the message names the line */
-export function parseNightConfig(text: string, file: string = nightlyFile): ReadNightConfig {
+export function parseNightConfig(text: string, file: string = nightlyFile): LoadedNightConfig {
   const { value, lineOf } = readYaml(text, file);
   const parsed = NightConfig.safeParse(value);
-  if (!parsed.success) throw yamlComplaint(parsed.error.issues[0], lineOf, allowedKeysAt);
+  if (!parsed.success) throw yamlErrorOf(parsed.error.issues[0], lineOf, allowedKeysAt);
   return { config: parsed.data, lineOf };
 }
 

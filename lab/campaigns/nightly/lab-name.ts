@@ -24,6 +24,6 @@ export function labNameOf({ stack, edition, label }: LabOfCell): string {
 }
 
 /** The key of a cell without its scenario, e.g. `heartbeat-sarge@period+slow`. */
-export function variantOf({ stack, edition, label }: LabOfCell): string {
+export function variantNameOf({ stack, edition, label }: LabOfCell): string {
   return `${stack}${edition === 'current' ? '' : `@${edition}`}${label === null ? '' : `+${label}`}`;
 }

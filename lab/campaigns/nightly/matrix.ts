@@ -1,17 +1,17 @@
 import { allSettingsOf, whyNoLoad } from '../../stack/application-settings.ts';
-import { ensureRunsOn } from '../../stack/arm-support.ts';
-import { ensureAble, unsupported } from '../../stack/provider-support.ts';
+import { ensureRunsOnArch } from '../../stack/arm-support.ts';
+import { ensureProviderSupports, whyUnsupported } from '../../stack/provider-support.ts';
 import { HostError, LabError, UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import { cellKey, type NightCell } from '../../results/night.ts';
 import type { Edition } from '../../stack/plans/plan.ts';
 import type { Provider } from '../../provider.ts';
 import type { Scenario } from '../../scenario.ts';
-import { checkedSettings, leavesOf, resolveSettings } from '../../stack/settings.ts';
+import { checkedSettings, flattenSettings, resolveSettings } from '../../stack/settings.ts';
 import type { Settings, Stack } from '../../stack.ts';
 import type { YamlPath } from '../../util/yaml.ts';
-import type { ReadNightConfig, StackEntry } from './config.ts';
-import { variantOf } from './lab-name.ts';
+import type { LoadedNightConfig, StackEntry } from './config.ts';
+import { variantNameOf } from './lab-name.ts';
 
 /** A cell (one scenario on one stack with one set of settings) before its run time has been estimated. */
 export interface PlannedCell {
@@ -24,7 +24,7 @@ export interface PlannedCell {
 
 export interface Matrix {
   cells: PlannedCell[];
-  /** Combinations that do not apply, and why. With `isUnsupported`, another provider or host could run them. */
+  /** The combinations that are skipped, and why. `isUnsupported` marks those that another provider or host could run. */
   without: { cell: string; why: string; isUnsupported?: true }[];
 }
 
@@ -43,7 +43,7 @@ export interface KnownParts {
   provider: Pick<Provider, 'name' | 'capabilities'>;
 }
 
-/** A stack with an edition and settings, and its place in the file. */
+/** A stack with an edition and settings, and the path of its entry in nightly.yaml (`at`). */
 interface Variant {
   entry: StackEntry;
   stack: Stack;
@@ -56,12 +56,12 @@ interface Variant {
  * Combines stacks and scenarios. A combination that does not apply is skipped, but is an error if the stack's own entry lists the scenario.
  * @throws UsageError with the line of the mistake; HostError if the provider cannot run a stack that the user named
  */
-export function nightMatrix(read: ReadNightConfig, choice: NightChoice, known: KnownParts): Matrix {
-  const { config, lineOf } = read;
-  const variants = chosenVariants(read, choice, known);
-  refuseUnusedSettings(read, choice, variants, chosenVariants(read, {}, known));
+export function nightMatrix(loaded: LoadedNightConfig, choice: NightChoice, known: KnownParts): Matrix {
+  const { config, lineOf } = loaded;
+  const variants = chosenVariants(loaded, choice, known);
+  refuseUnusedSettings(loaded, choice, variants, chosenVariants(loaded, {}, known));
   const scenarioAt = (name: string, where: string): Scenario =>
-    namedAt(where, 'scenario', name, known.scenarios);
+    findByName(where, 'scenario', name, known.scenarios);
   const forAllStacks =
     choice.scenarios?.map((name) => scenarioAt(name, '--scenarios')) ??
     (config.scenarios ?? known.scenarios.map(({ name }) => name)).map((name, i) =>
@@ -72,7 +72,7 @@ export function nightMatrix(read: ReadNightConfig, choice: NightChoice, known: K
   for (const variant of variants) {
     const { entry, stack, edition, label, at } = variant;
     const variantFields = { stack: stack.name, edition, label };
-    const { explicit, settings } = settingsOf(read, choice, variant);
+    const { explicit, settings } = settingsOf(loaded, choice, variant);
     ensureImage(stack, edition, known.provider, lineOf([...at, 'edition']));
     const refusal = refusalOf(known.provider, { stack, edition, settings });
     if (refusal !== undefined) {
@@ -82,19 +82,19 @@ export function nightMatrix(read: ReadNightConfig, choice: NightChoice, known: K
       matrix.without.push({ cell, why: refusal.message, isUnsupported: true });
       continue;
     }
-    const ofEntry = entry.scenarios?.map((name, i) => scenarioAt(name, lineOf([...at, 'scenarios', i])));
+    const inEntry = entry.scenarios?.map((name, i) => scenarioAt(name, lineOf([...at, 'scenarios', i])));
     // If the entry has its own scenarios, the command line chooses among those.
-    const wanted = ofEntry?.filter(({ name }) => choice.scenarios?.includes(name) ?? true) ?? forAllStacks;
+    const wanted = inEntry?.filter(({ name }) => choice.scenarios?.includes(name) ?? true) ?? forAllStacks;
     const repeats = choice.repeats ?? entry.repeats ?? config.repeats;
     for (const scenario of new Set(wanted)) {
       const { name } = scenario;
       const key = cellKey({ ...variantFields, scenario: name });
-      const providerLacks = unsupported(known.provider, scenario.needs);
+      const providerLacks = whyUnsupported(known.provider, scenario.needs);
       const why =
         providerLacks ?? whyNoLoad(stack, settings) ?? scenario.unsuited?.({ stack, edition, settings });
-      if (why !== undefined && ofEntry !== undefined)
+      if (why !== undefined && inEntry !== undefined)
         throw new UsageError(
-          `${lineOf([...at, 'scenarios', ofEntry.indexOf(scenario)])}: ${name} does not apply to ${variantOf(variantFields)}: ${why}`,
+          `${lineOf([...at, 'scenarios', inEntry.indexOf(scenario)])}: ${name} does not apply to ${variantNameOf(variantFields)}: ${why}`,
           'remove it here, or list it under the top-level `scenarios:`, where combinations that do not apply are skipped',
         );
       const cell = { key, ...variantFields, scenario: name, settings: explicit, repeats };
@@ -106,7 +106,7 @@ export function nightMatrix(read: ReadNightConfig, choice: NightChoice, known: K
 }
 
 /** Finds a stack or a scenario. @throws UsageError that begins with `where` and suggests similar names */
-function namedAt<T extends { name: string }>(
+function findByName<T extends { name: string }>(
   where: string,
   kind: string,
   name: string,
@@ -118,9 +118,9 @@ function namedAt<T extends { name: string }>(
   throw new UsageError(`${where}: unknown ${kind} ${inQuotes(name)}`, didYouMean(name, names));
 }
 
-/** Returns the chosen stacks. A stack that is not listed in the file has no entry, so only the top-level settings and --set apply to it. */
+/** Returns the chosen stacks. If --stacks names one that the file does not list, only the top-level settings and --set apply to it. */
 function chosenVariants(
-  { config, lineOf }: ReadNightConfig,
+  { config, lineOf }: LoadedNightConfig,
   choice: NightChoice,
   known: KnownParts,
 ): Variant[] {
@@ -128,11 +128,11 @@ function chosenVariants(
   const variants = (config.stacks ?? names).map((given, i): Variant => {
     const entry = typeof given === 'string' ? { stack: given } : given;
     const at = ['stacks', i];
-    const stack = namedAt(lineOf([...at, 'stack']), 'stack', entry.stack, known.stacks);
+    const stack = findByName(lineOf([...at, 'stack']), 'stack', entry.stack, known.stacks);
     return { entry, stack, edition: entry.edition ?? 'current', label: entry.label ?? null, at };
   });
   const nameOf = ({ stack, edition, label }: Variant): string =>
-    variantOf({ stack: stack.name, edition, label });
+    variantNameOf({ stack: stack.name, edition, label });
   for (const [i, variant] of variants.entries()) {
     const { stack, edition, at } = variant;
     if (!stack.editions.includes(edition))
@@ -161,9 +161,9 @@ function chosenVariants(
   });
 }
 
-/** @throws UsageError for a setting that no chosen stack has. A setting in the file may also be for a stack that --stacks leaves out. */
+/** @throws UsageError for a setting that no chosen stack has. In nightly.yaml, it is enough that a stack of that file has it. */
 function refuseUnusedSettings(
-  { config, lineOf }: ReadNightConfig,
+  { config, lineOf }: LoadedNightConfig,
   choice: NightChoice,
   chosen: readonly Variant[],
   inFile: readonly Variant[],
@@ -172,7 +172,7 @@ function refuseUnusedSettings(
     ...new Set(variants.flatMap(({ stack }) => allSettingsOf(stack).map(({ name }) => name))),
   ];
   const given = [
-    ...leavesOf(config.settings ?? {}).map(({ path }) => ({
+    ...flattenSettings(config.settings ?? {}).map(({ path }) => ({
       name: path.join('.'),
       where: lineOf(['settings', ...path]),
       known: namesIn([...chosen, ...inFile]),
@@ -189,7 +189,7 @@ function refuseUnusedSettings(
 
 /** Merges the top-level settings, the settings of the stack's entry and those from the command line. Later ones override earlier ones. */
 function settingsOf(
-  { config, lineOf }: ReadNightConfig,
+  { config, lineOf }: LoadedNightConfig,
   choice: NightChoice,
   { entry, stack, edition, at }: Variant,
 ): { explicit: NightCell['settings']; settings: Settings } {
@@ -245,8 +245,8 @@ function refusalOf(
   cluster: { stack: Stack; edition: Edition; settings: Settings },
 ): HostError | undefined {
   try {
-    ensureAble(provider, cluster.stack, cluster.settings);
-    if (provider.name !== 'qemu') ensureRunsOn(process.arch, cluster);
+    ensureProviderSupports(provider, cluster.stack, cluster.settings);
+    if (provider.name !== 'qemu') ensureRunsOnArch(process.arch, cluster);
     return undefined;
   } catch (error) {
     if (error instanceof HostError) return error;

@@ -6,7 +6,7 @@ import { hostClassOf, isVirtual as isVirtualHost } from '../../results/host-clas
 import { isRunOf, sameSettings, type NightCell } from '../../results/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 import { durationsIn, type Durations } from '../../util/durations.ts';
-import { hostRoom, jobsFor, type HostRoom } from '../workers/room.ts';
+import { freeOnHost, jobsThatFit, type HostRoom } from '../workers/room.ts';
 import { estimateOf, timesFrom, type TimesKnown } from './estimate.ts';
 import { labNameOf } from './lab-name.ts';
 import type { KnownParts, PlannedCell } from './matrix.ts';
@@ -88,9 +88,9 @@ export async function planNight(
     estimate: estimateOf({ ...cell, all: settings }, known),
   }));
   const byKey = new Map(planned.map((each) => [each.cell.key, each]));
-  const host = await hostRoom({ cache, labs: home }, expected.accelerator);
+  const host = await freeOnHost({ cache, labs: home }, expected.accelerator);
   const clusters = planned.map(({ cell, stack, settings }) => stack.topology(cell.edition, settings));
-  const room = jobsFor(jobs, host, clusters);
+  const room = jobsThatFit(jobs, host, clusters);
   if (room.note !== undefined) note(room.note);
   const tasks = tasksInOrder(cells, (cell) => pastOf(byKey.get(cell.key), own));
   const canCopy = provider.copyOptions !== undefined;

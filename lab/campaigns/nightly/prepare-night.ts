@@ -9,7 +9,7 @@ import { openStore } from '../../results/store/open-store.ts';
 import { named } from '../../util/did-you-mean.ts';
 import { HostError, UsageError } from '../../util/errors.ts';
 import { idTime } from '../../util/id-time.ts';
-import type { ReadNightConfig } from './config.ts';
+import type { LoadedNightConfig } from './config.ts';
 import { nightMatrix, type Matrix, type NightChoice, type PlannedCell } from './matrix.ts';
 import { planNight, type NightHost, type NightPlan } from './plan-night.ts';
 import { withFoundRuns, type FoundRun } from './outcome.ts';
@@ -26,7 +26,7 @@ export interface PreparedNight {
 }
 
 export interface NewNight {
-  read: ReadNightConfig;
+  read: LoadedNightConfig;
   choice: NightChoice;
   shard: Shard | null;
   /** Undefined if not set. */

@@ -24,7 +24,7 @@ export interface PoolOptions {
   home: string;
   /** The entry point of a worker process: the source file that calls `work` of worker.ts. */
   program: URL;
-  sourceOf: (scenario: Scenario) => ScenarioSource;
+  nameAndFileOf: (scenario: Scenario) => ScenarioSource;
   /** If true, the first run on a cluster uses the cluster's usual folder, so that its snapshot remains for later commands. */
   keepsClusters: boolean;
 }
@@ -37,7 +37,7 @@ interface PooledCluster {
   building?: Promise<void> | undefined;
 }
 
-export async function openPool({ home, program, sourceOf, keepsClusters }: PoolOptions): Promise<Pool> {
+export async function openPool({ home, program, nameAndFileOf, keepsClusters }: PoolOptions): Promise<Pool> {
   const { folder, close } = await openPoolFolder(home);
   const clusters = new Map<string, PooledCluster>();
   const running = new Set<Promise<unknown>>();
@@ -57,7 +57,7 @@ export async function openPool({ home, program, sourceOf, keepsClusters }: PoolO
       spec: { ...rest, ...place, stack: stack.name },
       twin: stack.twin?.(spec.settings),
       provider: provider.copyOptions ?? {},
-      scenario: sourceOf(scenario),
+      scenario: nameAndFileOf(scenario),
       options,
       pool: folder,
       shared: cluster.shared,

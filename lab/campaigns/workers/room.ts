@@ -16,7 +16,7 @@ export interface HostRoom {
 }
 
 /** @param accelerator its name as stored in records, e.g. `tcg` or `virtual` */
-export async function hostRoom(
+export async function freeOnHost(
   folders: { cache: string; labs: string },
   accelerator: string,
 ): Promise<HostRoom> {
@@ -48,7 +48,7 @@ const coresEach = { emulated: 0.5, virtualised: 0.25 };
  * run fits is checked when it starts.
  * @param asked the number that the user asked for; if undefined, enough runs to keep the free cores busy
  */
-export function jobsFor(
+export function jobsThatFit(
   asked: number | undefined,
   host: HostRoom,
   clusters: readonly Pick<Topology, 'nodes'>[],

@@ -24,7 +24,7 @@ import {
   writeReports,
 } from '../hunts/hunt-folder.ts';
 import { runHunt, type HuntRig } from '../hunts/run-hunt.ts';
-import { isRunning, readyHost } from '../labs/ready-host.ts';
+import { isRunning, prepareHost } from '../labs/ready-host.ts';
 import { labRequest } from '../labs/request.ts';
 import {
   choiceOf,
@@ -163,7 +163,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           `hunting on ${spec.stack.name} with seed ${hunt.seed}, in virtual time so that findings repeat`,
         );
       const progress = progressOf(context, options);
-      await readyHost(context, spec, progress);
+      await prepareHost(context, spec, progress);
       if (known === undefined) hunt.suspects = suspectsOf(await findingsOn(spec, context));
       const lock = await holdLock(join(folder, 'lock'), 'hunting', { what: folder });
       await saveHunt(folder, hunt);

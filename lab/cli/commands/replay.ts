@@ -8,7 +8,7 @@ import { runUntil } from '../../run/run-once.ts';
 import { HostError, UsageError } from '../../util/errors.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { aboutKept } from '../labs/kept-cluster.ts';
-import { readyHost } from '../labs/ready-host.ts';
+import { prepareHost } from '../labs/ready-host.ts';
 import { outOption } from '../options.ts';
 import { printResult, tell } from '../output.ts';
 import { momentOf } from '../results/moments.ts';
@@ -19,7 +19,7 @@ import { withProgress } from '../terminal/progress.ts';
 import { imageId } from '../../providers/qemu/image.ts';
 import { keptHardware, VirtualHardware } from '../../providers/qemu/virtual-time/hardware.ts';
 import type { Repeat } from '../../run/fault-delay.ts';
-import { labDirectory, labsHome, readDescription } from '../../run/lab-folder.ts';
+import { labDirectory, labsHome, readLabJson } from '../../run/lab-folder.ts';
 import type { Scenario } from '../../scenario.ts';
 import { platformOf } from '../../stack/application-settings.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
@@ -113,7 +113,7 @@ async function replayOf(
     );
   const name = options.name ?? record.lab?.name ?? stack;
   const home = labsHome(context.cwd);
-  const known = await readDescription(labDirectory(home, name));
+  const known = await readLabJson(labDirectory(home, name));
   const isOwn = !stacks.some((each) => each.name === stack);
   if (isOwn && known?.stack !== stack)
     throw new UsageError(
@@ -194,7 +194,7 @@ async function replayUntil(
   untilMs: number,
 ): Promise<void> {
   const hasStopped = await withProgress(context, options, async (progress) => {
-    await readyHost(context, spec, progress);
+    await prepareHost(context, spec, progress);
     return await progress.step(`${scenario.name} until ${moment(untilMs)}`, (inner) =>
       runUntil(spec, scenario, untilMs, {
         outDirectory: resolve(context.cwd, options.out),

@@ -5,7 +5,7 @@ import { durationsOf } from '../../campaigns/nightly/plan-night.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { runUnattended } from '../../run/run-once.ts';
 import type { LabSpec } from '../../run/spec.ts';
-import { ensureAble } from '../../stack/provider-support.ts';
+import { ensureProviderSupports } from '../../stack/provider-support.ts';
 import { axesOf, cellsOf, type Cell } from '../../stack/settings-grid.ts';
 import { earlierRuns } from '../../results/store/earlier-runs.ts';
 import { openStore } from '../../results/store/open-store.ts';
@@ -34,7 +34,7 @@ import {
 import { printResult, tell } from '../output.ts';
 import { exitCodeOf } from '../results/print-run.ts';
 import { withProgress } from '../terminal/progress.ts';
-import { readyHost } from '../labs/ready-host.ts';
+import { prepareHost } from '../labs/ready-host.ts';
 import { labRequest, type Asked } from '../labs/request.ts';
 import { scenarioFrom, ensureSuited } from '../load/own-scenario.ts';
 import { stackFrom } from '../load/own-stack.ts';
@@ -82,7 +82,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const spec = await sweepSpec(context, options, { ...options, stack });
       const cells = cellsOf(spec.stack, spec.edition, spec.settings, axesOf(spec.stack, options.set ?? []));
       for (const { settings } of cells) ensureSuited(scenario, { ...spec, settings });
-      for (const { settings } of cells) ensureAble(spec.provider, spec.stack, settings);
+      for (const { settings } of cells) ensureProviderSupports(spec.provider, spec.stack, settings);
       await ensureNameIsFree(spec);
 
       const results = resolve(context.cwd, options.out);
@@ -127,7 +127,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       try {
         await withProgress(context, options, async (progress) => {
           const view = progressOfRuns(context, options, { runs, jobs }, progress);
-          await readyHost(context, spec, progress);
+          await prepareHost(context, spec, progress);
           await openStore(folder).makeReady();
           const place = { home: spec.home, inWorkers: jobs > 1, keepsClusters: false, view };
           const isKept = await withRunner(context, place, (runner) =>

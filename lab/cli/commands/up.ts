@@ -2,7 +2,7 @@ import { up } from '../../run/run.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { editionOption, oneStack, sameStackOption, setOption, stackArgument } from '../options.ts';
 import { healthLines, tell, printResult } from '../output.ts';
-import { readyHost } from '../labs/ready-host.ts';
+import { prepareHost } from '../labs/ready-host.ts';
 import { labRequest } from '../labs/request.ts';
 import { checkOwn } from '../load/check-own.ts';
 import { withProgress } from '../terminal/progress.ts';
@@ -42,7 +42,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const { spec, provider } = await labRequest(context, options, { ...options, stack });
       const { lab, how, seconds, health } = await withProgress(context, options, async (progress) => {
         if (options.quiet !== true) tell(context, `provider: ${spec.provider.name} (${provider.why})`);
-        await readyHost(context, spec, progress);
+        await prepareHost(context, spec, progress);
         return await up(spec, progress, context.signal, { fresh: options.fresh === true });
       });
       const nodes = lab.topology.nodes.map((node) => node.name);

@@ -1,6 +1,6 @@
 import { join, resolve } from 'node:path';
 import { vagrantFolder, vagrantfile } from '../../../Vagrantfile.ts';
-import { ensureAble } from '../../stack/provider-support.ts';
+import { ensureProviderSupports } from '../../stack/provider-support.ts';
 import { parseBox, type Box } from '../../machines/platforms/box.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
@@ -116,7 +116,7 @@ function filesOf(
   oneFile: boolean,
 ): VagrantFolderFile[] {
   const { provider } = request;
-  ensureAble({ name: provider, capabilities: providerCapabilities[provider] }, stack, settings);
+  ensureProviderSupports({ name: provider, capabilities: providerCapabilities[provider] }, stack, settings);
   if (standalone === undefined)
     return oneFile ? [{ path: 'Vagrantfile', text: vagrantfile(request) }] : vagrantFolder(request);
   return standaloneFolder(request, {

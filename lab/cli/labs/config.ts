@@ -6,7 +6,7 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import { PackageSource } from '../../machines/platforms/package-source.ts';
 import { VirtualHardware } from '../../providers/qemu/virtual-time/hardware.ts';
-import { readYaml, yamlComplaint, type LineOf, type YamlPath } from '../../util/yaml.ts';
+import { readYaml, yamlErrorOf, type LineOf, type YamlPath } from '../../util/yaml.ts';
 import { platforms, type ProviderOptions } from '../registry.ts';
 import { isPath } from '../load/own-file.ts';
 import { TwinOptions } from '../../own-cluster/twin-options.ts';
@@ -70,7 +70,7 @@ export async function readConfig(cwd: string): Promise<LabConfig> {
 export function parseConfig(text: string): LabConfig {
   const { value, lineOf } = readYaml(text, configFile);
   const parsed = Config.safeParse(value);
-  if (!parsed.success) throw yamlComplaint(parsed.error.issues[0], lineOf, keysAt);
+  if (!parsed.success) throw yamlErrorOf(parsed.error.issues[0], lineOf, keysAt);
   const { boxes, ...rest } = parsed.data;
   return { ...rest, ...(boxes === undefined ? {} : { boxes: parsedBoxes(boxes, lineOf) }), lineOf };
 }

@@ -3,7 +3,7 @@ import { readdir, readFile, rm } from 'node:fs/promises';
 import { join, dirname, isAbsolute } from 'node:path';
 import { createHash } from 'node:crypto';
 import { LabError } from '../../util/errors.ts';
-import { labDirectory, readDescription, readLabs, labsHome, type KnownLab } from '../../run/lab-folder.ts';
+import { labDirectory, readLabJson, readLabs, labsHome, type KnownLab } from '../../run/lab-folder.ts';
 import type { ProviderName } from '../../provider.ts';
 import { runsOnQemu } from '../../providers/qemu/running.ts';
 import { stateFolder } from '../../machines/host/folders.ts';
@@ -39,7 +39,7 @@ export async function isRunning(
 /** Returns the provider of a lab's machines, even if the lab is only half built; undefined if its folder has no machines. */
 export async function providerOfLab(home: string, name: string): Promise<ProviderName | undefined> {
   const directory = labDirectory(home, name);
-  const description = await readDescription(directory);
+  const description = await readLabJson(directory);
   if (description !== undefined) return description.provider;
   if (existsSync(join(directory, 'machines.json'))) return 'qemu';
   const machines = join(directory, '.vagrant', 'machines');

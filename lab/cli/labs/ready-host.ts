@@ -18,8 +18,8 @@ import { labsHome } from '../../run/lab-folder.ts';
 import type { Progress } from '../../util/progress.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import type { CliContext } from '../program.ts';
-import { ensureRunsOn } from '../../stack/arm-support.ts';
-import { ensureAble } from '../../stack/provider-support.ts';
+import { ensureRunsOnArch } from '../../stack/arm-support.ts';
+import { ensureProviderSupports } from '../../stack/provider-support.ts';
 import { readClientFiles } from '../../run/writers/client-files.ts';
 import { standInText } from '../../results/twin-facts.ts';
 
@@ -27,7 +27,7 @@ import { standInText } from '../../results/twin-facts.ts';
  * Checks that this host has the programs, memory and disk space for the lab, and installs missing programs if possible.
  * @throws HostError if the provider cannot run this lab, or with a list of everything that is still missing
  */
-export async function readyHost(context: CliContext, spec: LabSpec, progress: Progress): Promise<void> {
+export async function prepareHost(context: CliContext, spec: LabSpec, progress: Progress): Promise<void> {
   ensurePossible(spec);
   await readClientFiles(spec.settings, context.cwd);
   await rememberHome(context, spec.home);
@@ -43,14 +43,14 @@ function ensurePossible(spec: LabSpec): void {
   const { provider, stack, edition, settings } = spec;
   if (provider.name !== 'virtualbox' && process.platform !== 'linux')
     throw new HostError(`provider ${provider.name} needs Linux`, 'use --provider virtualbox');
-  ensureAble(provider, stack, settings);
+  ensureProviderSupports(provider, stack, settings);
   const cards = Math.max(...stack.topology(edition, settings).nodes.map(({ nics }) => nics.length));
   if (provider.name === 'virtualbox' && cards > 7)
     throw new HostError(
       `${stack.name} needs ${cards} network cards in a machine, but VirtualBox has room for 7`,
       'use another provider, or fewer networks',
     );
-  if (provider.name !== 'qemu') ensureRunsOn(process.arch, spec);
+  if (provider.name !== 'qemu') ensureRunsOnArch(process.arch, spec);
   else if (process.arch !== 'x64')
     throw new HostError(`provider qemu needs an x86-64 host, not ${process.arch}`, 'use --provider libvirt');
   else if (stack.platform(edition).image === undefined)

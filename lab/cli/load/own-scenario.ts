@@ -95,7 +95,7 @@ export async function loadScenario(
 }
 
 /** Returns the name and file with which a worker loads the same scenario. */
-export function sourceOf(scenario: Scenario): ScenarioSource {
+export function nameAndFileOf(scenario: Scenario): ScenarioSource {
   const file = scenarioFiles.get(scenario);
   return { name: scenario.name, ...(file && { file }) };
 }

@@ -1,5 +1,5 @@
 import { statSync } from 'node:fs';
-import { leavesOf } from '../../stack/settings.ts';
+import { flattenSettings } from '../../stack/settings.ts';
 import { UsageError } from '../../util/errors.ts';
 
 /**
@@ -22,6 +22,6 @@ export function ensureTrusted(namedIn: string, path: string, hint: string): void
  * @param settings the raw `settings` value of the YAML file
  */
 export function ensureFilesTrusted(namedIn: string, settings: unknown): void {
-  if (leavesOf(settings).some(({ path }) => path.join('.') === 'client.files'))
+  if (flattenSettings(settings).some(({ path }) => path.join('.') === 'client.files'))
     ensureTrusted(namedIn, 'client.files', 'if you trust it, make the file your own');
 }

@@ -10,7 +10,7 @@ import type { OutputStream } from '../program.ts';
 import { openScreen, type Row } from '../terminal/screen.ts';
 import { flatSteps } from '../terminal/progress.ts';
 import { painter } from '../output.ts';
-import { variantOf } from '../../campaigns/nightly/lab-name.ts';
+import { variantNameOf } from '../../campaigns/nightly/lab-name.ts';
 
 type RepeatState =
   'pending' | 'measured' | 'running' | 'pass' | 'fail' | 'unknown' | 'infrastructure' | 'left-out';
@@ -175,9 +175,9 @@ export function matrixLines(
   width: number,
 ): string[] {
   const scenarios = [...new Set(cells.map(({ scenario }) => scenario))];
-  const rows = [...new Set(cells.map(variantOf))];
+  const rows = [...new Set(cells.map(variantNameOf))];
   const text = (row: string, scenario: string): string => {
-    const cell = cells.find((each) => variantOf(each) === row && each.scenario === scenario);
+    const cell = cells.find((each) => variantNameOf(each) === row && each.scenario === scenario);
     return cell === undefined ? '' : cellText(statesOf(cell));
   };
   const nameWidth = Math.max(...rows.map((row) => row.length));

@@ -102,7 +102,7 @@ export function isNoRun(path: string): boolean {
   );
 }
 
-/** Judges a record with the checks of this release. If its scenario is not built in, only the general checks are repeated. */
+/** Judges a record with today's checks. For a user's own scenario, redoes only the stall's budget and the checks that judge every run. */
 export function judgedAgain(record: RunRecord): RunRecord {
   return judgeRun(withProvenPhases(record), scenarios.find(({ name }) => name === record.scenario)?.checks);
 }

@@ -3,12 +3,12 @@ import type { RunRecord } from '../../results/record.ts';
 import { down } from '../../run/run.ts';
 import { earlierRuns } from '../../results/store/earlier-runs.ts';
 import type { Scenario } from '../../scenario.ts';
-import { unsupported } from '../../stack/provider-support.ts';
+import { whyUnsupported } from '../../stack/provider-support.ts';
 import { HostError } from '../../util/errors.ts';
 import { sideBySide } from '../../campaigns/workers/side-by-side.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { aboutKept, isWorthKeeping } from '../labs/kept-cluster.ts';
-import { isRunning, readyHost } from '../labs/ready-host.ts';
+import { isRunning, prepareHost } from '../labs/ready-host.ts';
 import { tell } from '../output.ts';
 import type { Batch } from '../results/failed-runs.ts';
 import { present } from '../results/print-run.ts';
@@ -52,9 +52,9 @@ export async function runBatch(
   const failed: RunRecord[] = [];
   try {
     if (options.quiet !== true) note(`provider: ${spec.provider.name} (${provider.why})`);
-    const noCapture = options.pcap && unsupported(spec.provider, ['fabric']);
+    const noCapture = options.pcap && whyUnsupported(spec.provider, ['fabric']);
     if (noCapture) throw new HostError(noCapture, 'omit --pcap, or use --provider qemu');
-    await readyHost(context, spec, progress);
+    await prepareHost(context, spec, progress);
     takeDown = !options.keep && !(await isRunning(spec));
     const isTemporary = takeDown && options.keepFailed !== true;
     const jobs = await jobsOf(context, options, spec, tasks.length);

@@ -1,7 +1,7 @@
 import { work } from '../../campaigns/workers/worker.ts';
 import { HostError } from '../../util/errors.ts';
 import { scenarioNamed } from '../registry.ts';
-import { loadScenario, sourceOf } from '../load/own-scenario.ts';
+import { loadScenario, nameAndFileOf } from '../load/own-scenario.ts';
 import { stackFrom } from '../load/own-stack.ts';
 
 // A worker of `--jobs`. It loads the user's own files again, and refuses them if they have changed since the command started.
@@ -12,8 +12,8 @@ await work(async ({ spec, twin: twinFacts, scenario: { name, file } }, signal) =
   const [planHashNow, planHashAtStart] = [ownStack?.plan, spec.ownStack?.plan];
   if (planHashNow !== planHashAtStart) throw changedFileError(ownStack?.file);
   const scenario = file === undefined ? scenarioNamed(name) : await loadScenario(file.path);
-  if (sourceOf(scenario).file?.changedMs !== file?.changedMs) throw changedFileError(file?.path);
-  // The command has already audited the files of a twin. Its facts include the findings, so use them rather than audit again.
+  if (nameAndFileOf(scenario).file?.changedMs !== file?.changedMs) throw changedFileError(file?.path);
+  // The command has already audited the files of a twin. `twinFacts` has those findings, so the worker does not audit again.
   return { stack: { ...stack, ...(twinFacts && { twin: () => twinFacts }) }, scenario };
 });
 process.exit();

@@ -1,14 +1,14 @@
 import { cacheFolder } from '../../machines/host/folders.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import type { Pool, PoolOptions } from '../../campaigns/workers/pool.ts';
-import { hostRoom, jobsFor, reducedJobs, type Jobs } from '../../campaigns/workers/room.ts';
+import { freeOnHost, jobsThatFit, reducedJobs, type Jobs } from '../../campaigns/workers/room.ts';
 import type { CliContext } from '../program.ts';
 import { tell } from '../output.ts';
-import { sourceOf } from '../load/own-scenario.ts';
+import { nameAndFileOf } from '../load/own-scenario.ts';
 import { runOnce, type RunHost } from '../../run/run-once.ts';
 import { down } from '../../run/run.ts';
 import type { Progress } from '../../util/progress.ts';
-import { readyHost } from '../labs/ready-host.ts';
+import { prepareHost } from '../labs/ready-host.ts';
 import { writePage } from '../results/print-run.ts';
 import type { DrawnProgress } from '../terminal/progress.ts';
 
@@ -22,7 +22,7 @@ export interface Runner extends RunHost {
 interface RunnerOptions extends Pick<PoolOptions, 'home' | 'keepsClusters'> {
   /** Gives each run a process and a copy of the cluster, so that several can happen at a time. */
   inWorkers: boolean;
-  /** Shows the runs; it is ended when the work ends. */
+  /** The progress display of the runs. `withRunner` ends it. */
   view?: DrawnProgress;
 }
 
@@ -36,10 +36,10 @@ export async function withRunner<T>(
   try {
     if (inWorkers) {
       const { openPool } = await import('../../campaigns/workers/pool.ts');
-      pool = await openPool({ ...poolOptions, program: new URL('main.ts', import.meta.url), sourceOf });
+      pool = await openPool({ ...poolOptions, program: new URL('main.ts', import.meta.url), nameAndFileOf });
     }
     return await work({
-      ready: (spec, progress) => readyHost(context, spec, progress),
+      ready: (spec, progress) => prepareHost(context, spec, progress),
       run: pool?.run ?? runOnce,
       writePage,
       remove: (spec, progress) =>
@@ -66,12 +66,12 @@ export async function jobsOf(
 ): Promise<number> {
   if (runs === 1 || asked.jobs === 1) return 1;
   const jobs = asked.jobs && Math.min(asked.jobs, runs);
-  const { count, note } = await jobsThatFit(context, { ...asked, jobs }, spec);
+  const { count, note } = await possibleJobs(context, { ...asked, jobs }, spec);
   if (note !== undefined) tell(context, note);
   return Math.min(count, runs);
 }
 
-async function jobsThatFit(
+async function possibleJobs(
   context: CliContext,
   { jobs, keep, keepFailed }: JobOptions,
   spec: LabSpec,
@@ -85,6 +85,6 @@ async function jobsThatFit(
   const { expectedAccelerator } = await import('../../providers/qemu/choose-accelerator.ts');
   const providerOptions = { ...provider.copyOptions, home: labsFolder };
   const accelerator = await expectedAccelerator(providerOptions, { name, topology });
-  const freeResources = await hostRoom({ cache: cacheFolder(context.env), labs: labsFolder }, accelerator);
-  return jobsFor(jobs, freeResources, [topology]);
+  const freeResources = await freeOnHost({ cache: cacheFolder(context.env), labs: labsFolder }, accelerator);
+  return jobsThatFit(jobs, freeResources, [topology]);
 }

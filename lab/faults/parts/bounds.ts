@@ -1,4 +1,4 @@
-export interface FaultBounds {
+export interface FaultTimeLimits {
   /** Time after which the fault heals itself, even if `lab` was killed. */
   ttlMs?: number;
   /** How long to wait for evidence that the fault took effect. */

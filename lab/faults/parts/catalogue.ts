@@ -100,7 +100,7 @@ export const namedFaults: readonly NamedFault[] = [
     'drop network traffic; the link stays up',
     'active rules; number of dropped frames',
     between,
-    (values, place, bounds) => partition(betweenOf(values, place), bounds),
+    (values, place, limits) => partition(betweenOf(values, place), limits),
   ),
   faultOf(
     'delay',
@@ -113,22 +113,22 @@ export const namedFaults: readonly NamedFault[] = [
         .describe('random variation, plus or minus milliseconds (default: 0)'),
       ...between,
     },
-    (values, place, bounds) =>
-      delayed(betweenOf(values, place), { delayMs: values.ms, jitterMs: values.jitter }, bounds),
+    (values, place, limits) =>
+      delayed(betweenOf(values, place), { delayMs: values.ms, jitterMs: values.jitter }, limits),
   ),
   faultOf(
     'loss',
     'drop some of the network traffic',
     'active rules; number of frames that they changed',
     { percent: amount(0.1, 100).describe('share of the frames to drop'), ...between },
-    (values, place, bounds) => lossy(betweenOf(values, place), values.percent / 100, bounds),
+    (values, place, limits) => lossy(betweenOf(values, place), values.percent / 100, limits),
   ),
   faultOf(
     'rate',
     'limit the network bandwidth',
     'active rules; number of frames that they changed',
     { kbit: amount(1, 10_000_000).describe('kilobits per second'), ...between },
-    (values, place, bounds) => throttled(betweenOf(values, place), values.kbit * 125, bounds),
+    (values, place, limits) => throttled(betweenOf(values, place), values.kbit * 125, limits),
   ),
   faultOf(
     'port-cut',
@@ -140,7 +140,7 @@ export const namedFaults: readonly NamedFault[] = [
         .optional()
         .describe('port number (default: the replication port)'),
     },
-    ({ port }, { targets }, bounds) => portCut(port ?? targets.replication.tcpPort, bounds),
+    ({ port }, { targets }, limits) => portCut(port ?? targets.replication.tcpPort, limits),
   ),
   faultOf(
     'large-frames',
@@ -153,11 +153,11 @@ export const namedFaults: readonly NamedFault[] = [
         .describe('largest packet that passes (default: 1000)'),
       network: z.string().optional().describe('network (default: that of the replication)'),
     },
-    ({ bytes, network }, { targets, topology }, bounds) =>
+    ({ bytes, network }, { targets, topology }, limits) =>
       largeFrames(
         named('network', network ?? targets.networks.replication, topology.networks).cidr,
         bytes,
-        bounds,
+        limits,
       ),
   ),
   faultOf(
@@ -165,14 +165,14 @@ export const namedFaults: readonly NamedFault[] = [
     'take a network interface down inside the node, like ifdown',
     'the state of the interface',
     nic,
-    (values, place, bounds) => interfaceDown(nicOf(values, place), bounds),
+    (values, place, limits) => interfaceDown(nicOf(values, place), limits),
   ),
   faultOf(
     'stop-service',
     'stop a service cleanly',
     'state in systemd',
     { service: unitName.optional().describe('systemd unit (default: the cluster manager)') },
-    ({ service }, { targets }, bounds) => stopService(service ?? targets.clusterService, bounds),
+    ({ service }, { targets }, limits) => stopService(service ?? targets.clusterService, limits),
   ),
   faultOf(
     'kill-daemon',
@@ -187,7 +187,7 @@ export const namedFaults: readonly NamedFault[] = [
         .default('KILL')
         .describe('KILL ends the processes, STOP freezes them (default: KILL)'),
     },
-    ({ daemon, signal }, { targets }, bounds) =>
+    ({ daemon, signal }, { targets }, limits) =>
       killDaemon(
         named(
           'daemon',
@@ -195,7 +195,7 @@ export const namedFaults: readonly NamedFault[] = [
           targets.daemons.map((each) => ({ ...each, name: each.process })),
         ),
         signal,
-        bounds,
+        limits,
       ),
   ),
   faultOf(
@@ -203,38 +203,38 @@ export const namedFaults: readonly NamedFault[] = [
     'return I/O errors from the replicated disk',
     'a direct read fails with EIO',
     disk,
-    (values, place, bounds) => diskError(diskOf(values, place), bounds),
+    (values, place, limits) => diskError(diskOf(values, place), limits),
   ),
   faultOf(
     'disk-stall',
     'make the replicated disk hang',
     'a direct read gets no answer for 2 s',
     disk,
-    (values, place, bounds) => diskStall(diskOf(values, place), bounds),
+    (values, place, limits) => diskStall(diskOf(values, place), limits),
   ),
-  faultOf('disk-full', 'fill a file system', 'a write fails with ENOSPC', mount, (values, place, bounds) =>
-    diskFull(mountOf(values, place), bounds),
+  faultOf('disk-full', 'fill a file system', 'a write fails with ENOSPC', mount, (values, place, limits) =>
+    diskFull(mountOf(values, place), limits),
   ),
   faultOf(
     'slow-disk',
     'make every request to the replicated disk take longer',
     'the time of a direct read',
     { ...disk, ms: amount(5, 15_000).default(200).describe('milliseconds for each request (default: 200)') },
-    (values, place, bounds) => slowDisk(diskOf(values, place), values.ms, bounds),
+    (values, place, limits) => slowDisk(diskOf(values, place), values.ms, limits),
   ),
   faultOf(
     'busy-mount',
     'keep a file system in use, by processes that come back when they are killed',
     'a process has it open',
     mount,
-    (values, place, bounds) => busyMount(mountOf(values, place), bounds),
+    (values, place, limits) => busyMount(mountOf(values, place), limits),
   ),
   faultOf(
     'busy-device',
     'keep the device of a file system open',
     'a process has it open',
     mount,
-    (values, place, bounds) => busyDevice(mountOf(values, place), bounds),
+    (values, place, limits) => busyDevice(mountOf(values, place), limits),
   ),
   faultOf(
     'fence-device',
@@ -249,22 +249,22 @@ export const namedFaults: readonly NamedFault[] = [
         .optional()
         .describe('only this device of a twin (default: all)'),
     },
-    ({ act = 0, answer = 0, device = '*' }, _place, bounds) =>
-      fenceDevice({ actSeconds: act, answerSeconds: answer, fails: act + answer === 0 }, [device], bounds),
+    ({ act = 0, answer = 0, device = '*' }, _place, limits) =>
+      fenceDevice({ actSeconds: act, answerSeconds: answer, fails: act + answer === 0 }, [device], limits),
   ),
   faultOf(
     'clock-jump',
     'change the system clock',
     'the wall clock, compared with the monotonic clock',
     { seconds: amount(-1e9, 1e9).describe('seconds to add; negative to set it back') },
-    ({ seconds }, _place, bounds) => clockJump(seconds, bounds),
+    ({ seconds }, _place, limits) => clockJump(seconds, limits),
   ),
   faultOf(
     'memory-pressure',
     'use up the memory',
     'available memory',
     { leave: amount(1, 1e6).default(16).describe('MiB to leave free (default: 16)') },
-    ({ leave }, _place, bounds) => memoryPressure(leave, bounds),
+    ({ leave }, _place, limits) => memoryPressure(leave, limits),
   ),
   faultOf(
     'cpu-limit',
@@ -273,7 +273,7 @@ export const namedFaults: readonly NamedFault[] = [
     {
       percent: amount(1, 80).transform(Math.floor).default(5).describe('share of one processor (default: 5)'),
     },
-    ({ percent }, _place, bounds) => cpuLimit(percent, bounds),
+    ({ percent }, _place, limits) => cpuLimit(percent, limits),
   ),
 ];
 

@@ -1,7 +1,7 @@
 import type { Fault, FaultContext } from '../../fault.ts';
 import { InfrastructureError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
-import { defaultTtlMs, type FaultBounds } from './bounds.ts';
+import { defaultTtlMs, type FaultTimeLimits } from './bounds.ts';
 import { untilOutput, type OutputCheck } from './node-polling.ts';
 import { healScript, injectScript } from './reversible-command.ts';
 
@@ -31,7 +31,7 @@ const rebooted = 'rebooted';
 /** Makes a fault from its commands. It heals itself after its time to live, even if `lab` was killed. */
 export function guestFault(
   { name, title, id, mustRun, inject, heal, proven, proof, healed, outlastsBoot }: GuestFault,
-  { ttlMs = defaultTtlMs, provenWithinMs = proven.withinMs }: FaultBounds = {},
+  { ttlMs = defaultTtlMs, provenWithinMs = proven.withinMs }: FaultTimeLimits = {},
 ): Fault {
   /** For each node, the boot in which the fault was injected. */
   const boots = new Map<string, string>();

@@ -1,5 +1,5 @@
 import type { Lab } from '../../provider.ts';
-import { guestNameOf } from '../../machines/topology.ts';
+import { guestNicName } from '../../machines/topology.ts';
 import { together } from '../../util/concurrent.ts';
 import { healAllScript } from './reversible-command.ts';
 import { ruleInWords, unpluggedNics } from './standing-faults.ts';
@@ -41,7 +41,7 @@ async function healNode(lab: Lab, node: string, signal: AbortSignal): Promise<st
   const ids = healed.stdout.split('\n').filter((id) => id !== '');
   return [
     ...started,
-    ...nics.map((nic) => `restored the link of ${guestNameOf(lab.topology, node, nic)} on ${node}`),
+    ...nics.map((nic) => `restored the link of ${guestNicName(lab.topology, node, nic)} on ${node}`),
     ...ids.map((id) => `healed ${id} on ${node}`),
   ];
 }

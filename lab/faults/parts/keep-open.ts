@@ -1,7 +1,7 @@
 import type { Fault } from '../../fault.ts';
 import { guestProgram, perlCommand } from '../../util/guest-program.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
-import type { FaultBounds } from './bounds.ts';
+import type { FaultTimeLimits } from './bounds.ts';
 import { guestFault } from './guest-fault.ts';
 import { faultFolder } from './reversible-command.ts';
 
@@ -13,7 +13,7 @@ export function keepOpen(
   { name, title }: Pick<Fault, 'name' | 'title'>,
   mountPoint: string,
   column: 'TARGET' | 'SOURCE',
-  bounds?: FaultBounds,
+  limits?: FaultTimeLimits,
 ): Fault {
   const pid = `${faultFolder}/${name}.pid`;
   const find = `findmnt -fno ${column} -M ${shellQuote(mountPoint)}`;
@@ -29,6 +29,6 @@ export function keepOpen(
       proof: (output) => `a process has ${output} open`,
       healed: { until: `the end of the ${title}`, command: held, accepts: (output) => output === '' },
     },
-    bounds,
+    limits,
   );
 }

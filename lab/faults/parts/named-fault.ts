@@ -3,7 +3,7 @@ import type { Fault } from '../../fault.ts';
 import { UsageError } from '../../util/errors.ts';
 import { complaints, strictShape } from '../../util/strict-schema.ts';
 import type { FaultSite } from './fault-site.ts';
-import type { FaultBounds } from './bounds.ts';
+import type { FaultTimeLimits } from './bounds.ts';
 
 /** A fault for `lab inject`: a name, and options of the form name=value. */
 export interface NamedFault {
@@ -17,7 +17,7 @@ export interface NamedFault {
   /** True if the `lab` process must keep running to switch the fault on and off. Such a fault ends when the command exits. */
   readonly needsCompany?: true;
   /** @throws UsageError for an unknown option or a wrong value */
-  readonly make: (given: Readonly<Record<string, string>>, place: FaultSite, bounds: FaultBounds) => Fault;
+  readonly make: (given: Readonly<Record<string, string>>, site: FaultSite, limits: FaultTimeLimits) => Fault;
 }
 
 export function faultOf<Shape extends z.ZodRawShape>(
@@ -25,7 +25,7 @@ export function faultOf<Shape extends z.ZodRawShape>(
   summary: string,
   proof: string,
   shape: Shape,
-  make: (values: z.output<z.ZodObject<Shape>>, place: FaultSite, bounds: FaultBounds) => Fault,
+  make: (values: z.output<z.ZodObject<Shape>>, place: FaultSite, limits: FaultTimeLimits) => Fault,
 ): NamedFault {
   const schema = strictShape(shape);
   return {
@@ -38,11 +38,11 @@ export function faultOf<Shape extends z.ZodRawShape>(
         z.globalRegistry.get(type)?.description ?? '',
       ]),
     ),
-    make: (given, place, bounds) => {
+    make: (given, place, limits) => {
       const parsed = schema.safeParse(given);
       if (!parsed.success)
         throw new UsageError(`${name}: ${complaints(parsed.error).join('; ')}`, 'lab list faults');
-      return make(parsed.data, place, bounds);
+      return make(parsed.data, place, limits);
     },
   };
 }

@@ -3,7 +3,7 @@ import type { Fault, FaultContext } from '../../fault.ts';
 import type { ActiveRule, LabNetwork, NetworkRule } from '../../machines/fabric/network.ts';
 import { together } from '../../util/concurrent.ts';
 import { waitFor } from '../../util/wait.ts';
-import { defaultTtlMs, type FaultBounds } from './bounds.ts';
+import { defaultTtlMs, type FaultTimeLimits } from './bounds.ts';
 
 /** A rule without its time to live, which the fault adds. */
 export type RuleRequest = Omit<NetworkRule, 'ttlMs'>;
@@ -21,7 +21,7 @@ export function rulesFault(
   what: Pick<Fault, 'name' | 'title'>,
   requests: (context: FaultContext) => RuleRequest[],
   counted: string,
-  { ttlMs = defaultTtlMs, provenWithinMs = 30_000 }: FaultBounds = {},
+  { ttlMs = defaultTtlMs, provenWithinMs = 30_000 }: FaultTimeLimits = {},
 ): Fault {
   const added: string[] = [];
   return {

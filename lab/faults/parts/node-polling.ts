@@ -1,7 +1,7 @@
 import type { FaultContext } from '../../fault.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { waitFor } from '../../util/wait.ts';
-import { guestNameOf } from '../../machines/topology.ts';
+import { guestNicName } from '../../machines/topology.ts';
 import { labClock } from '../../util/lab-clock.ts';
 
 /** A command that is repeated on a node until its output is accepted. */
@@ -41,14 +41,14 @@ export async function untilCarrier(
 ): Promise<void> {
   await untilOutput(context, {
     until: `${nic} to ${wanted ? 'have' : 'lose'} carrier`,
-    command: `cat ${sysfs(guestNameOf(context.lab.topology, context.node, nic), 'carrier')}`,
+    command: `cat ${nicSysfsPath(guestNicName(context.lab.topology, context.node, nic), 'carrier')}`,
     accepts: (output) => output === (wanted ? '1' : '0'),
     withinMs,
   });
 }
 
 /** Path of a file that the kernel keeps about a NIC, quoted for a shell. */
-export function sysfs(nic: string, file: 'carrier' | 'carrier_changes'): string {
+export function nicSysfsPath(nic: string, file: 'carrier' | 'carrier_changes'): string {
   return shellQuote(`/sys/class/net/${nic}/${file}`);
 }
 

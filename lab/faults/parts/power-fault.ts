@@ -1,6 +1,6 @@
 import { bootTimeoutMs, type Fault, type FaultContext } from '../../fault.ts';
 import { waitFor } from '../../util/wait.ts';
-import type { FaultBounds } from './bounds.ts';
+import type { FaultTimeLimits } from './bounds.ts';
 import { untilOutput, untilSilent } from './node-polling.ts';
 
 /** A fault that takes a node down until it has power and has booted. */
@@ -11,11 +11,11 @@ export interface PowerFault extends Pick<Fault, 'name' | 'title' | 'inject'> {
   silentForMs?: number;
 }
 
-export type PowerBounds = Pick<FaultBounds, 'provenWithinMs'>;
+export type ProofTimeLimit = Pick<FaultTimeLimits, 'provenWithinMs'>;
 
 export function powerFault(
   { name, title, inject, evidence, silentForMs }: PowerFault,
-  { provenWithinMs = 30_000 }: PowerBounds = {},
+  { provenWithinMs = 30_000 }: ProofTimeLimit = {},
 ): Fault {
   return {
     name,
@@ -43,8 +43,8 @@ export function powerFault(
 }
 
 /** Makes a fault after which the node reboots at once. It is healed when the node has a new boot id. */
-export function restartFault(restart: Omit<PowerFault, 'silentForMs'>, bounds?: PowerBounds): Fault {
-  const fault = powerFault({ ...restart, silentForMs: 0 }, bounds);
+export function restartFault(restart: Omit<PowerFault, 'silentForMs'>, limits?: ProofTimeLimit): Fault {
+  const fault = powerFault({ ...restart, silentForMs: 0 }, limits);
   const command = 'cat /proc/sys/kernel/random/boot_id';
   let before: string | undefined;
   return {

@@ -1,5 +1,5 @@
 import { basename } from 'node:path/posix';
-import { guestNameOf } from '../../machines/topology.ts';
+import { guestNicName } from '../../machines/topology.ts';
 import type { Lab } from '../../provider.ts';
 import { messageOf } from '../../util/errors.ts';
 import { faultFolder, lastingFaultFolder } from './reversible-command.ts';
@@ -26,7 +26,7 @@ async function faultsOn(lab: Lab, node: string, signal: AbortSignal): Promise<st
     .exec(`ls ${lastingFaultFolder}/*.undo ${faultFolder}/*.undo || :`, { signal, timeoutMs: 10_000 });
   return [
     ...(await unpluggedNics(lab, node, signal)).map(
-      (nic) => `${guestNameOf(lab.topology, node, nic)} of ${node} has no link`,
+      (nic) => `${guestNicName(lab.topology, node, nic)} of ${node} has no link`,
     ),
     ...(stdout.match(/\S+/g) ?? []).map((file) => `${basename(file, '.undo')} on ${node}`),
   ];

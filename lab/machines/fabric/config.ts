@@ -79,7 +79,7 @@ export type FabricConfig = z.output<typeof fabricConfigSchema>;
 export type FabricSettings = z.input<typeof fabricConfigSchema>;
 
 /** Settings that end a fabric soon after its last command ends or is killed. In virtual time, the machines exit too. */
-export const endsWithItsCommand = { endsWithoutClients: true, idleMs: 5000 };
+export const shortLivedFabricSettings = { endsWithoutClients: true, idleMs: 5000 };
 
 function repeated(names: readonly string[]): string[] {
   return names.filter((one, at) => names.indexOf(one) !== at);

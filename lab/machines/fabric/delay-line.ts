@@ -23,7 +23,7 @@ export function hold(line: DelayLine, path: Path, frame: Buffer, releaseMs: numb
   path.waiting.push({ bytes: Buffer.from(frame), releaseMs });
   path.lastReleaseMs = releaseMs;
   to.waitingBytes += frame.length;
-  to.segment.waiting++;
+  to.segment.delayedFrames++;
   line.paths.add(path);
   if (releaseMs < line.dueMs) schedule(line, releaseMs);
 }
@@ -72,7 +72,7 @@ function send(path: Path, frames: Path['waiting']): void {
 }
 
 function dequeue(path: Path, frames: Path['waiting']): void {
-  path.to.segment.waiting -= frames.length;
+  path.to.segment.delayedFrames -= frames.length;
   for (const { bytes } of frames) path.to.waitingBytes -= bytes.length;
 }
 

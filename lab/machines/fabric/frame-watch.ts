@@ -10,16 +10,16 @@ import {
   readTcp,
 } from './frame.ts';
 
-/** Ordinary data is reported only after the peer has been silent this long. It then shows that the sender waits for an answer. */
+/** Once the peer has been silent this long, every TCP segment with data is reported, as a sign that its sender waits for an answer. */
 const silenceMs = 1000;
 
-/** Maximum number of flows (two for each connection) to remember; the oldest are dropped. */
+/** How many directions of TCP connections (two for each connection) to remember; the oldest are dropped. */
 const maxDirections = 65_536;
 
 const ethernetSourceOffset = 6;
 const arpSenderMacOffset = 8;
 
-/** Examines a frame that a node sent to a network, in bytes [start, end) of the chunk, and reports its content. */
+/** Examines a frame that a node sent to a network, and reports its content. The frame is the bytes [start, end) of `chunk`. */
 export type FrameWatch = (
   node: string,
   network: string,
@@ -30,18 +30,17 @@ export type FrameWatch = (
 ) => void;
 
 /**
- * Reports the frames of one network that match the filter. A SYN resets the state of a direction, so a connection that reuses its ports
- * is reported again.
+ * Reports the frames of one network that match the filter. A SYN begins a new TCP connection, so one that reuses the ports of an
+ * earlier connection is reported too.
  */
 export function frameWatch(
   filter: NetworkEventFilter,
   report: (networkEvent: NetworkEvent) => void,
 ): FrameWatch {
   const { tcpPort } = filter;
-  // A node holds an address if it sends any frame from it, announces it by ARP, and serves it if it sends data from `tcpPort`.
-  const holderChange = changeWatch(filter.holderOf);
-  const announcerChange = changeWatch(filter.announcerOf);
-  const serverChange = changeWatch(filter.serverOf);
+  const holderChange = changeWatch(filter.holderOf); // The holder of an IP address sends any frame from it.
+  const announcerChange = changeWatch(filter.announcerOf); // Its announcer sends ARP packets from it.
+  const serverChange = changeWatch(filter.serverOf); // Its server sends TCP data from it, with the source port `tcpPort`.
   const reportTcp = tcpPort === undefined ? undefined : tcpWatch(tcpPort, report);
   return (node, network, chunk, start, end, atMs) => {
     const payload = payloadOf(chunk, start, end);
@@ -136,20 +135,20 @@ function tcpWatch(tcpPort: number, report: (networkEvent: NetworkEvent) => void)
     const hasPayload = tcp.payloadBytes > 0;
     const sentUpTo = sequenceEnds.get(direction);
     const upTo = (sequence + tcp.payloadBytes) >>> 0;
-    const first = hasPayload && sentUpTo === undefined;
+    const isFirstData = hasPayload && sentUpTo === undefined;
     // Sequence numbers wrap around at 2^32 (RFC 9293, 3.4).
     const isRetransmission = hasPayload && sentUpTo !== undefined && ((upTo - sentUpTo) | 0) <= 0;
     if (hasPayload && !isRetransmission) remember(sequenceEnds, direction, upTo);
     const hasControlFlag = tcp.flags.some((flag) => flag !== 'ACK');
     const isPeerSilent = hasPayload && !isRetransmission && silentMs > silenceMs;
-    if (first || hasControlFlag || isRetransmission || isPeerSilent)
+    if (isFirstData || hasControlFlag || isRetransmission || isPeerSilent)
       report({
         kind: 'tcp',
         atMs,
         network,
         node,
         ...tcp,
-        first,
+        first: isFirstData,
         ...(isRetransmission ? { again: true } : {}),
         ...(isPeerSilent ? { silentMs } : {}),
       });

@@ -10,18 +10,18 @@ import type { NetworkEvent, NetworkEventFilter } from './network-event.ts';
 export interface LabNetwork {
   /** Where rules and captures run: in the fabric, or in the guests. */
   readonly observer: 'fabric' | 'guests';
-  /** Rules that are in force now, with the frames each one has hit. */
+  /** Rules that are in force now, each with the number of frames that it has matched (`hits`). */
   rules(): Promise<ActiveRule[]>;
   /** Applies a rule at once and returns its id. It ends after ttlMs, even if this process has died. */
   addRule(rule: NetworkRule): Promise<string>;
-  /** Ends a rule; true when it was still in force. Safe to call twice. */
+  /** Ends a rule; returns true if it was still in force. Safe to call twice. */
   removeRule(id: string): Promise<boolean>;
   /** Reports the network events that match the filter, from now on. */
   observe(
     filter: NetworkEventFilter,
     onNetworkEvent: (networkEvent: NetworkEvent) => void,
   ): Promise<{ stop(): Promise<void> }>;
-  /** The last fencing of each server. */
+  /** For each server, the last time that it was fenced. */
   fencings(): Promise<Fencing[]>;
   /** Returns the time of the last frame seen from this node on `network` (default: any network); null if none was seen. */
   lastFrameFromMs(node: string, network?: string): Promise<number | null>;

@@ -17,7 +17,7 @@ export interface Segment {
   rules: RuleState[];
   rulesVersion: number;
   /** The number of frames that delay or rate rules hold back. New frames have to queue behind them. */
-  waiting: number;
+  delayedFrames: number;
 }
 
 /** The switch's side of one NIC. */
@@ -66,7 +66,7 @@ export function createSegment(name: string): Segment {
     taps: [],
     rules: [],
     rulesVersion: 0,
-    waiting: 0,
+    delayedFrames: 0,
   };
 }
 

@@ -74,5 +74,5 @@ export function activeRules(fabric: Switch): ActiveRule[] {
 
 function rulesChanged(fabric: Switch, segment: Segment): void {
   segment.rulesVersion++;
-  if (segment.waiting > 0) release(fabric.delayLine);
+  if (segment.delayedFrames > 0) release(fabric.delayLine);
 }

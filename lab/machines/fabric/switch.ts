@@ -106,7 +106,7 @@ function forward(
   touched: Port[],
 ): void {
   if (to.socket === undefined) return;
-  if (from.segment.rules.length > 0 || from.segment.waiting > 0) {
+  if (from.segment.rules.length > 0 || from.segment.delayedFrames > 0) {
     const path = pathBetween(from, to);
     const leavesMs = admit(path, end - start - lengthBytes, atMs, fabric.random);
     if (leavesMs === refused) return;

@@ -10,7 +10,7 @@ import {
 } from '../fencing.ts';
 import { propertyOf } from '../formats/cib-pairs.ts';
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
-import { isMadeUp } from '../input/placeholders.ts';
+import { hasPlaceholder } from '../input/placeholders.ts';
 import { membersNamed, nodeLists } from '../nodes.ts';
 import { kindOf, managerOf, metaOf, resourcesOf } from '../resources.ts';
 import { isOff, isOn, optionOf, secondsOf, valueOf, type Place } from '../source.ts';
@@ -36,7 +36,7 @@ function splitBrainOf(configuration: Configuration): Pick<AuditFinding, 'severit
 /** Returns the nodes that no other node can fence, although the cluster relies on fencing. */
 export function unfenceable(configuration: Configuration): string[] {
   const { cib, haCf = [] } = configuration;
-  const nodes = membersNamed(configuration).flatMap(({ name }) => (isMadeUp(name) ? [] : name));
+  const nodes = membersNamed(configuration).flatMap(({ name }) => (hasPlaceholder(name) ? [] : name));
   if (cib !== undefined)
     return nodes.length < 2 || watchdogWaitOf(configuration) !== undefined
       ? []
@@ -122,7 +122,7 @@ export const sameController: Rule = (configuration) => {
       .flatMap(({ params }) => {
         const address = optionOf(params, 'ip', 'ipaddr');
         const targets = valueOf(params, 'pcmk_host_list', 'pcmk_host_map', 'hostname');
-        if (address === undefined || targets === undefined || [address.value, targets].some(isMadeUp))
+        if (address === undefined || targets === undefined || [address.value, targets].some(hasPlaceholder))
           return [];
         const controller = [address.value, valueOf(params, 'ipport'), valueOf(params, 'target')].join();
         const owner = owners.get(controller) ?? node;

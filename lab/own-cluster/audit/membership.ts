@@ -1,5 +1,5 @@
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
-import { isMadeUp } from '../input/placeholders.ts';
+import { hasPlaceholder } from '../input/placeholders.ts';
 import { corosyncNodes, isAmong, isSameNode, membersNamed, shortName } from '../nodes.ts';
 import { optionOf, placeText, startOf } from '../source.ts';
 import { drbdVersionsOf } from '../versions.ts';
@@ -9,7 +9,8 @@ export const unknownNode: Rule = (configuration) => {
   const { haCf, haresources = [], drbd, cib, corosync, sources } = configuration;
   const nodes = wordsOf(haCf, 'node').map(({ value }) => value.toLowerCase());
   const members = membersNamed(configuration);
-  if ([...members.map(({ name }) => name), ...haresources.map(({ node }) => node)].some(isMadeUp)) return [];
+  if ([...members.map(({ name }) => name), ...haresources.map(({ node }) => node)].some(hasPlaceholder))
+    return [];
   const corosyncNames = corosyncNodes(corosync).map(({ name }) => name);
   const replicas = (drbd?.resources ?? []).flatMap(({ hosts }) => hosts);
   const hostNameFile = sources.find(({ kind }) => kind === 'hostname');
@@ -45,7 +46,7 @@ export const unknownNode: Rule = (configuration) => {
     // Only resources with two hosts are checked, because a third DRBD host may be a tiebreaker outside the cluster.
     ...(members.length === 0 ? [] : (drbd?.resources ?? []))
       .flatMap(({ hosts }) => (hosts.length === 2 ? hosts : []))
-      .filter((host) => host.name !== '' && !isMadeUp(host.name) && !isAmong(members, host))
+      .filter((host) => host.name !== '' && !hasPlaceholder(host.name) && !isAmong(members, host))
       .map(({ name, at }) =>
         // Corosync's node names may differ from the host names, so this is serious only if the cluster is known to use host names.
         finding('unknown-node', seriousIf(hasHostNames), at, {

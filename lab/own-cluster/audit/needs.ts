@@ -33,14 +33,14 @@ export function isUnknownStorage({ type }: Resource): boolean {
 }
 
 /** Matches agents that store no data: those for networking, locks, monitoring and notifications, and iSCSI targets (but not their LUNs). */
-export const withoutData =
+export const agentsWithoutData =
   /^(?:MailTo|ClusterMon|Dummy|Stateful|Delay|SendArp|Route|IPsrcaddr|IPv6addr|VIPArip|iface-.*|ethmonitor|conntrackd|Health.*|SysInfo|attribute|mon|monit|ldirectord|haproxy|sfex|killnfsd|nfsnotify|iSCSITarget|(?:aws|azure|gcp|aliyun|openstack).*)$/;
 
 /** Returns true if a resource may store data. Web servers are assumed to store none. */
 export function mayKeepData(resource: Resource): boolean {
   return (
     !['address', 'ping', 'fence', 'apache', 'nginx'].includes(kindOf(resource)) &&
-    !withoutData.test(resource.type)
+    !agentsWithoutData.test(resource.type)
   );
 }
 
@@ -74,7 +74,7 @@ export function replicatedName(configuration: Configuration, device = ''): strin
 }
 
 /** Returns the storage resources that each resource depends on. They are derived from its parameters, not from constraints. */
-export function needsOf(configuration: Configuration): Map<Resource, Need[]> {
+export function storageNeedsOf(configuration: Configuration): Map<Resource, Need[]> {
   const all = resourcesOf(configuration);
   const [disks = [], groups = [], mounts = []] = (['drbd', 'volumes', 'filesystem'] as const).map((kind) =>
     resourcesOf(configuration, kind),

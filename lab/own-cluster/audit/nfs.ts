@@ -2,7 +2,7 @@ import type { Configuration, Resource } from '../cluster.ts';
 import { isBelow, isCloned, kindOf, movingWith, resourcesOf } from '../resources.ts';
 import { isOn, optionOf, valueOf } from '../source.ts';
 import { finding, type Rule } from './finding.ts';
-import { highestSeverity, startsOf } from './placement.ts';
+import { highestSeverity, possibleStarts } from './placement.ts';
 
 export const waitsForLease: Rule = (configuration) => {
   const args = resourcesOf(configuration, 'nfs').map(({ params }) => valueOf(params, 'nfsd_args') ?? '');
@@ -22,8 +22,8 @@ export const waitsForLease: Rule = (configuration) => {
       message: `${id} waits for the NFSv4 lease when it stops.`,
       consequence: `A planned move takes ${leaseSeconds} s longer for each such export${total}. If the stop timeout is shorter than that, the stop fails.`,
       remedy: 'Let the NFS server move with its state, and remove wait_for_leasetime_on_stop.',
-      about: [id], // A run on the twin confirms the finding only if it shows the harm for this resource.
-      set: [`${id}.wait_for_leasetime_on_stop=false`],
+      about: [id], // The report of a run cites this finding only if this resource was slow to stop.
+      set: [`${id}.wait_for_leasetime_on_stop=false`], // The remedy, as arguments of --set.
     }),
   );
 };
@@ -35,7 +35,7 @@ export const stateStaysBehind: Rule = (configuration) => {
     ...resourcesOf(configuration, 'nfs')
       .filter(
         (server) =>
-          isCloned(server) || !movesState(configuration, valueOf(server.params, 'nfs_shared_infodir')),
+          isCloned(server) || !isStateShared(configuration, valueOf(server.params, 'nfs_shared_infodir')),
       )
       .map((server) =>
         finding('state-stays-behind', 'warning', server.at, {
@@ -50,7 +50,7 @@ export const stateStaysBehind: Rule = (configuration) => {
           set: settingsThatMoveState(configuration, server),
         }),
       ),
-    ...(movesState(configuration) ? [] : ganesha).map(({ id, at }) =>
+    ...(isStateShared(configuration) ? [] : ganesha).map(({ id, at }) =>
       finding('state-stays-behind', 'warning', at, {
         message: `These files do not share the recovery state of NFS-Ganesha (${id}); lab does not read ganesha.conf.`,
         consequence,
@@ -60,7 +60,7 @@ export const stateStaysBehind: Rule = (configuration) => {
   ];
 };
 
-/** Only a note, because the files do not show the clients' NFS version, and may lack a systemd drop-in that sets the scope. */
+/** Its severity is `note`, because the files do not show the clients' NFS version, and may lack a systemd drop-in that sets the scope. */
 export const serverScope: Rule = (configuration) =>
   resourcesOf(configuration, 'nfs')
     .filter(
@@ -69,7 +69,7 @@ export const serverScope: Rule = (configuration) =>
         !configuration.sources.some(
           ({ file, text }) => file.includes('nfs-server.service.d/') && /unshare|--scope/.test(text),
         ) &&
-        movesState(configuration, valueOf(params, 'nfs_shared_infodir')) &&
+        isStateShared(configuration, valueOf(params, 'nfs_shared_infodir')) &&
         (valueOf(params, 'nfs_server_scope') ?? valueOf(configuration.nfsConf, 'nfsd.scope')) === undefined &&
         isOn(valueOf(configuration.nfsConf, 'nfsd.vers4') ?? 'y'),
     )
@@ -96,7 +96,7 @@ function settingsThatMoveState(configuration: Configuration, server: Resource): 
   ];
 }
 
-function movesState(configuration: Configuration, sharedInfodir?: string): boolean {
+function isStateShared(configuration: Configuration, sharedInfodir?: string): boolean {
   const mounts = resourcesOf(configuration, 'filesystem').map(({ params }) => valueOf(params, 'directory'));
   const stateFolders = [
     sharedInfodir,
@@ -111,19 +111,19 @@ function movesState(configuration: Configuration, sharedInfodir?: string): boole
   const moves = (folder: string): boolean =>
     mounts.length === 0 ? !isBelow(folder, '/var/lib/nfs') : mounts.some((mount) => isBelow(folder, mount));
   // nfs.conf has one folder for each version of NFS, so every version that is on needs its own setting.
-  const byVersion = Object.entries({ vers3: 'statd.state-directory-path', vers4: 'nfsdcld.storagedir' })
+  const confFolders = Object.entries({ vers3: 'statd.state-directory-path', vers4: 'nfsdcld.storagedir' })
     .filter(([version]) => isOn(valueOf(configuration.nfsConf, `nfsd.${version}`) ?? 'y'))
     .map(([, name]) => valueOf(configuration.nfsConf, name) ?? '/var/lib/nfs');
-  return [...stateFolders, '/var/lib/nfs'].some(moves) || byVersion.every(moves);
+  return [...stateFolders, '/var/lib/nfs'].some(moves) || confFolders.every(moves);
 }
 
-/** Checks only the agent exportfs, which adds exports to a running server. /etc/exports is loaded before the server answers. */
+/** Only the agent exportfs can export too late. /etc/exports cannot, because the NFS server loads it before it answers clients. */
 export const addressBeforeExport: Rule = (configuration, answers) => {
   const start =
-    startsOf(configuration, answers).find((each) =>
+    possibleStarts(configuration, answers).find((each) =>
       each.some(({ resource }) => kindOf(resource) === 'export'),
     ) ?? [];
-  const awaitedBy = new Map(start.map(({ resource, waitsFor }) => [resource, waitsFor]));
+  const prerequisitesOf = new Map(start.map(({ resource, waitsFor }) => [resource, waitsFor]));
   const isNfsPortAction = (action: string, { params }: Resource): boolean =>
     valueOf(params, 'action') === action &&
     (valueOf(params, 'portno') ?? '').split(',').some((range) => {
@@ -135,10 +135,10 @@ export const addressBeforeExport: Rule = (configuration, answers) => {
   );
   return [...services].flatMap((group) => {
     const [addresses = [], exports = [], portblocks = []] = (['address', 'export', 'portblock'] as const).map(
-      (kind) => group.filter((each) => kindOf(each) === kind && awaitedBy.has(each)),
+      (kind) => group.filter((each) => kindOf(each) === kind && prerequisitesOf.has(each)),
     );
     const exportNotAwaitedBy = (resource: Resource): Resource | undefined =>
-      exports.find((each) => awaitedBy.get(resource)?.has(each) !== true);
+      exports.find((each) => prerequisitesOf.get(resource)?.has(each) !== true);
     const isPortClosedUntilExported =
       portblocks.some((each) => isNfsPortAction('block', each)) &&
       portblocks.some((each) => isNfsPortAction('unblock', each) && exportNotAwaitedBy(each) === undefined);
@@ -153,7 +153,7 @@ export const addressBeforeExport: Rule = (configuration, answers) => {
         message: `The address ${address.id} can start before the export ${lateExport.id}, and stop after it.`,
         consequence: `${hasAddressThatWaits ? 'If clients mount this address, they' : 'Clients'} reach a server without the export, and get EACCES or ESTALE, even on a hard mount.`,
         remedy: 'Start the address last, or keep port 2049 closed with portblock until the export is there.',
-        about: exports.map(({ id }) => id), // A run on the twin confirms the finding only with one of these exports.
+        about: exports.map(({ id }) => id), // The report of a run cites this finding only if one of these exports was missing.
       });
     });
   });

@@ -5,25 +5,27 @@ import { listed } from '../../util/counted.ts';
 import type { Answers } from './ask/answers.ts';
 import { activationsIn, startWithoutPacemaker, type Activation } from './ask/transition.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';
-import { isUnknownStorage, needsOf, withoutData } from './needs.ts';
+import { isUnknownStorage, storageNeedsOf, agentsWithoutData } from './needs.ts';
 
-/** Returns the ways in which the cluster manager may start the whole cluster. */
-export function startsOf(configuration: Configuration, { simulations }: Answers): Activation[][] {
+/** Returns the ways in which the whole cluster may start. Each lists which resource starts on which node, and what it waits for. */
+export function possibleStarts(configuration: Configuration, { simulations }: Answers): Activation[][] {
+  const { byNode = [], startsWithDisksOnDifferentNodes = [] } = simulations ?? {};
   return configuration.cib === undefined
     ? [activationsIn(configuration, startWithoutPacemaker(configuration))]
-    : [...(simulations?.byNode ?? []).map(({ start }) => start), ...(simulations?.splitDataStarts ?? [])];
+    : [...byNode.map(({ start }) => start), ...startsWithDisksOnDifferentNodes];
 }
 
-/** Returns the highest severity for a missing constraint. It is only serious if all constraints were read and simulated. */
+/** Returns the highest severity for a missing constraint. That is `serious` only if all constraints were read and simulated. */
 export function highestSeverity({ cib }: Configuration, { simulations }: Answers): AuditFinding['severity'] {
   return cib?.isPartial === true || simulations?.doubt !== undefined ? 'warning' : 'serious';
 }
 
 export const notTiedToData: Rule = (configuration, answers) => {
-  const needs = needsOf(configuration);
-  const problems = startsOf(configuration, answers).flatMap((start) =>
+  const needs = storageNeedsOf(configuration);
+  const problems = possibleStarts(configuration, answers).flatMap((start) =>
     start.flatMap(({ resource, node, waitsFor }) =>
       (needs.get(resource) ?? []).flatMap(({ anyOf, isSure }) => {
+        // The resource needs one of the storage resources in `anyOf`. If `isSure` is false, that need is only likely.
         const dataOnThisNode = anyOf.filter((data) =>
           start.some((each) => each.resource === data && each.node === node),
         );
@@ -33,7 +35,7 @@ export const notTiedToData: Rule = (configuration, answers) => {
       }),
     ),
   );
-  // Report one finding for each group, about the group's worst problem: that one is sorted last, so it replaces the others in the map.
+  // Report only the worst problem of each resource group. It is sorted last, so it replaces the group's other problems in the map.
   const worst = new Map(
     problems
       .toReversed()
@@ -43,7 +45,7 @@ export const notTiedToData: Rule = (configuration, answers) => {
   return [...worst.values()].flatMap(({ resource, node, anyOf, isSure, lacksData }) => {
     const [data] = anyOf;
     if (data === undefined) return [];
-    // The finding never-promoted reports this case.
+    // Skip DRBD outside a promotable clone; the finding never-promoted reports that.
     if (kindOf(data) === 'drbd' && data.agent.startsWith('ocf:') && !isPromotable(data)) return [];
     const names = listed(anyOf.map(({ id }) => id));
     const state = kindOf(data) === 'drbd' ? 'promoted' : 'started';
@@ -59,7 +61,7 @@ export const notTiedToData: Rule = (configuration, answers) => {
         configuration.cib === undefined
           ? `Start it after ${data.id}, in the same line or script.`
           : `Colocate it with ${colocationTarget} with the score INFINITY, and order it to start after that resource is ${isPromotable(data) ? 'promoted' : 'started'}.`,
-      // The resource whose start a run on the twin must show to confirm the finding; none if no run can confirm it.
+      // The report of a run cites this finding only if the resource in `about` failed to start without its data.
       about: ['drbd', 'filesystem'].includes(kindOf(data)) && !isPromotable(resource) ? [resource.id] : [],
     });
   });
@@ -67,7 +69,7 @@ export const notTiedToData: Rule = (configuration, answers) => {
 
 /** Reports resources that wait for no storage, if lab does not know where they keep their data. */
 export const unknownNeeds: Rule = (configuration, answers) => {
-  const needs = needsOf(configuration);
+  const needs = storageNeedsOf(configuration);
   const all = [...needs.keys()];
   const neededByOthers = new Set([...needs.values()].flat().flatMap(({ anyOf }) => anyOf));
   const mounts = all.filter((each) => kindOf(each) === 'filesystem');
@@ -81,11 +83,11 @@ export const unknownNeeds: Rule = (configuration, answers) => {
     needs.get(each)?.length === 0 &&
     !isCloned(each) &&
     !isPromotable(each) &&
-    !withoutData.test(each.type) &&
+    !agentsWithoutData.test(each.type) &&
     ['other', ...serviceKinds].includes(kindOf(each)) &&
-    // The finding not-replicated reports such exports.
+    // If the cluster mounts file systems, exports are left to the finding not-replicated.
     (kindOf(each) !== 'export' || mounts.length === 0);
-  const untied = startsOf(configuration, answers).flatMap((start) =>
+  const withoutStorage = possibleStarts(configuration, answers).flatMap((start) =>
     start.flatMap(({ resource, node, waitsFor }) => {
       if (!mayHaveData(resource)) return [];
       const data = isUnknownStorage(resource)
@@ -96,14 +98,14 @@ export const unknownNeeds: Rule = (configuration, answers) => {
       return isTied || started.length === 0 ? [] : { resource, data };
     }),
   );
-  return [...new Map(untied.toReversed().map((each) => [outermostOf(each.resource).id, each])).values()].map(
-    ({ resource, data }) =>
-      finding('not-checked', 'warning', resource.at, {
-        message: `${resource.id} can start without ${listed(data.map(({ id }) => id))}, and lab does not know where ${resource.type} keeps its data.`,
-        consequence: 'If its data is there, it fails or writes to the local disk.',
-        remedy:
-          'Start it after its data, on the same server. If it has none there, accept this line in lab.yaml.',
-      }),
+  const byGroup = new Map(withoutStorage.toReversed().map((each) => [outermostOf(each.resource).id, each]));
+  return [...byGroup.values()].map(({ resource, data }) =>
+    finding('not-checked', 'warning', resource.at, {
+      message: `${resource.id} can start without ${listed(data.map(({ id }) => id))}, and lab does not know where ${resource.type} keeps its data.`,
+      consequence: 'If it needs that storage, it fails or writes to the local disk.',
+      remedy:
+        'Start it after that storage, on the same server. If it does not need it, list this finding under accept in lab.yaml.',
+    }),
   );
 };
 
@@ -111,12 +113,12 @@ export const addressElsewhere: Rule = (configuration, answers) => {
   const isService = ({ resource }: Activation): boolean =>
     !isCloned(resource) &&
     (isPromotable(resource) || ['filesystem', 'other', ...serviceKinds].includes(kindOf(resource)));
-  const found = startsOf(configuration, answers).flatMap((start) => {
+  const found = possibleStarts(configuration, answers).flatMap((start) => {
     const services = start.filter(isService);
     const addresses = start.filter(({ resource }) => kindOf(resource) === 'address' && !isCloned(resource));
     const running = new Set(start.map(({ resource }) => resource));
     // Skip an address if a part of its service does not start at all; the finding no-takeover reports that case.
-    const stray = addresses.filter(
+    const misplaced = addresses.filter(
       ({ resource, node }) =>
         services.every((each) => each.node !== node) &&
         movingWith(configuration, resource).every((each) => running.has(each)),
@@ -125,14 +127,14 @@ export const addressElsewhere: Rule = (configuration, answers) => {
       services.findLast(({ resource }) => serviceKinds.includes(kindOf(resource))) ?? services.at(-1);
     if (service === undefined) return [];
     const isSure =
-      stray.length === addresses.length && services.some(({ resource }) => kindOf(resource) !== 'other');
+      misplaced.length === addresses.length && services.some(({ resource }) => kindOf(resource) !== 'other');
     const severity = isSure ? highestSeverity(configuration, answers) : 'warning';
-    return stray.map(({ resource, node }) =>
+    return misplaced.map(({ resource, node }) =>
       finding('address-elsewhere', severity, resource.at, {
         message: `The address ${resource.id} can run on ${node} while ${service.resource.id} runs on ${service.node}.`,
         consequence: 'Clients of this address then reach a server without the service.',
         remedy: 'Put it into the group of the service, or colocate it with that with the score INFINITY.',
-        about: [valueOf(resource.params, 'ip') ?? ''], // A run on the twin confirms the finding only with this address.
+        about: [valueOf(resource.params, 'ip') ?? ''], // The report of a run cites this finding only if this IP address was misplaced.
       }),
     );
   });

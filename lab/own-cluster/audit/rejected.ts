@@ -1,5 +1,5 @@
 import { sectionsOf } from '../formats/corosync.ts';
-import { isMadeUp } from '../input/placeholders.ts';
+import { hasPlaceholder } from '../input/placeholders.ts';
 import { membersOf, metaOf, outermostOf } from '../resources.ts';
 import { linesOf, placeText, valueOf, type Place } from '../source.ts';
 import { isOlderThan, versionsOf } from '../versions.ts';
@@ -39,7 +39,7 @@ export const rejectedByAgent: Rule = (configuration, answers) => {
     const { type, params, at } = resource;
     const isOld = isOlderThan(configuration, 'resource-agents', since ?? '4');
     if (
-      params.some(({ value }) => isMadeUp(value)) ||
+      params.some(({ value }) => hasPlaceholder(value)) ||
       (since !== undefined && userVersion !== undefined && !isOld)
     )
       return [];
@@ -94,7 +94,7 @@ export const rejectedByCorosync: Rule = (configuration, { corosyncSaid = '' }) =
     source === undefined ||
     reason === undefined ||
     sandboxOnlyErrors.test(reason) ||
-    corosync?.stray.some(({ at }) => at.line === Number(line)) === true
+    corosync?.invalidLines.some(({ at }) => at.line === Number(line)) === true
   )
     return [];
   const text = linesOf(source)[Number(line) - 1]?.text ?? '';

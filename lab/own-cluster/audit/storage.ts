@@ -13,7 +13,7 @@ import { isOn, optionOf, placeText, valueOf } from '../source.ts';
 import { drbdVersionsOf } from '../versions.ts';
 import type { Activation } from './ask/transition.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
-import { deviceOf, isDrbdDevice, needsOf, replicatedName } from './needs.ts';
+import { deviceOf, isDrbdDevice, storageNeedsOf, replicatedName } from './needs.ts';
 import { optionSets } from './replication.ts';
 import type { Configuration, Resource } from '../cluster.ts';
 import type { Answers } from './ask/answers.ts';
@@ -25,7 +25,7 @@ export const twoPrimaries: Rule = (configuration) =>
     const allowed = optionOf(options, 'allow-two-primaries');
     if (allowed === undefined || !isOn(allowed.value)) return [];
     const name = configuration.drbd?.resources[n]?.name;
-    const needs = needsOf(configuration);
+    const needs = storageNeedsOf(configuration);
     const under = (each: Resource): Resource[] => (needs.get(each) ?? []).flatMap(({ anyOf }) => anyOf);
     const isOnThisResource = (mount: Resource): boolean => {
       if (minorOf(configuration, deviceOf(mount)) !== undefined)
@@ -49,7 +49,7 @@ export const twoPrimaries: Rule = (configuration) =>
 
 export function neverPromoted(configuration: Configuration): AuditFinding[] {
   const disks = resourcesOf(configuration, 'drbd');
-  const needs = needsOf(configuration);
+  const needs = storageNeedsOf(configuration);
   const versions = drbdVersionsOf(configuration);
   const isSurely84 = !versions.includes('9') || managerOf(configuration) === 'heartbeat';
   const unpromoted = resourcesOf(configuration).filter(

@@ -10,7 +10,7 @@ import {
   operationAttributes,
   otherProperties,
 } from './known-options.ts';
-import { isMadeUp } from '../input/placeholders.ts';
+import { hasPlaceholder } from '../input/placeholders.ts';
 
 /** Reports only names that are close to a known option, because other versions have other options, and users may add their own. */
 export const unknownOption: Rule = ({ cib, corosync, haCf = [] }) => {
@@ -26,9 +26,9 @@ export const unknownOption: Rule = ({ cib, corosync, haCf = [] }) => {
       consequence: 'heartbeat does not start.',
     })),
     ...misspelt(corosyncNames, corosyncKeys, 'Corosync'),
-    ...(corosync?.stray ?? []).map(({ text, at }) =>
+    ...(corosync?.invalidLines ?? []).map(({ text, at }) =>
       finding('unknown-option', 'warning', at, {
-        message: `'${text}' is no option, because it has no colon.`,
+        message: `'${text}' is not an option, because it has no colon.`,
         consequence: 'Corosync 1 and 2 skip the line; Corosync 3 does not start.',
         remedy: `Did you mean '${text.replace(/^[\w-]+\s*=?\s*/, (name) => `${closest(name, corosyncKeys)}: `)}'?`,
       }),
@@ -63,7 +63,7 @@ function misspelt(
   program: string,
 ): AuditFinding[] {
   return options.flatMap(({ name, at }) => {
-    if (known.length === 0 || known.includes(name) || isMadeUp(name)) return [];
+    if (known.length === 0 || known.includes(name) || hasPlaceholder(name)) return [];
     const meant = closest(name.toLowerCase(), known);
     const mostTypos = name.length < 5 ? 1 : 2;
     if (distance(name.toLowerCase(), meant) > mostTypos) return [];

@@ -6,7 +6,7 @@ export interface Corosync {
   /** Each section with its own options, which have their plain names. */
   sections: Section[];
   /** Lines that are not options. Corosync 1 and 2 skip them; Corosync 3 does not start. */
-  stray: Line[];
+  invalidLines: Line[];
 }
 
 export interface Section {
@@ -17,7 +17,7 @@ export interface Section {
 
 /** Reads corosync.conf of Corosync 1, 2 and 3. */
 export function readCorosync(source: Source): Corosync {
-  const read: Corosync = { options: [], sections: [], stray: [] };
+  const read: Corosync = { options: [], sections: [], invalidLines: [] };
   const open: Section[] = [];
   const pathOf = (name: string): string => [open.at(-1)?.path ?? [], name].flat().join('.');
   for (const { text, at } of statementsOf(source)) {
@@ -35,7 +35,7 @@ export function readCorosync(source: Source): Corosync {
         'Corosync does not read an option and a brace on one line',
         'give each option its own line',
       );
-    else if (name === undefined) read.stray.push({ text, at });
+    else if (name === undefined) read.invalidLines.push({ text, at });
     else {
       open.at(-1)?.options.push({ name, value, at });
       read.options.push({ name: pathOf(name), value, at });

@@ -47,7 +47,7 @@ export function spelledFor84(lines: readonly Line[]): Line[] {
 }
 
 /** Returns the lines with the sections in `text`, e.g. `net { timeout 30; }`, added to every resource. */
-export function withSections(lines: readonly Line[], text: string): Line[] {
+export function addToEveryResource(lines: readonly Line[], text: string): Line[] {
   const extended = (resource: Statement): Statement => ({
     ...resource,
     inner: merged([...(resource.inner ?? []), ...parsed([{ text, at: resource.at }])]),

@@ -1,14 +1,14 @@
 import { basename } from 'node:path/posix';
 
 /** `copied` files are copied to the twin. `versions` files list installed packages. `nfs-state` is the target of the link /var/lib/nfs. */
-export type Kind = (typeof byPath)[number][1] | 'pcs' | 'pcs-config' | 'copied' | 'nfs-state';
+export type Kind = (typeof kindsByPath)[number][1] | 'pcs' | 'pcs-config' | 'copied' | 'nfs-state';
 
 /** The kinds of files that hold Pacemaker's configuration, the most reliable first. */
 export const pacemakerKinds: readonly Kind[] = ['cib', 'crmsh', 'pcs-config', 'pcs'];
 /** The kinds of files that define a cluster. The input must have at least one such file. */
 export const clusterKinds = [...pacemakerKinds, 'ha.cf', 'haresources', 'corosync', 'keepalived', 'drbd'];
 
-const byPath = [
+const kindsByPath = [
   [/\/ha\.cf$/, 'ha.cf'],
   [/\/haresources$/, 'haresources'],
   [/\/corosync\.conf$/, 'corosync'],
@@ -31,7 +31,7 @@ const byPath = [
 const copiedPath =
   /\/(?:resource\.d|usr\/local\/s?bin|etc\/(?:init\.d|tgt|keepalived))\/|\/etc\/systemd\/system\/(?:[^/]+\.service|nfs-server\.service\.d\/[^/]+\.conf)$/;
 
-const byContent: readonly (readonly [RegExp, Kind])[] = [
+const kindsByContent: readonly (readonly [RegExp, Kind])[] = [
   [/<crm_config[\s/>]/, 'cib'],
   [/^ *Resource: \S+ \(class=/m, 'pcs-config'],
   [
@@ -57,7 +57,7 @@ const neverConfiguration =
 /** Matches a path that identifies a sosreport or crm report. Such a report has thousands of files, so only known file names are used. */
 export const reportPath = /(?:^|\/)(?:sos_commands\/|sysinfo\.txt$)/;
 
-/** Returns the path that the patterns are matched against. A template counts as the file that it generates. */
+/** Returns the path that the patterns are matched against. A template such as ha.cf.j2 counts as the file that it generates. */
 const pathToMatch = (file: string): string =>
   `/${file.toLowerCase().replace(/\.(?:j2|erb|tm?pl|template)$/, '')}`;
 
@@ -65,7 +65,7 @@ export const isNeverRead = (file: string): boolean => neverConfiguration.test(pa
 
 export function kindByPath(file: string): Kind | undefined {
   const path = pathToMatch(file);
-  return neverConfiguration.test(path) ? undefined : byPath.find(([pattern]) => pattern.test(path))?.[1];
+  return neverConfiguration.test(path) ? undefined : kindsByPath.find(([pattern]) => pattern.test(path))?.[1];
 }
 
 /** Returns true if a file is worth opening, judging only by its path. */
@@ -83,12 +83,12 @@ export function isCandidate(file: string): boolean {
 
 export function kindOf(file: string, text: string): Kind | undefined {
   const pathKind = kindByPath(file);
-  // People save the output of crm configure show as cib.xml.
+  // Some people save the output of crm configure show as cib.xml.
   if (pathKind === 'cib' && !text.trimStart().startsWith('<')) return 'crmsh';
   if (pathKind !== undefined) return pathKind;
   if (isNeverRead(file)) return undefined;
   if (copiedPath.test(`/${file}`)) return 'copied';
-  return byContent.find(([pattern]) => pattern.test(text))?.[1];
+  return kindsByContent.find(([pattern]) => pattern.test(text))?.[1];
 }
 
 /** Describes a file that is not cluster configuration, e.g. 'a log'; empty if its type is unknown. */

@@ -9,7 +9,7 @@ const variable = /\$\{[^}]*\}|\$[A-Za-z_][\w-]*(?![\w=-])/;
 const mostReplacementsPerLine = 50;
 
 /** Returns true if a name contains a value from `madeUpValue`, which has replaced a placeholder. */
-export function isMadeUp(name: string): boolean {
+export function hasPlaceholder(name: string): boolean {
   return /unknown-\d|^198\.18\.255\./.test(name);
 }
 

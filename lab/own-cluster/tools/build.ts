@@ -4,7 +4,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { PackageSource } from '../../machines/platforms/package-source.ts';
 import { mmdebstrap } from '../../providers/qemu/mmdebstrap.ts';
-import { cacheDirectory, makePrivate } from '../../providers/qemu/paths.ts';
+import { cacheDirectory, makePrivateFolder } from '../../providers/qemu/paths.ts';
 import { cachedBuild } from '../../util/cached-build.ts';
 import type { Progress } from '../../util/progress.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
@@ -35,7 +35,7 @@ export async function ensureTools(
     .digest('hex')
     .slice(0, 16);
   const root = join(folder, id);
-  await makePrivate(folder);
+  await makePrivateFolder(folder);
   return await cachedBuild(
     {
       folder,

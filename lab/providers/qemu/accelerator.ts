@@ -9,7 +9,7 @@ import { hostClock } from '../../util/lab-clock.ts';
 import { messageOf } from '../../util/errors.ts';
 import { diesWithParent } from '../../util/run-program.ts';
 import { processors, type Accelerator } from './arguments.ts';
-import { cacheDirectory, makePrivate } from './paths.ts';
+import { cacheDirectory, makePrivateFolder } from './paths.ts';
 import { qemuProgram, qemuVersion } from '../../machines/host/qemu-versions.ts';
 import { readJson } from '../../machines/json.ts';
 
@@ -42,7 +42,7 @@ export async function proveAccelerator(kernel: string, { again = false } = {}): 
   const kept = again ? undefined : await cachedResult();
   if (kept?.host === host) return { name: kept.name, threads: kept.threads, why: kept.why };
   const proven = await prove(kernel);
-  await makePrivate(cacheDirectory());
+  await makePrivateFolder(cacheDirectory());
   await writeFile(answerFile(), JSON.stringify({ host, ...proven }));
   return proven;
 }

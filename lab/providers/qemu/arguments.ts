@@ -16,7 +16,7 @@ export interface Accelerator extends VirtualHardware {
   gateVersion?: number | undefined;
 }
 
-export function timeOf({ gateVersion }: Accelerator): LabTime {
+export function timeKindOf({ gateVersion }: Accelerator): LabTime {
   return gateVersion === undefined ? 'real' : 'virtual';
 }
 
@@ -233,7 +233,7 @@ function portsOf(spec: MachineSpec): { argument: string; socket: string }[] {
  * The date at the first boot in virtual time. It is later than any guest release, because systemd advances an earlier clock to its own
  * release date.
  */
-export const firstDate = '2035-01-01T00:00:00';
+export const guestBootDate = '2035-01-01T00:00:00';
 
 /** Returns the arguments for a clock that counts instructions, and for a single permanent thread that handles all disk requests. */
 export function clockArguments(mips: number): string[] {
@@ -251,7 +251,7 @@ function virtualTime(spec: MachineSpec): string[] {
   return [
     ...[...clockArguments(mips), '-seed', String(seed)],
     // No clock and no random number comes from the host.
-    ...['-rtc', `base=${spec.date ?? firstDate},clock=vm`],
+    ...['-rtc', `base=${spec.date ?? guestBootDate},clock=vm`],
     // A restored machine announces its MAC addresses. Only the first round is independent of the host's clock; with zero rounds, QEMU 7.2
     // crashes.
     ...['-global', 'migration.announce-rounds=1'],

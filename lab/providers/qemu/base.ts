@@ -5,12 +5,13 @@ import { basename, join } from 'node:path';
 import { InfrastructureError, messageOf } from '../../util/errors.ts';
 import { cachedBuild } from '../../util/cached-build.ts';
 import { connectFabric } from '../../machines/fabric/client.ts';
-import { endsWithItsCommand } from '../../machines/fabric/config.ts';
+import { shortLivedFabricSettings } from '../../machines/fabric/config.ts';
 import { startFabric, stopFabric } from '../../machines/fabric/start.ts';
 import { processorId } from '../../machines/host/processor.ts';
 import { commandMachine } from '../../machines/commands/client.ts';
 import type { Progress } from '../../util/progress.ts';
-import { firstDate, gateOf, timeOf, type Accelerator, type Hardware, type MachineSpec } from './arguments.ts';
+import { gateOf, guestBootDate, timeKindOf } from './arguments.ts';
+import type { Accelerator, Hardware, MachineSpec } from './arguments.ts';
 import type { Image } from './image.ts';
 import { createOverlay, quitMachine, saveState, startMachine } from './machine.ts';
 import {
@@ -18,7 +19,7 @@ import {
   commandSockets,
   gateSocket,
   machineSockets,
-  makePrivate,
+  makePrivateFolder,
   runtimeRoot,
 } from './paths.ts';
 import { endMachine } from './process.ts';
@@ -26,13 +27,13 @@ import { qemuVersion, savedStateVersion } from '../../machines/host/qemu-version
 import { untilTakesCommands } from '../../machines/wake.ts';
 import { lastConsoleLines } from '../../machines/console-file.ts';
 
-/** A machine that was booted once and frozen; every node is a clone of one. */
+/** The files of a base machine, which was booted once and then saved. Every node is a clone of such a machine. */
 export interface Base {
   disk: string;
   memory: string;
 }
 
-/** MAC address of eth0 in every machine. Each machine has its own user-mode network. */
+/** MAC address of eth0 in every machine. It can be the same, because each machine has its own user-mode network. */
 export const managementMac = '52:54:00:00:00:01';
 
 export async function ensureBase(
@@ -42,19 +43,19 @@ export async function ensureBase(
   progress: Progress,
   signal: AbortSignal,
 ): Promise<Base> {
-  const { build } = await qemuVersion();
-  // In virtual time, `flushMs` is how long a disk flush takes. It counts as 0 here, so that all such clusters share a base machine.
-  const time = timeOf(accelerator) === 'real' ? {} : { firstDate, flushMs: 0 };
+  const { build: qemuId } = await qemuVersion();
+  // In virtual time, `flushMs` is how long a disk flush takes. It is set to 0 here, so that one base machine serves all values.
+  const time = timeKindOf(accelerator) === 'real' ? {} : { firstDate: guestBootDate, flushMs: 0 };
   // With KVM, the saved state depends on the host's CPU.
   const host = accelerator.name === 'kvm' ? [processorId()] : [];
   const id = createHash('sha256')
     .update(
-      JSON.stringify([savedStateVersion, image.id, hardware, { ...accelerator, ...time }, build, ...host]),
+      JSON.stringify([savedStateVersion, image.id, hardware, { ...accelerator, ...time }, qemuId, ...host]),
     )
     .digest('hex')
     .slice(0, 16);
   const bases = join(cacheDirectory(), 'bases');
-  await makePrivate(bases);
+  await makePrivateFolder(bases);
   const base = { disk: join(bases, id, 'disk.qcow2'), memory: join(bases, id, 'memory') };
   return await cachedBuild(
     {
@@ -80,7 +81,7 @@ async function bootAndFreeze(
   folder: string,
   signal: AbortSignal,
 ): Promise<void> {
-  await makePrivate(runtimeRoot());
+  await makePrivateFolder(runtimeRoot());
   const runtime = await mkdtemp(join(runtimeRoot(), 'base-'));
   try {
     const disk = join(folder, 'disk.qcow2');
@@ -102,11 +103,11 @@ async function bootAndFreeze(
       },
       nicSockets: [],
       commandSocket: commandSockets(runtime, 'base').guest,
-      ...(timeOf(accelerator) === 'virtual' ? { gateSocket: gateSocket(runtime, 'base') } : {}),
+      ...(timeKindOf(accelerator) === 'virtual' ? { gateSocket: gateSocket(runtime, 'base') } : {}),
     };
     const endFabric = await startOwnFabric(runtime, spec);
     try {
-      const qmp = await startMachine(spec, { outgoing: join(folder, 'memory') });
+      const qmp = await startMachine(spec, { outgoing: join(folder, 'memory') }); // `saveState` writes this file.
       try {
         await finishBoot(runtime, spec, signal);
         await qmp.command('stop');
@@ -133,7 +134,7 @@ async function startOwnFabric(runtime: string, spec: MachineSpec): Promise<() =>
     commands: [{ node: 'base', ...sockets }],
     ...(spec.gateSocket === undefined ? {} : { gates: [gateOf(spec, 'base')] }),
     controlSocket: 'fabric.sock',
-    ...endsWithItsCommand,
+    ...shortLivedFabricSettings,
   });
   const fabric = await connectFabric(runtime);
   await fabric.takePart();

@@ -1,7 +1,7 @@
 import { commandMachine } from '../../machines/commands/client.ts';
 import { addressOf, addressesOf, type Node } from '../../machines/topology.ts';
 import { seedCommand, setClockCommand, untilTakesCommands } from '../../machines/wake.ts';
-import { labToken } from '../../util/lab-token.ts';
+import { hexToken } from '../../util/lab-token.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { macAddress } from './arguments.ts';
 import { interfacesFile } from './image-content.ts';
@@ -61,7 +61,7 @@ export function identityScript({ node, domain, macs, authorizedKey, hostKey }: I
     write('/etc/hostname', '644', `${node.name}\n`),
     `hostname ${q(node.name)}`,
     write('/etc/hosts', '644', hosts),
-    write('/etc/machine-id', '444', `${labToken(`machine ${node.name}`, 16)}\n`),
+    write('/etc/machine-id', '444', `${hexToken(`machine ${node.name}`, 16)}\n`),
     write('/etc/network/interfaces', '644', interfacesFile(node.nics)),
     ...node.nics.map((nic, index) => `ip link set dev ${q(nic.name)} address ${q(macs[index] ?? '')}`),
     ...node.nics.map((nic) => (nic.address === undefined ? ':' : `ifup ${q(nic.name)}`)),

@@ -12,7 +12,7 @@ import { shellQuote } from '../../util/shell-quote.ts';
 import { bootFiles, guestFiles, guestSetup, leftOut, rootLabel } from './image-content.ts';
 import { hostSettings, mmdebstrap } from './mmdebstrap.ts';
 import { publicSources } from './package-archive.ts';
-import { cacheDirectory, makePrivate } from './paths.ts';
+import { cacheDirectory, makePrivateFolder } from './paths.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import { ownPackageHooks } from './own-packages.ts';
 
@@ -68,7 +68,7 @@ export async function ensureImage(
 ): Promise<Image> {
   const id = imageId(platform);
   const images = join(cacheDirectory(), 'images');
-  await makePrivate(images);
+  await makePrivateFolder(images);
   return await cachedBuild(
     {
       folder: images,

@@ -47,7 +47,7 @@ export function runtimeDirectory(stateDirectory: string): string {
  * Makes a folder that only its owner can enter.
  * @throws HostError if the folder exists and belongs to another user, which can happen in a shared folder such as /tmp
  */
-export async function makePrivate(directory: string): Promise<void> {
+export async function makePrivateFolder(directory: string): Promise<void> {
   await makeFolder(directory, { mode: 0o700 });
   if (!isOurs(directory))
     throw new HostError(

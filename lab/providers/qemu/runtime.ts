@@ -1,6 +1,6 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { endsWithItsCommand } from '../../machines/fabric/config.ts';
+import { shortLivedFabricSettings } from '../../machines/fabric/config.ts';
 import { startFabric, stopFabric } from '../../machines/fabric/start.ts';
 import { serversOf } from '../../machines/topology.ts';
 import { together } from '../../util/concurrent.ts';
@@ -9,7 +9,7 @@ import {
   commandSockets,
   fenceSocket,
   machineSockets,
-  makePrivate,
+  makePrivateFolder,
   nicSocket,
   runtimeNote,
   serialSocket,
@@ -20,8 +20,8 @@ import { nodesIn } from './running.ts';
 
 /** Makes the folder of a lab's sockets, and starts its fabric. */
 export async function prepareRuntime(place: LabPlace): Promise<void> {
-  await makePrivate(dirname(place.runtime));
-  await makePrivate(place.runtime);
+  await makePrivateFolder(dirname(place.runtime));
+  await makePrivateFolder(place.runtime);
   await writeFile(join(place.runtime, 'state-folder'), place.state);
   await writeFile(runtimeNote(place.state), place.runtime);
   const { topology, runtime } = place;
@@ -55,7 +55,7 @@ export async function prepareRuntime(place: LabPlace): Promise<void> {
       ? { gates: topology.nodes.map((node) => gateOf(machineSpec(place, node.name), node.name)) }
       : {}),
     controlSocket: 'fabric.sock',
-    ...(place.isTemporary === true && isVirtual ? endsWithItsCommand : {}),
+    ...(place.isTemporary === true && isVirtual ? shortLivedFabricSettings : {}),
   });
 }
 

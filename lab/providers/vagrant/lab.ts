@@ -7,13 +7,13 @@ import { wake } from '../../machines/wake.ts';
 import type { Lab, LabRequest, ShellAccess } from '../../provider.ts';
 import { serversOf, nodeNamed } from '../../machines/topology.ts';
 import { makeFolder } from '../../util/make-folder.ts';
-import { isFencedOff, isFencingServed, startFencing, untilFencingWorks } from './fencing/client.ts';
+import { isFencedOff, hasFenceServerIfNeeded, startFencing, untilFencingWorks } from './fencing/client.ts';
 import { fencingFiles, type FenceConfig } from './fencing/files.ts';
 import { guestNetwork } from './guest-network.ts';
 import type { Hypervisor, MachineId } from './hypervisor.ts';
 import type { VagrantState } from './state.ts';
 
-export interface VagrantPlace extends LabRequest {
+export interface VagrantSetup extends LabRequest {
   /** `.lab/<name>` */
   directory: string;
   state: VagrantState;
@@ -27,11 +27,11 @@ export interface VagrantPlace extends LabRequest {
 const bootTimeoutMs = 600_000;
 
 /**
- * Attaches to machines that run.
+ * Connects to the running machines of a lab.
  * @param checkEveryMs how often to check that the machines still run (default: never); `broken` rejects if one has stopped unexpectedly
  */
-export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEveryMs?: number } = {}): Lab {
-  const { topology, hypervisor, state, directory } = place;
+export function openVagrantLab(setup: VagrantSetup, { checkEveryMs }: { checkEveryMs?: number } = {}): Lab {
+  const { topology, hypervisor, state, directory } = setup;
   const names = topology.nodes.map((node) => node.name);
   const switchedOffByLab = new Set<string>();
   let closing = false;
@@ -43,7 +43,7 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
 
   const idOf = (node: string): MachineId => {
     const definition = nodeNamed(topology.nodes, node);
-    const id = place.ids.get(node);
+    const id = setup.ids.get(node);
     if (id === undefined) throw new InfrastructureError(`${node} has no machine`);
     return { node: definition, id };
   };
@@ -51,8 +51,8 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
   const machines = names.map(
     (node) =>
       new SshMachine(node, () => {
-        if (closing) throw new InfrastructureError(`the connection to ${place.name} is closed`);
-        return Promise.resolve(endpointOf(place, node));
+        if (closing) throw new InfrastructureError(`the connection to ${setup.name} is closed`);
+        return Promise.resolve(endpointOf(setup, node));
       }),
   );
   const machine = (node: string): SshMachine => nodeNamed(machines, node);
@@ -80,7 +80,7 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
         ),
       );
     }
-    if (switchedOffByLab.size < names.length && !(await isFencingServed(directory)))
+    if (switchedOffByLab.size < names.length && !(await hasFenceServerIfNeeded(directory)))
       reportBroken(
         new InfrastructureError('the process that fences has ended', `see ${fencingFiles(directory).log}`),
       );
@@ -112,16 +112,16 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
   );
 
   return {
-    name: place.name,
+    name: setup.name,
     provider: hypervisor.name,
-    accelerator: place.accelerator,
+    accelerator: setup.accelerator,
     topology,
-    platform: place.platform,
+    platform: setup.platform,
     machine,
     machines,
     network,
     fabric: undefined,
-    hostFacts: place.hostFacts,
+    hostFacts: setup.hostFacts,
     broken,
     power: async (node, wanted) => {
       switchedOffByLab.add(node);
@@ -131,7 +131,7 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
       if (wanted === 'off') return;
       await hypervisor.powerOn(id);
       // The process that fences exits when all machines are off, so it may have to be started again.
-      await startFencing(directory, fenceConfigOf(place));
+      await startFencing(directory, fenceConfigOf(setup));
       switchedOffByLab.delete(node);
     },
     powerState: async (node) => {
@@ -145,7 +145,7 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
     console: lastLines,
     consoleBytes: (node) => consoleBytes(consoleFile(directory, node)),
     shellAccess: (node) => {
-      const { host, port, user, privateKey, hostKey } = endpointOf(place, node);
+      const { host, port, user, privateKey, hostKey } = endpointOf(setup, node);
       return Promise.resolve({ host, port, user, privateKey, hostKey });
     },
     snapshot: async (name, progress, signal) => {
@@ -167,20 +167,20 @@ export function openVagrantLab(place: VagrantPlace, { checkEveryMs }: { checkEve
   };
 }
 
-export function fenceConfigOf(place: VagrantPlace): FenceConfig {
+export function fenceConfigOf(setup: VagrantSetup): FenceConfig {
   return {
-    provider: place.hypervisor.name,
-    machines: [...place.ids.values()],
-    servers: serversOf(place.topology).map(({ name }) => ({
+    provider: setup.hypervisor.name,
+    machines: [...setup.ids.values()],
+    servers: serversOf(setup.topology).map(({ name }) => ({
       node: name,
-      id: place.ids.get(name) ?? '',
-      ssh: endpointOf(place, name),
+      id: setup.ids.get(name) ?? '',
+      ssh: endpointOf(setup, name),
     })),
   };
 }
 
 function endpointOf(
-  { state, platform }: VagrantPlace,
+  { state, platform }: VagrantSetup,
   node: string,
 ): ShellAccess & Pick<SshEndpoint, 'algorithms'> {
   const stored = state.nodes[node];
@@ -194,12 +194,12 @@ function endpointOf(
   };
 }
 
-/** The serial console of a node, which its hypervisor writes. */
+/** The file to which the hypervisor writes the serial console of a node. */
 export function consoleFile(directory: string, node: string): string {
   return join(directory, 'nodes', node, 'console.log');
 }
 
-/** Notes in the lab's folder that the hypervisor has a snapshot of this name of every node. */
+/** Writes a file that marks the snapshot `name` as complete: the hypervisor has saved every node. */
 async function markSnapshotComplete(directory: string, name: string): Promise<void> {
   const folder = join(directory, 'snapshots', name);
   await makeFolder(folder);

@@ -13,14 +13,14 @@ import { guestSetupCommand, macsCommand, parseMacs } from './guest-setup.ts';
 import type { Hypervisor } from './hypervisor.ts';
 import { parseSshConfig, type VagrantAccess } from './ssh-config.ts';
 import { writeState, type VagrantState } from './state.ts';
-import { destroyMachines, madeMachines } from './unmake.ts';
+import { destroyMachines, existingMachines } from './unmake.ts';
 import { replaceFile } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 
 const upTimeoutMs = 60 * 60_000;
 const bootTimeoutSeconds = 900;
 
-export interface Making {
+export interface MakeContext {
   request: LabRequest;
   /** `.lab/<name>` */
   directory: string;
@@ -35,8 +35,8 @@ export interface Making {
  * Makes every machine of the topology with `vagrant up`, and lets root log in. Continues where an earlier call stopped, if that call used
  * the same Vagrantfile.
  */
-export async function makeMachines(making: Making): Promise<void> {
-  const { request, directory, hypervisor, box, progress, signal } = making;
+export async function makeMachines(context: MakeContext): Promise<void> {
+  const { request, directory, hypervisor, box, progress, signal } = context;
   const isBoxMadeByLab = box.url === undefined && box.name.startsWith('lab/');
   const text = vagrantfile({
     lab: request.name,
@@ -45,7 +45,7 @@ export async function makeMachines(making: Making): Promise<void> {
     provider: hypervisor.name,
     box,
     options: {
-      accelerator: making.emulated ? 'tcg' : 'kvm',
+      accelerator: context.emulated ? 'tcg' : 'kvm',
       bootTimeoutSeconds,
       consoleDirectory: join(directory, 'nodes'),
       // A box that lab has packed or prepared already has all packages, so its machines need no Internet access.
@@ -54,7 +54,7 @@ export async function makeMachines(making: Making): Promise<void> {
   });
   const file = join(directory, 'Vagrantfile');
   const earlierText = await readFile(file, 'utf8').catch(() => text);
-  if (earlierText !== text && (await madeMachines(directory, hypervisor.name)).length > 0)
+  if (earlierText !== text && (await existingMachines(directory, hypervisor.name)).length > 0)
     await progress.step('remove machines of another Vagrantfile', (inner) =>
       destroyMachines(directory, { progress: inner, signal }),
     );
@@ -69,11 +69,11 @@ export async function makeMachines(making: Making): Promise<void> {
       timeoutMs: upTimeoutMs,
     }),
   );
-  await progress.step('allow root to log in on every node', () => allowRootLogin(making));
+  await progress.step('allow root to log in on every node', () => allowRootLogin(context));
 }
 
-async function allowRootLogin(making: Making): Promise<void> {
-  const { request, directory, hypervisor, box, progress, signal } = making;
+async function allowRootLogin(context: MakeContext): Promise<void> {
+  const { request, directory, hypervisor, box, progress, signal } = context;
   const messages = await vagrant(['ssh-config'], { cwd: directory, progress, signal, timeoutMs: 120_000 });
   const text = messages
     .filter(({ type }) => type === 'ssh-config')
@@ -89,7 +89,7 @@ async function allowRootLogin(making: Making): Promise<void> {
           `vagrant ssh-config does not list ${node.name}`,
           'run vagrant status in the folder of the cluster',
         );
-      return [node.name, await setUpNode(making, node, access, key.publicKey, inner)] as const;
+      return [node.name, await setUpNode(context, node, access, key.publicKey, inner)] as const;
     }),
     signal,
   );
@@ -106,7 +106,7 @@ async function allowRootLogin(making: Making): Promise<void> {
 
 /** Logs in as Vagrant's user to install the lab's key for root, and reads the node's host key and MAC addresses. */
 async function setUpNode(
-  { request: { platform }, emulated }: Making,
+  { request: { platform }, emulated }: MakeContext,
   node: Node,
   access: VagrantAccess,
   publicKey: string,

@@ -10,7 +10,7 @@ import { machineId, stateFile } from './state.ts';
 import type { Hypervisor } from './hypervisor.ts';
 
 /** Returns the ids of all machines that Vagrant made in this folder, including nodes that the topology no longer has. */
-export async function madeMachines(directory: string, provider: Hypervisor['name']): Promise<string[]> {
+export async function existingMachines(directory: string, provider: Hypervisor['name']): Promise<string[]> {
   const nodes = await readdir(join(directory, '.vagrant', 'machines')).catch(() => []);
   const ids = await Promise.all(nodes.map((node) => machineId(directory, node, provider)));
   return ids.filter((id) => id !== undefined);

@@ -17,7 +17,7 @@ export interface Dialect {
   /** The settings of a single machine. They go inside its `define`, after its NICs. */
   machine(request: VagrantfileRequest, node: Node): string[];
   /** The name of the Ruby variable in the provider's blocks, e.g. `vb`. */
-  receiver: string;
+  rubyVarName: string;
   /** Disks and ports of a machine, inside a provider block. `name` is a Ruby expression for the machine's name. */
   devices: (request: VagrantfileRequest, node: Node, name: string) => string[];
 }

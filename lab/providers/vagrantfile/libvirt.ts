@@ -2,24 +2,24 @@ import type { Disk, Node } from '../../machines/topology.ts';
 import { reconnectEachSecond } from '../../machines/host/qemu-versions.ts';
 import type { Dialect } from './dialect.ts';
 import { block, indented } from './lines.ts';
-import { addressing, consoleFile, ownSize, sharedSize } from './machine.ts';
-import { machineName, networkName, plain, serialEnd } from './names.ts';
+import { addressOptions, consoleFile, nodeCpusAndRam, commonCpusAndRam } from './machine.ts';
+import { machineName, networkName, safeName, serialCableEnd } from './names.ts';
 import type { VagrantfileRequest } from './request.ts';
 import { rubyComment, rubyString } from './ruby.ts';
 
 export const libvirt: Dialect = {
-  receiver: 'libvirt',
+  rubyVarName: 'libvirt',
   devices,
 
-  // Only a standalone Vagrantfile has `userChoices`: Ruby expressions for the hardware that its user chooses when Vagrant runs.
+  // The lines for all machines. Only a standalone Vagrantfile has `userChoices`: Ruby expressions for the hardware that its user picks.
   shared: (request, userChoices) => [
     ...xmlPreamble(request),
     ...(userChoices === undefined ? isolatedNetworkOptions : []),
-    ...reconnect(request),
+    ...reconnectOption(request),
     ...block('config.vm.provider "libvirt" do |libvirt|', [
       `libvirt.default_prefix = ${rubyString(machineName(request.lab, ''))}`,
       ...processor(request.options?.accelerator),
-      ...sharedSize(request.topology, 'libvirt', userChoices),
+      ...commonCpusAndRam(request.topology, 'libvirt', userChoices),
       `libvirt.nic_model_type = ${rubyString(request.platform.nicModel ?? 'virtio')}`,
       `libvirt.disk_bus = ${rubyString(request.platform.diskBus ?? 'virtio')}`,
       "# Keep flushed data in the host's memory; otherwise you would measure the disk that the machines share.",
@@ -28,18 +28,18 @@ export const libvirt: Dialect = {
       ...(userChoices === undefined ? ['libvirt.video_type = "none"'] : []),
       'libvirt.usb_controller model: "none"',
       'libvirt.random model: "random"',
-      ...management(request),
+      ...managementNetwork(request),
     ]),
   ],
 
   nic: ({ lab }, nic) => [
     'node.vm.network "private_network",',
-    `                ${addressing(nic)},`,
+    `                ${addressOptions(nic)},`,
     `                libvirt__network_name: ${rubyString(networkName(lab, nic.network))}, **isolated`,
   ],
 
   machine: (request, node) => {
-    const own = [...ownSize(request.topology, node, 'libvirt'), ...devices(request, node)];
+    const own = [...nodeCpusAndRam(request.topology, node, 'libvirt'), ...devices(request, node)];
     return own.length === 0 ? [] : block('node.vm.provider "libvirt" do |libvirt|', own);
   },
 };
@@ -48,7 +48,7 @@ function devices(request: VagrantfileRequest, node: Node): string[] {
   return [
     ...(node.disks ?? []).map((disk) => storage(request, disk)),
     ...console(request, node),
-    ...cable(request, node),
+    ...serialCable(request, node),
   ];
 }
 
@@ -65,8 +65,8 @@ function processor(accelerator: 'kvm' | 'tcg' | undefined): string[] {
   return ['if Lab::Host.kvm?', ...indented(kvm), 'else', ...indented(emulated), 'end'];
 }
 
-/** eth0, over which Vagrant reaches the machines. */
-function management({ options }: VagrantfileRequest): string[] {
+/** Without Internet access, isolates the management network, over which Vagrant reaches eth0 of each machine. */
+function managementNetwork({ options }: VagrantfileRequest): string[] {
   if (options?.internet !== false) return [];
   return [
     '# The host can reach the machines; they cannot reach other networks.',
@@ -79,7 +79,7 @@ function management({ options }: VagrantfileRequest): string[] {
 
 function storage({ platform }: VagrantfileRequest, disk: Disk): string {
   const bus = rubyString(platform.diskBus ?? 'virtio');
-  const serial = rubyString(plain(disk.name));
+  const serial = rubyString(safeName(disk.name));
   return `libvirt.storage :file, size: "${disk.sizeMib}M", bus: ${bus}, serial: ${serial}, cache: "unsafe"`;
 }
 
@@ -93,22 +93,19 @@ function console(request: VagrantfileRequest, node: Node): string[] {
   ];
 }
 
-/**
- * Loads Ruby's CGI module for escaping, because vagrant-libvirt writes the console's path into the XML unescaped (0.11.2,
- * templates/domain.xml.erb).
- */
+/** Loads Ruby's CGI module to escape the console's path, which vagrant-libvirt 0.11.2 does not (templates/domain.xml.erb). */
 function xmlPreamble({ options }: VagrantfileRequest): string[] {
   if (options?.consoleDirectory === undefined) return [];
   return ['# The plugin does not escape paths in XML.', 'require "cgi"', ''];
 }
 
 /**
- * Returns the serial cable as raw QEMU arguments, because the serial ports of vagrant-libvirt cannot listen. This uses TCP, because
+ * Returns the serial cable as raw QEMU arguments, because vagrant-libvirt cannot make a serial port listen. This uses TCP, because
  * libvirt's AppArmor profile allows QEMU neither datagrams nor sockets in the lab's folder. The connecting end reconnects after the other
  * machine has lost power.
  */
-function cable({ lab, topology }: VagrantfileRequest, node: Node): string[] {
-  const end = serialEnd(lab, topology, node);
+function serialCable({ lab, topology }: VagrantfileRequest, node: Node): string[] {
+  const end = serialCableEnd(lab, topology, node);
   if (end === undefined) return [];
   const listens = end.first;
   const socket = `socket,id=cable,host=127.0.0.1,port=${end.port},`;
@@ -121,13 +118,13 @@ function cable({ lab, topology }: VagrantfileRequest, node: Node): string[] {
   ];
 }
 
-/** Returns Ruby that picks the reconnect option when Vagrant runs, because that host may have a different QEMU version than this one. */
-function reconnect({ topology }: VagrantfileRequest): string[] {
+/** Returns Ruby that picks the reconnect option when Vagrant runs, because Vagrant may run on another host, with another QEMU version. */
+function reconnectOption({ topology }: VagrantfileRequest): string[] {
   if ((topology.serialLines ?? []).length === 0) return [];
-  const { renamedIn, before, since } = reconnectEachSecond;
+  const { renamedIn, before: oldOption, since: newOption } = reconnectEachSecond;
   return [
     `# QEMU ${renamedIn} renamed the option that connects a serial cable again.`,
-    `reconnect = Lab::Host.qemu_at_least?(${rubyString(renamedIn)}) ? ${rubyString(since)} : ${rubyString(before)}`,
+    `reconnect = Lab::Host.qemu_at_least?(${rubyString(renamedIn)}) ? ${rubyString(newOption)} : ${rubyString(oldOption)}`,
     '',
   ];
 }

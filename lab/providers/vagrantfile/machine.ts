@@ -1,7 +1,7 @@
 import { posix, win32 } from 'node:path';
 import { UsageError } from '../../util/errors.ts';
 import { addressOf, prefixOf, type Nic, type Node, type Topology } from '../../machines/topology.ts';
-import { plain } from './names.ts';
+import { safeName } from './names.ts';
 import type { VagrantfileRequest } from './request.ts';
 import { rubyString } from './ruby.ts';
 import type { ChosenHardware } from './dialect.ts';
@@ -26,7 +26,7 @@ export function nicsInOrder(node: Node): Nic[] {
 /**
  * Returns the options of `vm.network` that give a NIC its address; a NIC without one, or one that the plan renames, is left to the guest.
  */
-export function addressing(nic: Nic): string {
+export function addressOptions(nic: Nic): string {
   if (nic.address === undefined || nic.guestName !== undefined) return 'auto_config: false';
   return `ip: ${rubyString(addressOf(nic.address))}, netmask: ${rubyString(netmaskOf(prefixOf(nic.address)))}`;
 }
@@ -38,19 +38,19 @@ export function netmaskOf(prefix: number): string {
 }
 
 /** Returns memory and processors for all machines if they are the same; otherwise each machine sets its own. */
-export function sharedSize(topology: Topology, receiver: string, chosen?: ChosenHardware): string[] {
+export function commonCpusAndRam(topology: Topology, rubyVarName: string, chosen?: ChosenHardware): string[] {
   if (chosen !== undefined)
-    return [`${receiver}.memory = ${chosen.memory}`, `${receiver}.cpus = ${chosen.cpus}`];
+    return [`${rubyVarName}.memory = ${chosen.memory}`, `${rubyVarName}.cpus = ${chosen.cpus}`];
   const [first] = topology.nodes;
-  return first !== undefined && isUniform(topology) ? size(first, receiver) : [];
+  return first !== undefined && isUniform(topology) ? size(first, rubyVarName) : [];
 }
 
-export function ownSize(topology: Topology, node: Node, receiver: string): string[] {
-  return isUniform(topology) ? [] : size(node, receiver);
+export function nodeCpusAndRam(topology: Topology, node: Node, rubyVarName: string): string[] {
+  return isUniform(topology) ? [] : size(node, rubyVarName);
 }
 
-function size(node: Node, receiver: string): string[] {
-  return [`${receiver}.memory = ${node.memoryMib}`, `${receiver}.cpus = ${node.cpus}`];
+function size(node: Node, rubyVarName: string): string[] {
+  return [`${rubyVarName}.memory = ${node.memoryMib}`, `${rubyVarName}.cpus = ${node.cpus}`];
 }
 
 function isUniform(topology: Topology): boolean {
@@ -62,7 +62,7 @@ function isUniform(topology: Topology): boolean {
 export function consoleFile(request: VagrantfileRequest, node: Node): string | undefined {
   const directory = request.options?.consoleDirectory;
   if (directory === undefined) return undefined;
-  const path = `${directory}/${plain(node.name)}/console.log`;
+  const path = `${directory}/${safeName(node.name)}/console.log`;
   // Accept both path styles, because the Vagrantfile may be used on a different operating system.
   const isAbsolute = posix.isAbsolute(path) || win32.isAbsolute(path);
   return isAbsolute ? rubyString(path) : `File.join(__dir__, ${rubyString(path)})`;

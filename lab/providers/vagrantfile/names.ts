@@ -3,19 +3,19 @@ import type { Node, Topology } from '../../machines/topology.ts';
 
 /** What the hypervisor calls a node's machine: the name of a libvirt domain or of a VirtualBox machine. */
 export function machineName(lab: string, node: string): string {
-  return plain(`${lab}-${node}`);
+  return safeName(`${lab}-${node}`);
 }
 
 /** What the hypervisor calls a network. The name includes the lab, because labs use the same IP addresses and must not share a network. */
 export function networkName(lab: string, network: string): string {
-  return plain(`${lab}-${network}`);
+  return safeName(`${lab}-${network}`);
 }
 
 /**
  * Removes characters that are unsafe in a path or in libvirt's XML, into which vagrant-libvirt writes names unescaped. vagrant-libvirt
  * removes the same characters from domain names (0.11.2, action/set_name_of_domain.rb).
  */
-export function plain(name: string): string {
+export function safeName(name: string): string {
   return name.replace(/[^A-Za-z0-9._-]/g, '');
 }
 
@@ -31,14 +31,14 @@ export interface SerialEnd {
 }
 
 /** The cable in a node's second serial port, if there is one. */
-export function serialEnd(lab: string, topology: Topology, node: Node): SerialEnd | undefined {
+export function serialCableEnd(lab: string, topology: Topology, node: Node): SerialEnd | undefined {
   const line = topology.serialLines?.find(({ between }) => between.includes(node.name));
   if (line === undefined) return undefined;
   const order = topology.nodes.map((each) => each.name);
   const [one, other] = [...line.between].sort((a, b) => order.indexOf(a) - order.indexOf(b));
   if (one === undefined || other === undefined) return undefined;
   const first = node.name === one;
-  const cable = plain(`${one}-${other}`);
+  const cable = safeName(`${one}-${other}`);
   return { peer: first ? other : one, cable, first, port: portOf(`${lab}/${cable}`) };
 }
 

@@ -1,8 +1,8 @@
 import type { Node } from '../../machines/topology.ts';
 import type { Dialect } from './dialect.ts';
 import { block } from './lines.ts';
-import { addressing, consoleFile, nicsInOrder, ownSize, sharedSize } from './machine.ts';
-import { machineName, networkName, plain, serialEnd } from './names.ts';
+import { addressOptions, consoleFile, nicsInOrder, nodeCpusAndRam, commonCpusAndRam } from './machine.ts';
+import { machineName, networkName, safeName, serialCableEnd } from './names.ts';
 import type { VagrantfileRequest } from './request.ts';
 import { rubyComment, rubyString } from './ruby.ts';
 
@@ -10,14 +10,14 @@ import { rubyComment, rubyString } from './ruby.ts';
 const nicTypes = { virtio: 'virtio', e1000: '82540EM' } as const;
 
 export const virtualbox: Dialect = {
-  receiver: 'vb',
+  rubyVarName: 'vb',
   devices,
 
   shared: ({ platform, topology }, chosen) =>
     block('config.vm.provider "virtualbox" do |vb|', [
       '# The machines share the disk of the box; each stores only its changes.',
       'vb.linked_clone = true',
-      ...sharedSize(topology, 'vb', chosen),
+      ...commonCpusAndRam(topology, 'vb', chosen),
       ...(chosen === undefined ? [] : [`vb.gui = ${chosen.hasScreen}`]),
       `vb.default_nic_type = ${rubyString(nicTypes[platform.nicModel ?? 'virtio'])}`,
       '# default_nic_type does not apply to the first adapter. With two types, eth0 would be the one whose driver loads first.',
@@ -28,14 +28,14 @@ export const virtualbox: Dialect = {
 
   nic: ({ lab }, nic) => [
     'node.vm.network "private_network",',
-    `                ${addressing(nic)},`,
+    `                ${addressOptions(nic)},`,
     `                virtualbox__intnet: ${rubyString(networkName(lab, nic.network))}`,
   ],
 
   machine: (request, node) =>
     block('node.vm.provider "virtualbox" do |vb|', [
       `vb.name = ${rubyString(machineName(request.lab, node.name))}`,
-      ...ownSize(request.topology, node, 'vb'),
+      ...nodeCpusAndRam(request.topology, node, 'vb'),
       ...devices(request, node, rubyString(node.name)),
     ]),
 };
@@ -46,7 +46,7 @@ function devices(request: VagrantfileRequest, node: Node, name: string): string[
 
 function disks({ name: node, disks = [] }: Node, name: string): string[] {
   if (disks.length === 0) return [];
-  const files = disks.map((disk) => `${rubyString(plain(`${node}-${disk.name}.vdi`))} => ${disk.sizeMib}`);
+  const files = disks.map((disk) => `${rubyString(safeName(`${node}-${disk.name}.vdi`))} => ${disk.sizeMib}`);
   return [`Lab::VirtualboxDisks.attach(vb, __dir__, ${name}, ${files.join(', ')}) # MiB`];
 }
 
@@ -77,7 +77,7 @@ function console(request: VagrantfileRequest, node: Node): string[] {
  * bytes, the socket goes into Vagrant's data folder.
  */
 function cable({ lab, topology }: VagrantfileRequest, node: Node): string[] {
-  const end = serialEnd(lab, topology, node);
+  const end = serialCableEnd(lab, topology, node);
   if (end === undefined) return [];
   const pipe = rubyString(`\\\\.\\pipe\\${networkName(lab, end.cable)}`);
   return [

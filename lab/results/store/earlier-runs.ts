@@ -9,9 +9,8 @@ import { sweepsIn } from './run-folder.ts';
 const mostRecords = 40;
 
 /**
- * Returns the newest records of a scenario on a stack in a results folder, its sweeps included. Records that cannot be read are
- * skipped.
- * @param note gets a line for each skipped record
+ * Returns the newest records of a scenario on a stack, from a results folder and the sweeps in it.
+ * @param note is called with a message for each record that is skipped because it cannot be read
  */
 export async function earlierRuns(
   results: string,
@@ -25,10 +24,10 @@ export async function earlierRuns(
     note(`note: ${id} is not used for predictions: ${problem.split('\n')[0] ?? ''}`);
   };
   for (const store of folders.map(openStore)) {
-    const { runs, setAside } = await store.read();
+    const { runs, setAside: unreadable } = await store.read();
     const fitting = runs.filter((run) => run.stack === stack && run.scenario === scenario);
     found.push(...fitting.slice(-mostRecords).map(({ id }) => ({ store, id })));
-    for (const { run, problem } of setAside) if (run.includes(`-${stack}-${scenario}-`)) skip(run, problem);
+    for (const { run, problem } of unreadable) if (run.includes(`-${stack}-${scenario}-`)) skip(run, problem);
   }
   const records: RunRecord[] = [];
   for (const { store, id } of found.sort((a, b) => (a.id < b.id ? -1 : 1)).slice(-mostRecords))

@@ -1,4 +1,4 @@
-import { labToken } from '../../util/lab-token.ts';
+import { hexToken } from '../../util/lab-token.ts';
 import { TimeoutError } from '../../util/errors.ts';
 import {
   judgeLock,
@@ -20,7 +20,7 @@ const stopWithinMs = 3000;
 export const startLockWatch: StartLockWatch = async (lab, workload, { zeroMs, signal }) => {
   const [first, second] = clientsOf(lab.topology).map(({ name }) => lab.machine(name));
   if (workload.kind !== 'nfs-append' || first === undefined) return nothingToWatch;
-  const path = `${workload.directory}/lock-${labToken('lock', 4)}`;
+  const path = `${workload.directory}/lock-${hexToken('lock', 4)}`;
   const holder = await startLockHolder(first, path, zeroMs);
   const facts: LockFacts = { ...nothingSeen, holder: first.name, contender: second?.name ?? null };
   let stopped: Promise<NfsLock> | undefined;

@@ -1,4 +1,4 @@
-import { labToken } from '../../util/lab-token.ts';
+import { hexToken } from '../../util/lab-token.ts';
 import { clientsOf } from '../../machines/topology.ts';
 import type { StartWriter } from '../../probe.ts';
 import type { Lab } from '../../provider.ts';
@@ -12,7 +12,7 @@ const allocatedSectors = 4096;
 /** Starts the writer that a workload asks for. */
 export const startWriter: StartWriter = (lab, client, workload, zeroMs) => {
   const { directory, intervalMs } = workload;
-  const path = `${directory}/records-${client}-${labToken(`records of ${client}`, 4)}`;
+  const path = `${directory}/records-${client}-${hexToken(`records of ${client}`, 4)}`;
   return startWriterProgram(lab, client, { ...programFor(lab, client, workload), path, intervalMs }, zeroMs);
 };
 

@@ -1,11 +1,11 @@
 import { crc32 } from 'node:zlib';
 import type { WriterData } from '../../probe.ts';
-import { seriesOf } from '../../results/missing-writes.ts';
+import { rangesOf } from '../../results/missing-writes.ts';
 import type { ClientResult, ReadBack } from '../../results/record.ts';
 
 /**
- * Bytes of a record with its newline. One size for all, so that a torn record shows by its length, and small enough
- * that an append is one write.
+ * The length of a record, including its newline. All records have this length, so that a shorter one is known to be torn. It is small
+ * enough that one write appends a whole record.
  */
 export const recordBytes = 128;
 
@@ -23,8 +23,8 @@ interface FoundRecord {
 }
 
 /**
- * Returns the payload of an operation: `<client>:<sequence>;`, repeated and cut so that the record is `recordBytes` long. A record can
- * therefore be verified without other data, and even a fragment names its operation.
+ * Returns the payload of a write: `<client>:<sequence>;`, repeated and cut so that the record is `recordBytes` long. A record can
+ * therefore be verified without other data, and even a fragment shows which write it is from.
  */
 export function payloadOf(client: string, sequence: number): string {
   const unit = `${client}:${padded(sequence)};`;
@@ -38,7 +38,7 @@ export function crcOf(payload: string): string {
 }
 
 /**
- * The line a writer appends for one operation, 128 bytes of ASCII:
+ * The line a writer appends for one write, 128 bytes of ASCII:
  *
  *     lab1 <client> <sequence, ten digits> <CRC-32 of the payload, eight hex digits> <payload>\n
  */
@@ -48,8 +48,8 @@ export function formatRecord(client: string, sequence: number): string {
 }
 
 /**
- * Finds the records in a file's text, in its order, duplicates included. Tolerant: a torn record does not hide the next
- * one, whether or not a newline stands between them; text that is not a record is skipped.
+ * Finds the records in a file's text, in its order, duplicates included. A torn record does not hide the next one, even
+ * without a newline between them. Text that is not a record is skipped.
  */
 export function parseRecords(text: string): FoundRecord[] {
   return text.split(beforeEachHeader).flatMap((piece) => {
@@ -62,11 +62,11 @@ export function parseRecords(text: string): FoundRecord[] {
   });
 }
 
-type Written = Pick<WriterData, 'client' | 'ledger'>;
+type Written = Pick<WriterData, 'client' | 'ledger'>; // `ledger` lists the client's acknowledged writes.
 
 /**
- * Compares a client's acknowledged writes with what each reader found. A write counts as lost or damaged if any reader found it so.
- * Outdated replicas (`cutOff`) are ignored, and both counts are null if no reader with current data is left.
+ * Compares a client's acknowledged writes with what each reader (another client or a replica) found. One reader that finds a write lost
+ * or damaged is enough. Outdated replicas (`cutOff`) are ignored, and both counts are null if no reader with current data is left.
  */
 export function readBacksOf(
   written: Written,
@@ -85,7 +85,7 @@ export function readBacksOf(
       lost: lost.length,
       damaged: damaged.length,
       examples: missing.slice(0, examplesKept),
-      missing: seriesOf(missing),
+      missing: rangesOf(missing),
       ...(cutOff ? { cutOff } : {}),
     };
   });

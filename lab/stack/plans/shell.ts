@@ -18,13 +18,13 @@ export function renderShell(plan: Plan, node: string): string {
     comment(`Stack ${plan.stack}, edition ${plan.edition}.`),
     ...plan.introduction.map((text) => comment(text)),
     'set -e',
-    helpers,
+    shellFunctions,
     ...renderSections(plan.sections, node),
     '',
   ].join('\n');
 }
 
-/** Returns a command that installs the missing packages. If none is missing, it needs no package archive. */
+/** Returns a command that installs the missing packages. If none is missing, it works without a mirror. */
 export function installCommand(packages: readonly string[]): string {
   const names = packages.map(shellQuote).join(' ');
   return [
@@ -36,8 +36,8 @@ export function installCommand(packages: readonly string[]): string {
   ].join('\n');
 }
 
-const helpers = `
-# barrier TEXT: other nodes must have come so far; on a terminal, wait for a key.
+const shellFunctions = `
+# barrier TEXT: print what other nodes must have done first; on a terminal, wait for Enter.
 barrier() {
   echo "before going on: $1"
   if [ -t 0 ]; then
@@ -46,7 +46,7 @@ barrier() {
   fi
 }
 
-# wait_for WHAT SECONDS COMMAND: look every second until the command ends with status 0.
+# wait_for WHAT SECONDS COMMAND: repeat COMMAND until it succeeds. SECONDS is the number of tries, a second apart.
 wait_for() {
   left=$2
   until seen=$(sh -c "$3" 2>&1); do
@@ -64,7 +64,7 @@ function renderSections(sections: readonly PlanSection[], node: string): string[
   const lines: string[] = [];
   /** The latest step of each other node since the last barrier. */
   let stepsOfOthers = new Map<string, string>();
-  let hasSkippedStep = false;
+  let hasSkippedStep = false; // True if a step since the last barrier was only for other nodes.
   let previousNodes = '';
   for (const section of sections) {
     lines.push('', comment(section.articleSection ?? section.title));
@@ -72,7 +72,7 @@ function renderSections(sections: readonly PlanSection[], node: string): string[
       const isForThisNode = step.nodes.includes(node);
       // Packages and files do not depend on other nodes.
       const dependsOnOthers = isForThisNode && (step.kind === 'run' || step.kind === 'wait');
-      // Consecutive steps of the same nodes run side by side, without a barrier between them.
+      // If the previous step was for the same set of nodes, each of them goes on at its own pace, without a barrier.
       const continuesWithSameNodes = !hasSkippedStep && step.nodes.join() === previousNodes;
       if (dependsOnOthers && stepsOfOthers.size > 0 && !continuesWithSameNodes) {
         lines.push('', renderBarrier(stepsOfOthers));

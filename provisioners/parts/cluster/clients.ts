@@ -1,9 +1,9 @@
 import { clientsOf } from '../../../lab/machines/topology.ts';
 import type { Health, Monitor } from '../../../lab/stack.ts';
-import { labToken } from '../../../lab/util/lab-token.ts';
+import { hexToken } from '../../../lab/util/lab-token.ts';
 import type { Reachable } from '../../model/cluster-model.ts';
 import { parseEncoded, printEncoded } from '../../model/replicas.ts';
-import { tried } from '../guest/conditions.ts';
+import { checkThat } from '../guest/conditions.ts';
 import { parseKernelLine } from '../guest/kernel-log.ts';
 import { followLogs } from '../guest/logging.ts';
 import { common } from './machines.ts';
@@ -23,7 +23,7 @@ export async function onEachClient(
 ): Promise<Health> {
   return await Promise.all(
     clientsOf(lab.topology).map(({ name }) =>
-      tried(`${name} ${what}`, `${name} ${failure}`, async () =>
+      checkThat(`${name} ${what}`, `${name} ${failure}`, async () =>
         judge((await lab.machine(name).exec(command(name), { timeoutMs: 120_000, signal })).stdout),
       ),
     ),
@@ -49,7 +49,7 @@ export async function clientsReadEachOther(
   files: SharedFiles,
   signal: AbortSignal | undefined,
 ): Promise<Health> {
-  const token = labToken('health', 16);
+  const token = hexToken('health', 16);
   const writers = clientsOf(lab.topology).map(({ name }) => ({ client: name }));
   const write = (client: string): string => files.write(`health-${client}`, `${token}-${client}`);
   const read = (): string => files.read(writers.map(({ client }) => `health-${client}`));

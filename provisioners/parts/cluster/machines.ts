@@ -4,22 +4,22 @@ import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { ServiceModel, Volume } from '../../model/cluster-model.ts';
 import { file } from '../guest/steps.ts';
-import { slowestResyncMib } from './drbd.ts';
+import { drbdDefaultResyncMib } from './drbd.ts';
 
-/** The machines of the current editions. The service starts on the first server. */
+/** The machines of the built-in stacks in the edition `current`. The service starts on the first server. */
 export const first = 'nfs01';
 export const second = 'nfs02';
 export const servers = [first, second];
 export const clients = ['sv01', 'sv02'];
 export const peerOf = (server: string): string => (server === first ? second : first);
 
-/** Names and paths that the current editions have in common. */
+/** Names and paths that those stacks have in common. */
 export const common = {
   device: '/dev/drbd0',
   minor: 0,
   /** Device-mapper device between the loop device and DRBD, which can be made to fail or to stall. */
   dataDisk: 'lab-data',
-  preferred: first,
+  preferred: first, // The server on which the service starts.
   domain: 'lab.example',
   /** The addresses of the network `cluster`. */
   network: '192.168.33.0/24',
@@ -29,7 +29,7 @@ export const common = {
   kernelLog: '/var/log/kern.log',
 } as const;
 
-/** What the services of the current editions have in common. */
+/** What the services of those stacks have in common. */
 export const commonService = {
   addresses: [common.service],
   network: 'cluster',
@@ -37,12 +37,12 @@ export const commonService = {
   minors: [common.minor],
 } as const satisfies Partial<ServiceModel>;
 
-/** Returns the only volume of a current edition. @param defaultRateMib the resync rate in MiB/s if `drbd.resyncRate` is 0 */
+/** Returns the only volume of such a stack. @param defaultRateMib the resync rate in MiB/s if `drbd.resyncRate` is 0 */
 export function volumeOf(
   { resource, minor, drbdPort, dataDisk }: Pick<Volume, 'resource' | 'minor' | 'drbdPort' | 'dataDisk'>,
   network: string,
   settings: Settings,
-  defaultRateMib = slowestResyncMib,
+  defaultRateMib = drbdDefaultResyncMib,
 ): Volume {
   const resyncSeconds =
     numberSetting(settings, 'drbd.size') / (numberSetting(settings, 'drbd.resyncRate') || defaultRateMib);
@@ -50,7 +50,7 @@ export function volumeOf(
 }
 
 /**
- * Returns the machines of the current editions: two clients and two servers on the network `cluster`.
+ * Returns the machines of such a stack: two clients and two servers on the network `cluster`.
  * @param purpose what that network carries
  * @param crossover a cable between the servers, with their addresses on it
  */

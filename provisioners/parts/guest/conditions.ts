@@ -22,7 +22,7 @@ export function unlessWrong(what: string, failure: string, wrong: readonly strin
 }
 
 /** Returns a condition that holds if `work` neither finds a problem nor throws. */
-export async function tried(
+export async function checkThat(
   what: string,
   failure: string,
   work: () => Promise<string[]>,

@@ -28,7 +28,7 @@ export function hasSerialLine(settings: Settings): boolean {
 }
 
 /** Returns the media of heartbeat, as `cl_status hblinkstatus` calls them. */
-export function withSerialPort(nic: string, settings: Settings): string[] {
+export function heartbeatLinks(nic: string, settings: Settings): string[] {
   return hasSerialLine(settings) ? [nic, serialPort] : [nic];
 }
 

@@ -31,7 +31,7 @@ export const safeguardSettings: readonly Setting[] = [
 ];
 
 /** These settings prevent a split brain, stale data, an active server that clients cannot reach, and a second outage at failback. */
-export const safeguarded: Settings = {
+export const safeSettings: Settings = {
   'heartbeat.media': 'eth+serial',
   'heartbeat.dopd': true,
   'heartbeat.ipfail': true,

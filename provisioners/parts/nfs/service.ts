@@ -3,7 +3,7 @@ import type { Health } from '../../../lab/stack.ts';
 import type { Daemon } from '../../../lab/stack/fault-targets.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import type { Clients, Part, Reading, ServiceModel } from '../../model/cluster-model.ts';
-import { addressPart, mountPart, partShownBy } from '../../model/parts.ts';
+import { addressPart, mountPart, partCheckedBy } from '../../model/parts.ts';
 import { filesOn, printEncoded, type Replica } from '../../model/replicas.ts';
 import { clientKernelLog, clientsReadEachOther, filesIn, onEachClient } from '../cluster/clients.ts';
 import { common, commonService } from '../cluster/machines.ts';
@@ -27,7 +27,7 @@ export const nfsdPart: Part = {
 export function exportPart(paths: readonly string[]): Part {
   const isListed = (table: string): boolean => paths.some((path) => `\n${table}`.includes(`\n${path}\t`));
   return {
-    ...partShownBy('etab', 'cat /var/lib/nfs/etab', { test: isListed }, ['exports', 'exports nothing']),
+    ...partCheckedBy('etab', 'cat /var/lib/nfs/etab', { test: isListed }, ['exports', 'exports nothing']),
     shared: true,
   };
 }

@@ -22,7 +22,7 @@ export function printFromDisk(image: string, paths: readonly string[]): string {
 }
 
 /** Prints what `diskProblem` reads: the status and the output of a check that changes nothing. */
-export function checkDisk(image: string): string {
+export function fsckCommand(image: string): string {
   return onCopy(image, [
     'status=0; said=$(e2fsck -f -n "$copy" 2>&1) || status=$?',
     'echo "$status"; echo "$said"',

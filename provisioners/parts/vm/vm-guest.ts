@@ -14,16 +14,16 @@ export interface Guest {
 }
 
 /** Where the pages are, inside the virtual machine. */
-export const guestPages = '/srv/www';
+export const guestWebRoot = '/srv/www';
 /** The page with the result of the file system check of the last boot. */
-export const bootReport = '/boot';
+export const fsckReportPage = '/boot';
 
 /**
  * Returns the script that init runs first, while the root file system is still read-only, so that e2fsck may repair it. -f checks the whole
  * file system, not only the journal. e2fsck exits with 2 if a reboot is needed, and 4 or more for manual repair (e2fsck(8)).
  */
 export function guestBoot(): string {
-  return program('guest-boot.sh', { report: `${guestPages}${bootReport}` });
+  return program('guest-boot.sh', { report: `${guestWebRoot}${fsckReportPage}` });
 }
 
 /** Returns the script that brings up the network. The web server runs it once it listens. */
@@ -57,7 +57,7 @@ function program(file: string, values?: Record<string, string>): string {
 export function guestInittab({ port, uploads }: Pick<Guest, 'port' | 'uploads'>): string {
   return [
     '::sysinit:/etc/boot',
-    `::respawn:/usr/bin/perl /srv/server ${port} ${guestPages} ${uploads} /etc/network`,
+    `::respawn:/usr/bin/perl /srv/server ${port} ${guestWebRoot} ${uploads} /etc/network`,
     '::ctrlaltdel:/bin/poweroff',
     '::shutdown:/etc/shutdown',
     '',
@@ -69,7 +69,7 @@ type GuestFile = 'server' | 'boot' | 'network' | 'shutdown' | 'inittab';
 /** Returns the commands that create the disk on a node. @param files where the guest's own files are on that node */
 export function guestDisk({ image, sizeMib, uploads }: Guest, files: Record<GuestFile, string>): string[] {
   const folder = image.slice(0, image.lastIndexOf('/'));
-  const pages = `${guestPages.slice(1)}${uploads}`;
+  const pages = `${guestWebRoot.slice(1)}${uploads}`;
   const values = { image, sizeMib, folder, pages, ...files };
   return guestCommands(new URL('guest-disk.sh', import.meta.url), values);
 }

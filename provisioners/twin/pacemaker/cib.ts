@@ -15,7 +15,7 @@ import {
 import { versionsOf } from '../../../lab/own-cluster/versions.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { setAgent, follows, locationRule } from '../../parts/pacemaker/pacemaker-cib.ts';
-import { addedValues } from '../additions.ts';
+import { addedOptions } from '../additions.ts';
 import { NoTwinError } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import { serverNamed, type Server } from '../servers.ts';
@@ -67,7 +67,7 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
     section,
     new Map(changedTunables(layout.configuration, settings).map(({ setting, text }) => [setting.name, text])),
   );
-  for (const [name, value] of addedValues(layout.configuration, settings)) add(section, name, value);
+  for (const [name, value] of addedOptions(layout.configuration, settings)) add(section, name, value);
   for (const primitive of descendantsOf(configuration, 'primitive')) {
     const resource = cib.resources.find(({ id }) => id === attribute(primitive, 'id'));
     if (resource !== undefined) adaptAgent(layout, resource, primitive);

@@ -17,13 +17,13 @@ function obstacleOf({ configuration: { corosync, haCf }, servers, start }: Layou
       text: haCf === undefined ? 'there is none' : 'Pacemaker 2 does not run on heartbeat',
       at: haCf?.[0]?.at ?? start,
     };
-  const { options, stray, sections } = corosync;
+  const { options, invalidLines, sections } = corosync;
   const at = sections[0]?.at ?? start;
   const transport = valueOf(options, 'totem.transport');
   const isSigned =
     isOn(valueOf(options, 'totem.secauth')) || (valueOf(options, 'totem.crypto_hash') ?? 'none') !== 'none';
   const hasRings = optionOf(options, 'nodelist.node.ring1_addr') !== undefined;
-  if (stray[0] !== undefined) return { text: 'Corosync 3 rejects this line', at: stray[0].at };
+  if (invalidLines[0] !== undefined) return { text: 'Corosync 3 rejects this line', at: invalidLines[0].at };
   if (
     optionOf(options, 'quorum.provider') === undefined ||
     servers.some(

@@ -1,6 +1,6 @@
 import { quorumDeviceOf, sbdOf } from '../../../lab/own-cluster/fencing.ts';
 import type { HealthCheck } from '../../model/cluster-model.ts';
-import { tried } from '../../parts/guest/conditions.ts';
+import { checkThat } from '../../parts/guest/conditions.ts';
 import type { Layout } from '../layout.ts';
 import { sbdDisks } from '../shared-disks.ts';
 
@@ -40,7 +40,7 @@ export function supportHealth(layout: Layout): HealthCheck | undefined {
     await Promise.all(
       nodes.flatMap((node) =>
         conditions.map(([, what, failure, command]) =>
-          tried(`${node} ${what}`, `${node} ${failure}`, async () => {
+          checkThat(`${node} ${what}`, `${node} ${failure}`, async () => {
             const { status, stdout, stderr } = await lab
               .machine(node)
               .exec(command, { timeoutMs: 30_000, allowFailure: true, signal });

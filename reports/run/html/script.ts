@@ -1,6 +1,6 @@
 /**
- * The script of the page. It filters the events, shows the values of the chart at the pointer, and closes the <details> on a
- * screen. The page is complete without it. It contains no text from a record, and only shows text through `textContent`.
+ * The script of the page. It filters the events, shows the chart's values at the pointer, and collapses all <details> except while
+ * printing. The page is complete without it. To rule out injection, it embeds no text of a record, and writes only to `textContent`.
  */
 export const script = `
 (() => {
@@ -19,20 +19,20 @@ export const script = `
   const events = document.getElementById('events');
   if (form && events) {
     const rows = [...events.tBodies[0].rows].map((row) => ({ row, text: row.textContent.toLowerCase() }));
-    const wanted = form.elements;
+    const controls = form.elements;
     const filter = () => {
-      const needle = wanted.text.value.trim().toLowerCase();
+      const needle = controls.text.value.trim().toLowerCase();
       let shown = 0;
       for (const { row, text } of rows) {
         const fits =
-          (wanted.source.value === '' || row.dataset.source === wanted.source.value) &&
-          (wanted.node.value === '' || row.dataset.node === wanted.node.value) &&
-          (wanted.logs.checked || !row.classList.contains('log')) &&
+          (controls.source.value === '' || row.dataset.source === controls.source.value) &&
+          (controls.node.value === '' || row.dataset.node === controls.node.value) &&
+          (controls.logs.checked || !row.classList.contains('log')) &&
           text.includes(needle);
         row.hidden = !fits;
         if (fits) shown += 1;
       }
-      wanted.shown.textContent = shown === rows.length ? rows.length + ' events' : shown + ' of ' + rows.length + ' events';
+      controls.shown.textContent = shown === rows.length ? rows.length + ' events' : shown + ' of ' + rows.length + ' events';
     };
     form.hidden = false;
     form.addEventListener('input', filter);
@@ -47,10 +47,10 @@ export const script = `
     const cursor = chart.querySelector('.cursor');
     const readout = document.getElementById('readout');
     const plots = [...chart.querySelectorAll('.plot')];
-    const inTenths = (tenths) => Math.floor(tenths / 600) + ':' + ((tenths % 600) / 10).toFixed(1).padStart(4, '0');
-    const moment = (ms) => inTenths(Math.round(ms / 100));
-    const latency = (ms) => (ms >= 1000 ? (ms / 1000).toFixed(ms < 99950 ? 1 : 0) + ' s' : ms.toFixed(ms < 10 ? 1 : 0) + ' ms');
-    const nearest = (sorted, value) => {
+    const minutesAndSeconds = (tenths) => Math.floor(tenths / 600) + ':' + ((tenths % 600) / 10).toFixed(1).padStart(4, '0');
+    const timeText = (ms) => minutesAndSeconds(Math.round(ms / 100));
+    const latencyText = (ms) => (ms >= 1000 ? (ms / 1000).toFixed(ms < 99950 ? 1 : 0) + ' s' : ms.toFixed(ms < 10 ? 1 : 0) + ' ms');
+    const nearestIndex = (sorted, value) => {
       let low = 0;
       let high = sorted.length - 1;
       while (high - low > 1) {
@@ -67,10 +67,10 @@ export const script = `
       cursor.style.left = plot.left - chart.getBoundingClientRect().left + (atMs / endMs) * plot.width + 'px';
       cursor.hidden = false;
       readout.hidden = false;
-      readout.textContent = moment(atMs) + clients.map((client) => {
-        const i = nearest(client.dueMs, atMs);
+      readout.textContent = timeText(atMs) + clients.map((client) => {
+        const i = nearestIndex(client.dueMs, atMs);
         if (client.dueMs.length === 0) return '';
-        return ' · ' + client.client + ' ' + (client.error[i] ? client.error[i] + ' after ' : '') + latency(client.latencyMs[i]);
+        return ' · ' + client.client + ' ' + (client.error[i] ? client.error[i] + ' after ' : '') + latencyText(client.latencyMs[i]);
       }).join('');
     };
     readout.hidden = false;

@@ -14,7 +14,7 @@ describe("the settings of one's own client and of a load", () => {
     [['heartbeat-sarge', '--set', 'client.verify=true'], 'client.verify needs client.command'],
     [['heartbeat-sarge', '--client', ':', '--set', 'client.packages=a;b'], 'names of Debian packages'],
     [['heartbeat-sarge', '--client', ':', '--set', 'client.files=gone.sh'], 'client.files: cannot read'],
-    [['heartbeat-etch-apache', '--load', 'files'], 'its clients mount nothing'],
+    [['heartbeat-etch-apache', '--load', 'files'], 'the clients have no mount'],
   ] as const)
     it(`are refused before a machine starts: ${words.join(' ')}`, () =>
       inFolder(async (cwd) => {

@@ -8,7 +8,7 @@ import type { TimelineEvent } from '../../../lab/results/timeline.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 import { layout, topology } from '../../../provisioners/heartbeat-sarge/layout.ts';
 import { haveOneChecksum, judgeVerify } from '../../../provisioners/model/compare-replicas.ts';
-import { parseEncoded, storedOn } from '../../../provisioners/model/replicas.ts';
+import { parseEncoded, replicaReader } from '../../../provisioners/model/replicas.ts';
 import type { Reachable } from '../../../provisioners/model/cluster-model.ts';
 import { fakeLab } from '../../fakes/lab.ts';
 import { healthScript, membersOf } from './members.ts';
@@ -489,7 +489,7 @@ describe('reading back', () => {
     });
     const writer = { client: 'sv01', path: '/data/lab/a', intervalMs: 100, samples: [], ledger: [] };
     const lab = { ...fake, topology: topology() };
-    return storedOn(layout, () => 'print')(lab, 'nfs01', [writer], new AbortController().signal);
+    return replicaReader(layout, () => 'print')(lab, 'nfs01', [writer], new AbortController().signal);
   };
 
   for (const [disks, cutOff] of [

@@ -7,11 +7,11 @@ import {
   labDirectory,
   markClean,
   markDirty,
-  readDescription,
+  readLabJson,
   readLabs,
-  removeDescription,
+  removeLabJson,
   withLock,
-  writeDescription,
+  writeLabJson,
   type LabDescription,
 } from '../../../lab/run/lab-folder.ts';
 import { HostError } from '../../../lab/util/errors.ts';
@@ -65,10 +65,10 @@ describe('the labs of a folder', () => {
 
   it('are described as they were written', async () => {
     const directory = folderOf('one');
-    await writeDescription(directory, description('one'));
-    expect(await readDescription(directory)).to.deep.equal(description('one'));
-    await removeDescription(directory);
-    expect(await readDescription(directory)).to.equal(undefined);
+    await writeLabJson(directory, description('one'));
+    expect(await readLabJson(directory)).to.deep.equal(description('one'));
+    await removeLabJson(directory);
+    expect(await readLabJson(directory)).to.equal(undefined);
   });
 
   const damaged: [string, unknown][] = [
@@ -87,7 +87,7 @@ describe('the labs of a folder', () => {
         join(directory, 'lab.json'),
         typeof content === 'string' ? content : JSON.stringify(content),
       );
-      expect(await readDescription(directory)).to.equal(undefined);
+      expect(await readLabJson(directory)).to.equal(undefined);
     });
 
   it('are dirty from a scenario on until they are restored', async () => {
@@ -102,7 +102,7 @@ describe('the labs of a folder', () => {
 
   it('are listed by name with their state; what was never finished is not among them', async () => {
     for (const name of ['b-running', 'a-stopped', 'c-damaged', 'd-plain'])
-      await writeDescription(folderOf(name), {
+      await writeLabJson(folderOf(name), {
         ...description(name),
         snapshot: name === 'd-plain' ? null : 'healthy',
       });

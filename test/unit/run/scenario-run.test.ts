@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { drawn } from '../../../lab/util/seeded-random.ts';
 import { HostError, InterruptedError, InfrastructureError } from '../../../lab/util/errors.ts';
 import type { Fault } from '../../../lab/fault.ts';
-import { isDirty, labDirectory, readDescription, withLock } from '../../../lab/run/lab-folder.ts';
+import { isDirty, labDirectory, readLabJson, withLock } from '../../../lab/run/lab-folder.ts';
 import { noNfsLock } from '../../../lab/run/writers/nfs-lock.ts';
 import type { Provider } from '../../../lab/provider.ts';
 import type { Repeat } from '../../../lab/run/fault-delay.ts';
@@ -134,7 +134,7 @@ describe('a run of a scenario', () => {
   it('names its cluster in the record', async () => {
     const { run, spec } = rig();
     const { record } = await run(scenario(() => Promise.resolve()));
-    const { name, createdAt } = (await readDescription(labDirectory(spec.home, spec.name))) ?? {};
+    const { name, createdAt } = (await readLabJson(labDirectory(spec.home, spec.name))) ?? {};
     expect(record.lab).to.deep.equal({ name, createdAt }).and.to.include({ name: spec.name });
   });
 

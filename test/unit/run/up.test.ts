@@ -7,10 +7,10 @@ import {
   isDirty,
   labDirectory,
   markDirty,
-  readDescription,
+  readLabJson,
   readLabs,
   withLock,
-  writeDescription,
+  writeLabJson,
 } from '../../../lab/run/lab-folder.ts';
 import type { Provider } from '../../../lab/provider.ts';
 import { down, up, attach } from '../../../lab/run/run.ts';
@@ -37,7 +37,7 @@ describe('bringing a lab up', () => {
     const progress = heardProgress();
     await withLock(directory, 'test', async () => {
       if (parts.known !== false)
-        await writeDescription(directory, {
+        await writeLabJson(directory, {
           schema: 1,
           name: spec.name,
           stack: spec.stack.name,
@@ -113,7 +113,7 @@ describe('bringing a lab up', () => {
     });
     expect((await unfit.up()).how).to.equal('provisioned');
     expect(unfit.progress.notes.join()).to.include('bad section');
-    expect((await readDescription(unfit.directory))?.snapshot).to.equal('healthy');
+    expect((await readLabJson(unfit.directory))?.snapshot).to.equal('healthy');
   });
 
   it('restores it once more when a machine dies meanwhile', async () => {
@@ -143,7 +143,7 @@ describe('bringing a lab up', () => {
     other.spec.settings = { deadtime: 6 };
     await other.up();
     expect(other.asked).to.deep.equal(['destroy', 'up']);
-    expect((await readDescription(other.directory))?.settings).to.deep.equal({ deadtime: 6 });
+    expect((await readLabJson(other.directory))?.settings).to.deep.equal({ deadtime: 6 });
   });
 
   it('passes on that the host cannot restore it, and an interruption of that', async () => {
@@ -210,7 +210,7 @@ describe('bringing a lab up', () => {
       const error = await failureOf(bringUp(opened.spec, heardProgress(), controller.signal));
       expect(error).to.be.instanceOf(what === 'it is interrupted' ? InterruptedError : InfrastructureError);
       expect(opened.asked).to.deep.equal(['destroy', 'up', 'purge']);
-      expect(await readDescription(opened.directory)).to.equal(undefined);
+      expect(await readLabJson(opened.directory)).to.equal(undefined);
     });
 
   it('leaves machines that could not all be made where the next attempt goes on from there', async () => {
@@ -220,7 +220,7 @@ describe('bringing a lab up', () => {
     });
     expect((await failureOf(up())).message).to.equal('no address');
     expect(asked).to.deep.equal(['destroy', 'up']);
-    expect(await readDescription(directory)).to.equal(undefined);
+    expect(await readLabJson(directory)).to.equal(undefined);
   });
 
   it('leaves nothing of machines that were half provisioned, wherever they could be made again', async () => {

@@ -1,13 +1,13 @@
 import { expect } from 'chai';
 import { stackNamed } from '../../../lab/cli/registry.ts';
-import { ensureRunsOn } from '../../../lab/stack/arm-support.ts';
+import { ensureRunsOnArch } from '../../../lab/stack/arm-support.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 
 const on =
   (arch: string, name: string, given = {}) =>
   () => {
     const stack = stackNamed(name);
-    ensureRunsOn(arch, { stack, edition: 'current', settings: resolveSettings(stack, 'current', given) });
+    ensureRunsOnArch(arch, { stack, edition: 'current', settings: resolveSettings(stack, 'current', given) });
   };
 
 describe('ARM machines', () => {

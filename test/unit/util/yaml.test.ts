@@ -1,14 +1,14 @@
 import { expect } from 'chai';
 import { z } from 'zod';
 import { UsageError } from '../../../lab/util/errors.ts';
-import { readYaml, yamlComplaint } from '../../../lab/util/yaml.ts';
+import { readYaml, yamlErrorOf } from '../../../lab/util/yaml.ts';
 
 const Schema = z.strictObject({ list: z.array(z.union([z.string(), z.strictObject({ name: z.string() })])) });
 
 function complaintOf(text: string): UsageError {
   const { value, lineOf } = readYaml(text, 'x.yaml');
   const parsed = Schema.safeParse(value);
-  return yamlComplaint(parsed.error?.issues[0], lineOf, (path) => (path.length === 0 ? ['list'] : ['name']));
+  return yamlErrorOf(parsed.error?.issues[0], lineOf, (path) => (path.length === 0 ? ['list'] : ['name']));
 }
 
 describe('lines of YAML', () => {

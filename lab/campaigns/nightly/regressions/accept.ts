@@ -10,7 +10,7 @@ import { judgeNight } from './judge-night.ts';
 import { nightsInOrder, readJudgement } from './read-nights.ts';
 
 /**
- * The anchor is the set of runs against which slow growth of a stall is measured. Accepting a night by hand replaces it with that night's
+ * The anchor is a fixed set of old runs, which reveals a stall that grows slowly. Accepting a night by hand replaces it with that night's
  * runs. Automatically accepted runs are added only until it has this many.
  */
 const fullAnchorRuns = 10;
@@ -33,9 +33,9 @@ interface NightToAccept {
 
 /**
  * Adds a night to the accepted history.
- * - `hand`: a person accepts all measured runs. A cell that has changed starts a new history with them.
- * - `unchanged`: automatically, after a night without regressions. Adds unchanged cells and cells without history. Improved cells and cells
- * whose stall grows slowly must be accepted by hand.
+ * - by `hand`: a person accepts all measured runs. A cell that has changed starts a new history with them.
+ * - by `unchanged`: automatically, after a night without regressions. Adds unchanged cells and cells without history. Improved cells and
+ * cells whose stall grows slowly must be accepted by hand.
  *
  * Accepting a night twice has no further effect.
  */
@@ -57,7 +57,7 @@ export function acceptNight({ baseline, night, runs, judgement, by }: NightToAcc
     for (const hostClass of new Set(measured.map((run) => run.hostClass))) {
       const ids = measured.flatMap((run) => (run.hostClass === hostClass ? run.id : []));
       const earlier = afresh ? undefined : byHostClass[hostClass];
-      // Keep twice as many runs as a judgement uses, so that earlier nights can be judged again.
+      // Keep twice as many runs as a night is compared with (`mostHistory`), so that earlier nights can be judged again.
       const keptRuns = 2 * judgement.rules.mostHistory;
       byHostClass[hostClass] = {
         runs: appendedOnce(earlier?.runs ?? [], ids).slice(-keptRuns),
@@ -110,13 +110,13 @@ export function resetBaseline(baseline: Baseline, cell?: string): Baseline {
 
 interface HistoryQuery {
   baseline: Baseline;
-  /** All runs of the store, in its order. */
+  /** All runs of the results folder, oldest first. */
   runs: readonly RunSummary[];
-  /** Only runs before this night. */
+  /** The id of a night. If given, only runs before that night are returned. */
   before?: string;
 }
 
-/** Returns the accepted runs by the key of the cell, in the order of the store. */
+/** Returns the accepted runs by the key of the cell, oldest first. */
 export function historyOf(asked: HistoryQuery): Map<string, RunSummary[]> {
   return runsOf(asked, ({ runs }) => runs);
 }

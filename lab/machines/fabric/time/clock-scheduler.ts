@@ -14,7 +14,7 @@ import {
 } from './guest-clock.ts';
 
 /** The `lab` commands that use the virtual clock. They decide when the clock runs. */
-export interface Audience {
+export interface ClockUsers {
   /** Until when time may run now, on the common clock; undefined while it is paused. */
   untilNs(nowNs: number): number | undefined;
   /** Called after each round. */
@@ -33,7 +33,7 @@ export interface ClockScheduler {
   attach: (node: string, socket: Socket) => void;
   /** Sends something to a guest, which gets it after this time. */
   send(node: string, delivery: Omit<QueuedDelivery, 'dueNs'>, afterNs: number): void;
-  /** Call this after the audience has changed, so that the scheduler queries the audience again. */
+  /** Call this after `clockUsers` has changed, so that the scheduler queries it again. */
   noteChange(): void;
   end: () => void;
   readonly counts: { rounds: number };
@@ -80,12 +80,12 @@ async function pollAgain(): Promise<void> {
 /** @param collect handles what the guests have sent, and returns whether there was anything */
 export function startClockScheduler({
   quantumNs,
-  audience,
+  clockUsers,
   collect,
   log,
 }: {
   quantumNs: number;
-  audience: Audience;
+  clockUsers: ClockUsers;
   collect: () => Promise<boolean>;
   log: (line: string) => void;
 }): ClockScheduler {
@@ -101,7 +101,7 @@ export function startClockScheduler({
   const counts = { rounds: 0 };
   let nowNs = 0;
   let hasEnded = false;
-  /** Incremented whenever the audience or a machine changes. */
+  /** Incremented whenever `clockUsers` or a machine changes. */
   let changes = 0;
   let onChange: () => void = () => undefined;
   const noteChange = (): void => {
@@ -138,7 +138,7 @@ export function startClockScheduler({
   };
   const atGate = (): GuestClock[] => [...guests.values()].filter(({ state }) => state === 'here');
   /**
-   * The value of `changes` in the last round. Undefined if a guest sent something or a timer fired, because the audience may then be about
+   * The value of `changes` in the last round. Undefined if a guest sent something or a timer fired, because `clockUsers` may then be about
    * to stop the clock.
    */
   let quietAt: number | undefined;
@@ -202,7 +202,7 @@ export function startClockScheduler({
     let pace: { untilNs: number; grantedMs: number } | undefined;
     while (!hasEnded) {
       const seen = changes;
-      const endNs = audience.untilNs(nowNs);
+      const endNs = clockUsers.untilNs(nowNs);
       if (endNs === undefined) {
         pace = undefined;
         if (!(await changeSince(seen, serveAfterMs))) await serve(seen);
@@ -219,7 +219,7 @@ export function startClockScheduler({
         await changeSince(seen);
         continue;
       }
-      if (!audience.isPaced()) {
+      if (!clockUsers.isPaced()) {
         pace = undefined;
         await step(endNs, seen);
       } else {
@@ -234,7 +234,7 @@ export function startClockScheduler({
           pace = { untilNs: pace.untilNs + Math.ceil(grantNs), grantedMs: realMs };
         }
       }
-      audience.afterRound(nowNs);
+      clockUsers.afterRound(nowNs);
     }
   };
   void runRounds();

@@ -1,4 +1,4 @@
-import type { Audience } from './clock-scheduler.ts';
+import type { ClockUsers } from './clock-scheduler.ts';
 
 /** A `lab` command that uses the virtual clock. The clock is paused while any participant is busy, and while there are no participants. */
 export interface Participant {
@@ -13,11 +13,11 @@ export interface Participant {
   leave(): void;
 }
 
-export interface Participants extends Audience {
+export interface Participants extends ClockUsers {
   join: () => Participant;
-  /** Call this before a message is sent to a participant. All of them wake up before the next round begins. */
+  /** Call this before a message is sent to a participant. All participants then wake up before the clock takes its next step. */
   notify: () => void;
-  /** Pauses the clock during this work. */
+  /** Keeps the clock paused until `work` has ended. */
   whilePaused<T>(work: () => Promise<T>): Promise<T>;
 }
 
@@ -27,7 +27,7 @@ interface Sleep {
   wake: () => void;
 }
 
-/** `publishTime` writes the time to the clock file, before any message is sent. `reschedule` makes the scheduler ask `untilNs` again. */
+/** `publishTime` writes the time to the file from which participants read it. `reschedule` makes the scheduler call `untilNs` again. */
 export function createParticipants({
   publishTime,
   reschedule,
@@ -36,7 +36,7 @@ export function createParticipants({
   reschedule: () => void;
 }): Participants {
   const participants = new Map<Participant, Sleep | undefined>();
-  /** Participants that may have unread messages. Busy ones count too: a request to sleep may be on its way, and must end at once. */
+  /** Participants that may have unread messages. That includes busy ones, so that their next sleep ends at once. */
   const notified = new Set<Participant>();
   let pauseCount = 0;
   const wake = (participant: Participant): void => {

@@ -54,7 +54,7 @@ export function startVirtualTime(
     },
   });
   const lines = createGuestLines(latencyNs, () => scheduler);
-  const scheduler = startClockScheduler({ quantumNs, audience: participants, collect: lines.collect, log });
+  const scheduler = startClockScheduler({ quantumNs, clockUsers: participants, collect: lines.collect, log });
   setLabClock(scheduler.clock);
   return {
     clockFile: path,

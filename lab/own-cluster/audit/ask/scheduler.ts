@@ -28,7 +28,7 @@ export interface Simulation {
 export interface Simulations {
   byNode: Simulation[];
   /** Additional simulated starts, in which different DRBD resources have their current data on different nodes. */
-  splitDataStarts: Activation[][];
+  startsWithDisksOnDifferentNodes: Activation[][];
   /** One resource of each monitored service, with its node before and after it fails. `to` is undefined if it is not restarted. */
   failures: { resource: Resource; from: string; to: string | undefined }[];
   /** Why the simulation may not match the real servers; undefined if no such reason is known. */
@@ -95,7 +95,7 @@ export async function simulate(configuration: Configuration, cib: Cib, tools: To
   });
   return {
     byNode,
-    splitDataStarts: answers.slice(nodes.length).map(({ start }) => active(start)),
+    startsWithDisksOnDifferentNodes: answers.slice(nodes.length).map(({ start }) => active(start)),
     failures,
     doubt: error === undefined ? doubtAbout(configuration, cib) : 'crm_simulate refuses the configuration',
   };

@@ -10,7 +10,7 @@ import { HostError } from '../../../util/errors.ts';
 import { hostWork } from '../../../util/lab-clock.ts';
 import { silent, type Progress } from '../../../util/progress.ts';
 import { lastLines, runProgram } from '../../../util/run-program.ts';
-import { cacheDirectory, makePrivate } from '../paths.ts';
+import { cacheDirectory, makePrivateFolder } from '../paths.ts';
 
 /**
  * The plugin for QEMU, which is also loaded with LD_PRELOAD. The path is relative and QEMU starts in the plugin's folder, because the
@@ -38,7 +38,7 @@ export async function pluginFolder(): Promise<string> {
   const built = await builtPlugin(hash);
   if (built !== undefined) return built;
   const folder = join(cacheDirectory(), 'plugins');
-  await makePrivate(folder);
+  await makePrivateFolder(folder);
   // Pause virtual time during the build. Otherwise the first machine would start running while the others still wait for the build lock.
   return await hostWork(
     cachedBuild(

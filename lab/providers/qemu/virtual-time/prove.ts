@@ -6,7 +6,7 @@ import { openGate } from '../../../machines/fabric/time/gate.ts';
 import { HostError, messageOf } from '../../../util/errors.ts';
 import { lastLines, runProgram } from '../../../util/run-program.ts';
 import { clockArguments, escape } from '../arguments.ts';
-import { makePrivate, runtimeRoot } from '../paths.ts';
+import { makePrivateFolder, runtimeRoot } from '../paths.ts';
 import { qemuProgram } from '../../../machines/host/qemu-versions.ts';
 import { gateEnvironment, gatePlugin, pluginFolder } from './plugin.ts';
 import { diskSlot, probeFirmware, statusAt } from './probe-guest.ts';
@@ -41,7 +41,7 @@ export async function proveGate(folder?: string): Promise<{ version: number } | 
 }
 
 async function flawWith(plugin: string, version: number): Promise<string | undefined> {
-  await makePrivate(runtimeRoot());
+  await makePrivateFolder(runtimeRoot());
   const work = await mkdtemp(join(runtimeRoot(), 'probe-'));
   const server = createServer();
   const over = new AbortController();

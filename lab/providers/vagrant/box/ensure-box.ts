@@ -12,7 +12,7 @@ import type { PackageSource } from '../../../machines/platforms/package-source.t
 import type { Platform } from '../../../machines/platforms/platform.ts';
 import type { Progress } from '../../../util/progress.ts';
 import { ensureImage, type Image } from '../../qemu/image.ts';
-import { cacheDirectory, makePrivate } from '../../qemu/paths.ts';
+import { cacheDirectory, makePrivateFolder } from '../../qemu/paths.ts';
 import { boxChanges } from './changes.ts';
 import { boxFormat, type BoxProvider } from './formats.ts';
 import { packBox } from './pack.ts';
@@ -72,7 +72,7 @@ export async function boxOfImage(
 ): Promise<PackedBox> {
   const name = boxName(image, platform);
   const id = `${name.replace('lab/', '')}-${provider}-${formatHash(provider, platform.name)}`;
-  await makePrivate(boxes);
+  await makePrivateFolder(boxes);
   return await cachedBuild(
     {
       folder: boxes,

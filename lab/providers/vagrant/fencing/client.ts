@@ -12,14 +12,14 @@ import { fencingFiles, readFenceEvents, type FenceConfig } from './files.ts';
 import { spawnDetached } from '../../../machines/detached.ts';
 
 /** Returns false if the cluster uses fencing, but its fence server is not running. */
-export async function isFencingServed(directory: string): Promise<boolean> {
+export async function hasFenceServerIfNeeded(directory: string): Promise<boolean> {
   const { folder, lock } = fencingFiles(directory);
   return !existsSync(folder) || (await lockPurpose(lock)) !== undefined;
 }
 
 /** Starts the fence server of a cluster, unless it runs or the cluster needs none. */
 export async function startFencing(directory: string, config: FenceConfig): Promise<void> {
-  if (await isFencingServed(directory)) return;
+  if (await hasFenceServerIfNeeded(directory)) return;
   const files = fencingFiles(directory);
   await replaceFile(files.config, JSON.stringify(config), { mode: 0o600 });
   const log = await open(files.log, 'a', 0o600);
@@ -31,7 +31,7 @@ export async function startFencing(directory: string, config: FenceConfig): Prom
     .on('error', () => undefined)
     .unref();
   await log.close();
-  await until(directory, 'start', () => isFencingServed(directory));
+  await until(directory, 'start', () => hasFenceServerIfNeeded(directory));
 }
 
 /** Ends the fence server of a cluster. Does nothing if there is none. */

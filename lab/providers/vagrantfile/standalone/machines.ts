@@ -18,7 +18,7 @@ import { schemeOf } from './variables.ts';
 export function machineDefinitions(request: VagrantfileRequest): string[] {
   const { topology, provider, lab } = request;
   const scheme = schemeOf(topology);
-  const { receiver, devices } = dialects[provider];
+  const { rubyVarName, devices } = dialects[provider];
   const nicOf = (node: Node, nic: Nic): string => {
     const address = nic.address ?? node.bonds?.find(({ slaves }) => slaves.includes(nic.name))?.address;
     const words = [
@@ -46,7 +46,7 @@ export function machineDefinitions(request: VagrantfileRequest): string[] {
     ];
     return block(`cluster.machine(${name}) do |machine|`, [
       ...nicsInOrder(node).map((nic) => nicOf(node, nic)),
-      ...(own.length === 0 ? [] : block(`machine.vm.provider "${provider}" do |${receiver}|`, own)),
+      ...(own.length === 0 ? [] : block(`machine.vm.provider "${provider}" do |${rubyVarName}|`, own)),
     ]);
   };
   const clients = clientsOf(topology);

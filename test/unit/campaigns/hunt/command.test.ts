@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { readStepsFile, stepsFileText } from '../../../../lab/campaigns/hunt/steps-file.ts';
 import { findingsIn } from '../../../../lab/campaigns/hunt/findings.ts';
 import { scenarioOf } from '../../../../lab/campaigns/hunt/scenario.ts';
-import { withServers } from '../../../../lab/results/hunt-ids.ts';
+import { addMissingServers } from '../../../../lab/results/hunt-ids.ts';
 import type { Step } from '../../../../lab/results/hunt-steps.ts';
 import type { Hunt } from '../../../../lab/results/hunt.ts';
 import { initialState, type ServerState } from '../../../../lab/results/state/cluster-state.ts';
@@ -229,7 +229,7 @@ describe('lab hunt --merge', () => {
   async function merge(cwd: string, ...shards: Partial<Hunt>[]) {
     const folders = shards.map((changes, n) => {
       const tries = changes.tries ?? [
-        withServers({ steps: steps.slice(0, 1), state: 'active | standby', outcome: simulated([]) }),
+        addMissingServers({ steps: steps.slice(0, 1), state: 'active | standby', outcome: simulated([]) }),
       ];
       const hunt = {
         schema: 1,
@@ -257,7 +257,9 @@ describe('lab hunt --merge', () => {
 
   it('reports a cause once, with its file, a page and JUnit', () =>
     inFolder(async (cwd) => {
-      const tries = [withServers({ steps, state: 'active | standby, old data', outcome: simulated(steps) })];
+      const tries = [
+        addMissingServers({ steps, state: 'active | standby, old data', outcome: simulated(steps) }),
+      ];
       const { code, stdout } = await merge(cwd, { tries }, { tries });
       expect(stdout)
         .to.include('1. Acknowledged writes are lost: a standby with old data took over')
@@ -282,7 +284,7 @@ describe('lab hunt --merge', () => {
   it('names a try whose failed writes are no finding', () =>
     inFolder(async (cwd) => {
       const tries = [
-        withServers({ steps, state: '', outcome: { ...simulated([]), excused: 'sv01 got EIO' } }),
+        addMissingServers({ steps, state: '', outcome: { ...simulated([]), excused: 'sv01 got EIO' } }),
       ];
       const { code, stdout } = await merge(cwd, {}, { tries });
       expect(stdout).to.include('Writes failed or a lock was lost in try 2.');
@@ -292,7 +294,7 @@ describe('lab hunt --merge', () => {
       expect(code).to.equal(0);
     }));
 
-  const broken = [withServers({ steps, state: '', outcome: { ...simulated([]), doubt: 'no room' } })];
+  const broken = [addMissingServers({ steps, state: '', outcome: { ...simulated([]), doubt: 'no room' } })];
   for (const [what, shards, expected] of [
     ['a shard is missing', [{}], 2],
     ['a try could not be judged', [{}, { tries: broken }], 2],

@@ -5,7 +5,7 @@ import { servedWhenOwed, stallWhenOwed, stepsTaken } from '../../../../lab/campa
 import { outcomeOf } from '../../../../lab/campaigns/hunt/outcome.ts';
 import { withDetails } from '../../../../lab/results/event-details.ts';
 import { olderEvents } from '../../../../lab/results/older-details.ts';
-import { withServers } from '../../../../lab/results/hunt-ids.ts';
+import { addMissingServers } from '../../../../lab/results/hunt-ids.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import type { TimelineEvent } from '../../../../lab/results/timeline.ts';
 import { TimeoutError } from '../../../../lab/util/errors.ts';
@@ -78,7 +78,7 @@ describe('the outcome of a try', () => {
       (events) => outcome(events, [9, 22, 59]).moments,
     );
     for (const { state, servers } of moments)
-      expect(servers, state).to.deep.equal(withServers({ state }).servers);
+      expect(servers, state).to.deep.equal(addMissingServers({ state }).servers);
     expect(moments.flatMap(({ servers }) => [...servers.situations, ...servers.diskless])).to.include.members(
       ['whole', 'takeover', 'fencing', 'old-data', 'both-down', 'active'],
     );

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { expect } from 'chai';
 import { saveHunt } from '../../../../lab/cli/hunts/hunt-folder.ts';
 import { runHunt, type HuntRig } from '../../../../lab/cli/hunts/run-hunt.ts';
-import { withServers } from '../../../../lab/results/hunt-ids.ts';
+import { addMissingServers } from '../../../../lab/results/hunt-ids.ts';
 import type { Step } from '../../../../lab/results/hunt-steps.ts';
 import type { Hunt } from '../../../../lab/results/hunt.ts';
 import { failureOf } from '../../../fakes/failure.ts';
@@ -38,7 +38,7 @@ const rig = {
 describe('a hunt that is resumed', () => {
   it('keeps the findings of tries that it does not choose again', async () => {
     const steps: Step[] = [{ do: 'partition', on: 'active' }];
-    const hunt = stored({ tries: [withServers({ steps, state: '', outcome: simulated(steps) })] });
+    const hunt = stored({ tries: [addMissingServers({ steps, state: '', outcome: simulated(steps) })] });
     expect(await failureOf(runHunt(hunt, rig))).to.have.property('message', 'stop');
     expect(hunt.findings.map(({ harm }) => harm.cause)).to.deep.equal([causes.split]);
   });
@@ -66,7 +66,7 @@ describe('a hunt that is resumed', () => {
       inFolder(async (folder) => {
         const hunt = stored({
           limit: { tries: 0 },
-          tries: [withServers({ steps, state: '', outcome: old })],
+          tries: [addMissingServers({ steps, state: '', outcome: old })],
           runs: { [keyOf('')]: old, ...runs },
         });
         const stopped = await runHunt(hunt, { ...rig, folder }).catch(() => 'runs again');

@@ -9,7 +9,7 @@ import type { Step } from '../../../../lab/results/hunt-steps.ts';
 import type { Try } from '../../../../lab/results/hunt.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { fakeTargets } from '../../../fakes/stage.ts';
-import { withServers } from '../../../../lab/results/hunt-ids.ts';
+import { addMissingServers } from '../../../../lab/results/hunt-ids.ts';
 import { causes, simulated } from './simulated-cluster.ts';
 
 const setup: Setup = { seed: 7, actions: actionsFor(fakeTargets), lag: 4, shard: { index: 1, of: 1 } };
@@ -94,7 +94,7 @@ describe('the search of a hunt, on a simulated cluster', () => {
   });
 
   it('attaches only a disk that was dropped, and has been repaired', () => {
-    const moment = withServers({
+    const moment = addMissingServers({
       when: {},
       state: 'active, no disk | standby',
       isAtRest: true,
@@ -139,7 +139,7 @@ describe('a finding', () => {
     { do: 'link-cut', on: 'standby' },
     crash,
   ];
-  const tryOf = (steps: Step[]): Try => withServers({ steps, state: '', outcome: simulated(steps) });
+  const tryOf = (steps: Step[]): Try => addMissingServers({ steps, state: '', outcome: simulated(steps) });
 
   it('stands for all tries with its cause, and has the shortest steps', () => {
     const findings = findingsIn(

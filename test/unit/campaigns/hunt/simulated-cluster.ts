@@ -1,4 +1,4 @@
-import { withCauseId, withServers } from '../../../../lab/results/hunt-ids.ts';
+import { addMissingCauseId, addMissingServers } from '../../../../lab/results/hunt-ids.ts';
 import type { Role, Step } from '../../../../lab/results/hunt-steps.ts';
 import type { Violation, Outcome } from '../../../../lab/results/hunt.ts';
 
@@ -30,7 +30,7 @@ export function simulated(steps: readonly Step[], { isSafe = false } = {}): Outc
   const harm: Violation | undefined =
     cause === undefined || isSafe
       ? undefined
-      : withCauseId<Violation>({ kind: 'lost-writes', cause, message: 'some are missing' });
+      : addMissingCauseId<Violation>({ kind: 'lost-writes', cause, message: 'some are missing' });
   const state = both
     .map((role) => `${down.has(role) ? 'down' : role}${behind.has(role) ? ', old data' : ''}`)
     .join(' | ');
@@ -40,7 +40,7 @@ export function simulated(steps: readonly Step[], { isSafe = false } = {}): Outc
     digest: '',
     isMissed: false,
     timeline: [],
-    moments: harm ? [] : [withServers(moment)],
+    moments: harm ? [] : [addMissingServers(moment)],
     ...(harm && { harm }),
   };
 }

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { scenarios, stacks } from '../../../../lab/cli/registry.ts';
 import { HostError, UsageError } from '../../../../lab/util/errors.ts';
 import { parseNightConfig } from '../../../../lab/campaigns/nightly/config.ts';
-import { labNameOf, variantOf } from '../../../../lab/campaigns/nightly/lab-name.ts';
+import { labNameOf, variantNameOf } from '../../../../lab/campaigns/nightly/lab-name.ts';
 import type { NightChoice } from '../../../../lab/campaigns/nightly/matrix.ts';
 import { nightMatrix } from '../../../../lab/campaigns/nightly/matrix.ts';
 import { capabilities, type Capability } from '../../../../lab/provider.ts';
@@ -169,7 +169,9 @@ describe('the name of a night’s lab', () => {
     expect(labNameOf(lab)).to.equal('night-heartbeat-sarge');
     expect(labNameOf({ ...lab, label: 'slow' })).to.equal('night-heartbeat-sarge--slow');
     expect(labNameOf({ ...lab, edition: 'period' })).to.equal('night-heartbeat-sarge--period');
-    expect(variantOf({ ...lab, edition: 'period', label: 'slow' })).to.equal('heartbeat-sarge@period+slow');
+    expect(variantNameOf({ ...lab, edition: 'period', label: 'slow' })).to.equal(
+      'heartbeat-sarge@period+slow',
+    );
   });
 
   it('is cut where it is too long, and still tells labs apart', () => {

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { jobsFor, type HostRoom } from '../../../../lab/campaigns/workers/room.ts';
+import { jobsThatFit, type HostRoom } from '../../../../lab/campaigns/workers/room.ts';
 import { heartbeatSarge } from '../../../../provisioners/heartbeat-sarge.ts';
 
 const clusters = [heartbeatSarge.topology('current')];
@@ -43,7 +43,7 @@ describe('the number of jobs', () => {
     ],
   ] as const)
     it(`is ${what}`, () => {
-      expect(jobsFor(asked, { ...virtual, ...changes }, clusters)).to.deep.equal({
+      expect(jobsThatFit(asked, { ...virtual, ...changes }, clusters)).to.deep.equal({
         count,
         ...(why && { note: `note: ${why}` }),
       });

@@ -118,7 +118,7 @@ describe("the fabric's rules", () => {
     await control.removeRule(id);
     a.send(frame(1, 255, 'newer'));
     expect((await b.received(3)).map(textOf)).to.deep.equal(['held', 'held too', 'newer']);
-    expect(rig.fabric.segments.get('lan')?.waiting).to.equal(0);
+    expect(rig.fabric.segments.get('lan')?.delayedFrames).to.equal(0);
   });
 
   it('cut the frames that are still on their way', async () => {
@@ -138,7 +138,7 @@ describe("the fabric's rules", () => {
     a.send(frame(1, 255, 'held'));
     await c.received(1);
     b.socket.destroy();
-    await eventually('no frame waits', () => rig.fabric.segments.get('lan')?.waiting === 0);
+    await eventually('no frame waits', () => rig.fabric.segments.get('lan')?.delayedFrames === 0);
     expect(rig.fabric.ports[1]?.waitingBytes).to.equal(0);
   });
 

@@ -6,7 +6,7 @@ import { HostError } from '../../../../lab/util/errors.ts';
 import {
   isOurs,
   machineSockets,
-  makePrivate,
+  makePrivateFolder,
   nicSocket,
   runtimeDirectory,
   runtimeRoot,
@@ -61,10 +61,10 @@ describe('a private folder', () => {
 
   it('is closed to others, also when it was open before', async () => {
     const path = join(folder, 'a', 'b');
-    await makePrivate(path);
+    await makePrivateFolder(path);
     expect(statSync(path).mode & 0o777).to.equal(0o700);
     chmodSync(path, 0o777);
-    await makePrivate(path);
+    await makePrivateFolder(path);
     expect(statSync(path).mode & 0o777).to.equal(0o700);
   });
 
@@ -72,7 +72,7 @@ describe('a private folder', () => {
     mkdirSync(join(folder, 'target'));
     symlinkSync(join(folder, 'target'), join(folder, 'link'));
     expect(isOurs(join(folder, 'link'))).to.equal(false);
-    expect(await failureOf(makePrivate(join(folder, 'link')))).to.be.instanceOf(HostError);
+    expect(await failureOf(makePrivateFolder(join(folder, 'link')))).to.be.instanceOf(HostError);
   });
 
   it('is not ours when it is not there', () => {

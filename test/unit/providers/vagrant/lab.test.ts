@@ -16,7 +16,7 @@ import { fencingFiles } from '../../../../lab/providers/vagrant/fencing/files.ts
 import { holdLock } from '../../../../lab/util/file-lock.ts';
 import { silent } from '../../../../lab/util/progress.ts';
 import type { Lab } from '../../../../lab/provider.ts';
-import { consoleFile, openVagrantLab, type VagrantPlace } from '../../../../lab/providers/vagrant/lab.ts';
+import { consoleFile, openVagrantLab, type VagrantSetup } from '../../../../lab/providers/vagrant/lab.ts';
 import type { VagrantState } from '../../../../lab/providers/vagrant/state.ts';
 import { eventually, failureOf } from '../../../fakes/failure.ts';
 import { shiftOf, tellsClocks } from '../../../fakes/clock-agent.ts';
@@ -70,7 +70,7 @@ describe('a lab on machines that Vagrant made', () => {
   }
   function open(
     fake: FakeHypervisor = fakeHypervisor(),
-    { place = {}, ...options }: { checkEveryMs?: number; place?: Partial<VagrantPlace> } = {},
+    { place = {}, ...options }: { checkEveryMs?: number; place?: Partial<VagrantSetup> } = {},
   ): Lab {
     const lab = openVagrantLab(
       {

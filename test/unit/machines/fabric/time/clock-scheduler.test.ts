@@ -4,7 +4,7 @@ import {
   startClockScheduler,
   hangDetector,
 } from '../../../../../lab/machines/fabric/time/clock-scheduler.ts';
-import type { Audience, ClockScheduler } from '../../../../../lab/machines/fabric/time/clock-scheduler.ts';
+import type { ClockUsers, ClockScheduler } from '../../../../../lab/machines/fabric/time/clock-scheduler.ts';
 import { hostClock } from '../../../../../lab/util/lab-clock.ts';
 import { waitFor, within } from '../../../../../lab/util/wait.ts';
 import { pretendMachine, socketPair } from './machine.ts';
@@ -12,7 +12,7 @@ import { pretendMachine, socketPair } from './machine.ts';
 const quantumNs = 250_000;
 
 /** Lets time run to one moment after another. */
-function listener({ isPaced = false } = {}): Audience & {
+function listener({ isPaced = false } = {}): ClockUsers & {
   until(ns: number, scheduler: ClockScheduler): Promise<void>;
 } {
   let limit: { ns: number; reached: () => void } | undefined;
@@ -54,13 +54,13 @@ describe('the watch on machines that hang', () => {
 
 describe('the clock scheduler of virtual time', () => {
   let scheduler: ClockScheduler;
-  let audience: ReturnType<typeof listener>;
+  let clockUsers: ReturnType<typeof listener>;
 
   const start = (options?: Parameters<typeof listener>[0], isTalking = false) => {
-    audience = listener(options);
+    clockUsers = listener(options);
     scheduler = startClockScheduler({
       quantumNs,
-      audience,
+      clockUsers,
       collect: () => Promise.resolve(isTalking),
       log: () => undefined,
     });
@@ -96,7 +96,7 @@ describe('the clock scheduler of virtual time', () => {
 
   it('does not wait for time in which nothing happens', async () => {
     const machine = await add('a', { wakesNs: [3_600e9] });
-    await audience.until(3_599e9, scheduler);
+    await clockUsers.until(3_599e9, scheduler);
     expect(scheduler.clock.nowMs()).to.equal(3_599_000);
     expect(machine.orders.filter((order) => order === 'run')).to.have.length.at.most(1);
   });
@@ -107,7 +107,7 @@ describe('the clock scheduler of virtual time', () => {
       scheduler.noteChange();
       for (let turns = 0; turns < turnsBetween; turns++) await turn();
       const beforeMs = scheduler.clock.nowMs();
-      const passed = audience.until((beforeMs + 1) * 1e6, scheduler);
+      const passed = clockUsers.until((beforeMs + 1) * 1e6, scheduler);
       // The first turn may have polled too early, the second reads the end of a socket, and its close is reported after that.
       for (let turns = 0; turns < 3; turns++) await turn();
       expect(scheduler.clock.nowMs(), `${turnsBetween} turns between them`).to.equal(beforeMs);
@@ -119,7 +119,7 @@ describe('the clock scheduler of virtual time', () => {
   it('lets a machine run when it has something to do, and no further than a quantum ahead of the others', async () => {
     const machine = await add('a', { wakesNs: [1e9] });
     const other = await add('b', { wakesNs: [1e9 + 100_000] });
-    await audience.until(2e9, scheduler);
+    await clockUsers.until(2e9, scheduler);
     expect(machine.orders).to.include('run');
     expect(scheduler.counts.rounds).to.be.within(1, 3);
     expect(other.nowNs()).to.be.at.least(1e9 + 100_000);
@@ -130,7 +130,7 @@ describe('the clock scheduler of virtual time', () => {
     await add('b', { wakesNs: [2.1e6] });
     scheduler.send('a', { port: 0, bytes: Buffer.from('x'), taken: () => undefined }, 4.1e6);
     scheduler.clock.after(6, () => undefined);
-    await audience.until(30e6, scheduler);
+    await clockUsers.until(30e6, scheduler);
     expect(stopsNs.map((ns) => ns / 1e6)).to.deep.equal([0.25, 2, 2.25, 4, 4.25, 6, 6.25, 26.5, 30]);
     expect(scheduler.clock.nowMs()).to.equal(30);
   });
@@ -139,7 +139,7 @@ describe('the clock scheduler of virtual time', () => {
     await add('a');
     const { stopsNs } = await add('b', { isBusy: true });
     scheduler.send('a', { port: 0, bytes: Buffer.from('x'), taken: () => undefined }, 2.1e6);
-    await audience.until(5e6, scheduler);
+    await clockUsers.until(5e6, scheduler);
     expect(stopsNs.map((ns) => ns / 1e6)).to.deep.equal([0.25, 2, 2.25, 5]);
   });
 
@@ -147,22 +147,22 @@ describe('the clock scheduler of virtual time', () => {
     scheduler.end();
     start({}, true);
     const { stopsNs } = await add('a', { isBusy: true });
-    await audience.until(1e6, scheduler);
+    await clockUsers.until(1e6, scheduler);
     expect(stopsNs).to.deep.equal([250_000, 500_000, 750_000, 1e6]);
   });
 
   it('delivers a letter at its time on the clock of the machine', async () => {
     const late = await add('late', { startNs: 500e9 });
-    await audience.until(1e9, scheduler);
+    await clockUsers.until(1e9, scheduler);
     scheduler.send('late', { port: 2, bytes: Buffer.from('hello'), taken: () => undefined }, 7000);
-    await audience.until(2e9, scheduler);
+    await clockUsers.until(2e9, scheduler);
     expect(late.got).to.deep.equal([{ atNs: 501e9 + 7000, port: 2, text: 'hello' }]);
   });
 
   it('keeps what is sent to a machine that has no gate yet', async () => {
     scheduler.send('a', { port: 0, bytes: Buffer.from('early'), taken: () => undefined }, 0);
     const machine = await add('a');
-    await audience.until(1e6, scheduler);
+    await clockUsers.until(1e6, scheduler);
     expect(machine.got.map(({ text }) => text)).to.deep.equal(['early']);
   });
 
@@ -173,7 +173,7 @@ describe('the clock scheduler of virtual time', () => {
     scheduler.clock.after(10.5, ring('first'));
     const cancel = scheduler.clock.after(15, ring('cancelled'));
     cancel();
-    await audience.until(30e6, scheduler);
+    await clockUsers.until(30e6, scheduler);
     expect(rung).to.deep.equal([
       ['first', 10.5],
       ['second', 20],
@@ -182,27 +182,27 @@ describe('the clock scheduler of virtual time', () => {
 
   it('leaves a paused machine behind, and gives it the same time afterwards as before', async () => {
     const machine = await add('a');
-    await audience.until(1e9, scheduler);
+    await clockUsers.until(1e9, scheduler);
     await untilServed(machine);
     const paused = machine.heard();
     machine.pause();
     await paused;
-    await audience.until(11e9, scheduler);
+    await clockUsers.until(11e9, scheduler);
     expect(machine.nowNs()).to.be.below(1.1e9);
     const runsOn = machine.heard();
     machine.start();
     await runsOn;
-    await audience.until(12e9, scheduler);
+    await clockUsers.until(12e9, scheduler);
     scheduler.send('a', { port: 0, bytes: Buffer.from('x'), taken: () => undefined }, 0);
-    await audience.until(13e9, scheduler);
+    await clockUsers.until(13e9, scheduler);
     expect(machine.got[0]?.atNs).to.be.within(1.9e9, 2.1e9);
   });
 
   it('serves machines while time stands still for longer', async () => {
     const machine = await add('a');
-    await audience.until(1e6, scheduler);
+    await clockUsers.until(1e6, scheduler);
     await untilServed(machine);
-    await audience.until(2e6, scheduler);
+    await clockUsers.until(2e6, scheduler);
     expect(machine.orders.slice(machine.orders.indexOf('serve'))).to.include('look');
   });
 
@@ -210,7 +210,7 @@ describe('the clock scheduler of virtual time', () => {
     scheduler.end();
     start({ isPaced: true });
     const { stopsNs } = await add('a', { wakesNs: Array.from({ length: 201 }, (_, i) => i * 250_001) });
-    await audience.until(51e6, scheduler);
+    await clockUsers.until(51e6, scheduler);
     expect(stopsNs).to.include.members(Array.from({ length: 200 }, (_, i) => (i + 1) * 250_001 + quantumNs));
   });
 
@@ -219,7 +219,7 @@ describe('the clock scheduler of virtual time', () => {
     start({ isPaced: true });
     const machine = await add('a', { wakesNs: Array.from({ length: 400 }, (_, i) => i * 1e6) });
     const startedMs = hostClock.nowMs();
-    await audience.until(200e6, scheduler);
+    await clockUsers.until(200e6, scheduler);
     expect(hostClock.nowMs() - startedMs).to.be.greaterThan(190);
     expect(machine.orders.filter((order) => order === 'serve')).to.have.length.greaterThan(5);
   });

@@ -5,7 +5,7 @@ import type { ServerChannel } from 'ssh2';
 import type { NetworkEvent } from '../../../../../lab/machines/fabric/network-event.ts';
 import {
   isFencedOff,
-  isFencingServed,
+  hasFenceServerIfNeeded,
   lastFencings,
   startFencing,
   stopFencing,
@@ -81,7 +81,7 @@ describe('the process that fences for Vagrant', function () {
       expect(await lastFencings(directory)).to.have.nested.property('[0].state', 'off');
       expect(await isFencedOff(directory, 'nfs02')).to.equal(true);
       cut();
-      await until('its end', async () => !(await isFencingServed(directory)));
+      await until('its end', async () => !(await hasFenceServerIfNeeded(directory)));
     }));
 
   it('logs in again, runs only once, and can be ended and started', () =>
@@ -90,7 +90,7 @@ describe('the process that fences for Vagrant', function () {
       cut();
       await until('the second login', () => logins.length === 2);
       await stopFencing(directory);
-      expect([await isFencingServed(directory), logins.length]).to.deep.equal([false, 2]);
+      expect([await hasFenceServerIfNeeded(directory), logins.length]).to.deep.equal([false, 2]);
       await start();
       await until('the third login', () => logins.length === 3);
     }));

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import type { MonitorEvent } from '../../../../../lab/stack.ts';
-import { checkDisk, diskProblem, printFromDisk } from '../../../../../provisioners/parts/vm/vm-disk.ts';
+import { fsckCommand, diskProblem, printFromDisk } from '../../../../../provisioners/parts/vm/vm-disk.ts';
 import {
   guestBoot,
   guestDisk,
@@ -148,20 +148,20 @@ describe('a look into the disk of a virtual machine', () => {
   });
 
   it('reads its files, and finds nothing wrong', () => {
-    expect(diskProblem(sh(checkDisk(image)))).to.equal(undefined);
+    expect(diskProblem(sh(fsckCommand(image)))).to.equal(undefined);
     expect(sh(printFromDisk(image, ['/a', '/none']))).to.equal(`${btoa('a record\n')}\n\n`);
   });
 
   it('finds a file system that is none', () => {
     const broken = join(folder, 'broken');
     writeFileSync(broken, Buffer.alloc(8 << 20));
-    expect(diskProblem(sh(checkDisk(broken)))).to.match(/^e2fsck ended with status 8: /);
+    expect(diskProblem(sh(fsckCommand(broken)))).to.match(/^e2fsck ended with status 8: /);
     expect(sh(printFromDisk(broken, ['/a']))).to.equal('\n');
   });
 
   it('finds damage', () => {
     execFileSync('debugfs', ['-w', '-R', 'clri /a', image], { stdio: 'pipe' });
-    expect(diskProblem(sh(checkDisk(image)))).to.match(/^e2fsck ended with status 4: /);
+    expect(diskProblem(sh(fsckCommand(image)))).to.match(/^e2fsck ended with status 4: /);
   });
 
   it('does not take silence for a sound disk', () => {
