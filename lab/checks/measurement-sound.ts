@@ -107,7 +107,6 @@ function starvation({ late }: Load, period: Period): string[] {
   });
 }
 
-/** Returns a message if a hypervisor, or other programs, took too much of this host's CPU time. */
 function busyHost({ steal, others }: Load, { when, fromMs, toMs }: Period): string[] {
   const worstShare = (all: Load['steal']): number =>
     Math.max(0, ...all.filter((each) => each.toMs > fromMs && each.fromMs < toMs).map(({ share }) => share));

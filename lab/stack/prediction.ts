@@ -48,8 +48,8 @@ export function predict(
   { intervalMs, basis }: { intervalMs: number; basis: string },
 ): Prediction {
   const { timers, clients } = timing;
-  const least = leastOf(timing);
-  const most = sum(timers.map((timer) => timer.mostSeconds));
+  const least = totalOf(timing, 'leastSeconds');
+  const most = totalOf(timing, 'mostSeconds');
   const floorSeconds = thousandths(Math.max(0, least - intervalMs / 1000));
   if (earlier.length === 0)
     return {
@@ -62,16 +62,18 @@ export function predict(
       records: 0,
       basis,
     };
-  const work = earlier.map(({ awaySeconds, timing: own }) => awaySeconds - likelyOf(own));
+  const work = earlier.map(({ awaySeconds, timing: own }) => awaySeconds - totalOf(own, 'likelySeconds'));
   const usual = median(work);
+  const [leastWork, mostWork] = [Math.min(...work), Math.max(...work)];
   const widening = Math.abs(usual) / (earlier.length + 1);
-  const away = Math.max(0, likelyOf(timing) + usual);
-  const longestAway = Math.max(0, most + Math.max(...work) + widening);
+  const away = Math.max(0, totalOf(timing, 'likelySeconds') + usual);
+  const longestAway = Math.max(0, most + mostWork + widening);
   const client = Math.min(clients.mostSeconds(away), clientSecondsOf(timing, earlier, away));
-  const fromSeconds = least + Math.min(...work) - widening - intervalMs / 1000;
+  const fromSeconds = least + leastWork - widening - intervalMs / 1000;
   // If an earlier stall was shorter than the floor, the timers did not block its clients, and the floor does not limit the band.
   const doesFloorApply = earlier.every(
-    (each) => each.awaySeconds + each.clientSeconds >= leastOf(each.timing) - intervalMs / 1000,
+    (each) =>
+      each.awaySeconds + each.clientSeconds >= totalOf(each.timing, 'leastSeconds') - intervalMs / 1000,
   );
   return {
     floorSeconds,
@@ -85,7 +87,7 @@ export function predict(
       {
         name: 'beside the timers',
         seconds: thousandths(usual),
-        from: `the median outage of earlier runs, minus their timers (${range(work)})`,
+        from: `the median outage of earlier runs, minus their timers (${leastWork.toFixed(1)} to ${mostWork.toFixed(1)} s)`,
       },
       { name: 'clients', seconds: thousandths(client), from: clients.from },
     ].filter((term) => term.seconds !== 0),
@@ -99,14 +101,6 @@ function clientSecondsOf({ clients }: Timing, earlier: readonly EarlierStall[], 
   return away * median(earlier.map((each) => each.clientSeconds / Math.max(0.001, each.awaySeconds)));
 }
 
-function leastOf({ timers }: Timing): number {
-  return sum(timers.map((timer) => timer.leastSeconds));
-}
-
-function likelyOf({ timers }: Timing): number {
-  return sum(timers.map((timer) => timer.likelySeconds));
-}
-
-function range(values: readonly number[]): string {
-  return `${Math.min(...values).toFixed(1)} to ${Math.max(...values).toFixed(1)} s`;
+function totalOf({ timers }: Timing, bound: 'leastSeconds' | 'likelySeconds' | 'mostSeconds'): number {
+  return sum(timers.map((timer) => timer[bound]));
 }

@@ -43,7 +43,6 @@ export const settings: readonly Setting[] = [
   recommendedSetting,
 ];
 
-/** Returns a message for each conflict between settings. */
 export function validate(values: Settings): string[] {
   return [...heartbeatProblems(values, layout.baud), ...brokenHttpTimeout(values)];
 }

@@ -13,7 +13,6 @@ import {
   initiators,
   initiatorTimes,
   loginCommand,
-  logoutCommand,
   type Portal,
 } from '../parts/iscsi/iscsi-initiator.ts';
 import { diskOf, layout, lunFiles, lunOf, portal } from './layout.ts';
@@ -53,7 +52,12 @@ export function lunClients(settings: Settings): Clients {
       ...(await sessionHealth(lab, at, signal)),
       ...(thorough ? await writeHealth(lab, signal) : []),
     ],
-    attach: (client) => clientStartCommand(client, settings),
+    attach: (client) =>
+      [
+        `{ iscsiadm -m session || ${loginCommand(at)}; }`,
+        awaitDisk(diskOf(client, ha)),
+        ...[mountPoint, layout.nfsMountPoint].map((dir) => `{ mountpoint -q ${dir} || mount ${dir}; }`),
+      ].join(' && '),
     read: (writers) =>
       [
         'set -e',
@@ -64,7 +68,7 @@ export function lunClients(settings: Settings): Clients {
     whileReading: async (lab, signal, work) => {
       const onAll = (command: string): Promise<unknown> =>
         Promise.all(clients.map((name) => lab.machine(name).exec(command, { timeoutMs: 120_000, signal })));
-      await onAll(`sync; umount ${mountPoint}; ${logoutCommand(at)}`);
+      await onAll(`sync; umount ${mountPoint}; iscsiadm -m node -T ${at.iqn} -p ${at.address} -u`);
       try {
         await onAll(loginCommand(at));
         return await work();
@@ -78,16 +82,6 @@ export function lunClients(settings: Settings): Clients {
       }
     },
   };
-}
-
-/** Returns the command that logs a client in and mounts both file systems after a boot. It is safe to repeat. */
-function clientStartCommand(client: string, settings: Settings): string {
-  const ha = flagSetting(settings, 'iscsi.ha');
-  return [
-    `{ iscsiadm -m session || ${loginCommand(portal(ha))}; }`,
-    awaitDisk(diskOf(client, ha)),
-    ...[mountPoint, layout.nfsMountPoint].map((folder) => `{ mountpoint -q ${folder} || mount ${folder}; }`),
-  ].join(' && ');
 }
 
 /** Returns a function that reads the writers' records from the LUN files: on both replicas with `ha`, otherwise on the first server. */
@@ -104,7 +98,6 @@ export function storedInLuns(ha: boolean): Stored {
   };
 }
 
-/** Checks that each client is logged in, and has mounted the file system on its LUN. */
 async function sessionHealth(
   lab: Reachable,
   { iqn, address }: Portal,

@@ -47,10 +47,7 @@ export function periodPlan(settings: Settings): PlanContent {
       {
         title: 'The NFS server',
         articleSection: section.nfs,
-        steps: nfsSteps(
-          servers,
-          '/data/export/ 192.168.178.0/255.255.255.0(rw,no_root_squash,no_all_squash,sync)\n',
-        ),
+        steps: nfsSteps(servers, '192.168.178.0'),
       },
       drbdInstall(settings),
       drbdSetup,

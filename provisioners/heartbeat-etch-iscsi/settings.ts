@@ -95,7 +95,6 @@ function milliseconds(name: string, description: string, value: number, min: num
   };
 }
 
-/** Returns a message for each conflict between settings. */
 export function validate(values: Settings): string[] {
   const value = (name: string): number => numberSetting(values, name);
   const broken = heartbeatProblems(values);

@@ -125,7 +125,6 @@ function heartbeat(settings: Settings): PlanSection {
 /** Time limit for the start of the virtual machine. After that heartbeat gives up all resources. */
 const startSeconds = 180;
 
-/** Installs the hypervisor on both servers, and creates a virtual machine in /data/VMs. */
 function vmSection(settings: Settings): PlanSection {
   const host: VmHost = {
     name: layout.vm,
@@ -179,7 +178,6 @@ function vmSection(settings: Settings): PlanSection {
   };
 }
 
-/** Starts heartbeat, and checks that the virtual machine runs on the first server only. */
 function checks(settings: Settings): PlanSection {
   const script = `/etc/ha.d/resource.d/vm ${vm}`;
   const mounted = `grep -q '^${device} ${mountPoint} ' /proc/mounts`;

@@ -70,7 +70,6 @@ export const settings: readonly Setting[] = [
   recommendedSetting,
 ];
 
-/** Returns a message for each conflict between settings. */
 export function validate(values: Settings): string[] {
   const size = numberSetting(values, 'drbd.size');
   return [

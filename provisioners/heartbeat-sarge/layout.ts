@@ -11,6 +11,5 @@ export function topology(settings?: Settings): Topology {
 /** Names and paths of the current edition. */
 export const layout = {
   ...howtoLayout,
-  /** Where the clients mount the export. */
   clientMountPoint: '/data',
 } as const;

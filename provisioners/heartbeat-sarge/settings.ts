@@ -59,14 +59,12 @@ export const recommended: Settings = {
   'nfs.graceTime': 30,
 };
 
-/** Returns the time between two writes of a client. */
 export function writeIntervalMs(values: Settings): number {
   const given = numberSetting(values, 'probe.intervalMs');
   if (given > 0) return given;
   return textSetting(values, 'nfs.version') === '3' ? 200 : 250;
 }
 
-/** Returns a message for each conflict between settings. */
 export function validate(values: Settings): string[] {
   return [
     ...heartbeatProblems(values),

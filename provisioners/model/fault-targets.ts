@@ -7,7 +7,6 @@ export function commandOn(node: string, title: string, command: string): Operato
   return { node, title, command };
 }
 
-/** Returns what faults and operators act on. */
 export function targetsOf({ manager, volumes, sharedDisk, services }: ClusterModel): FaultTargets {
   const [volume] = volumes;
   const { resource = '', drbdPort = iscsiPort, dataDisk = sharedDisk?.dataDisk ?? '' } = volume ?? {};

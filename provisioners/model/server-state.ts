@@ -2,13 +2,12 @@ import { serversOf } from '../../lab/machines/topology.ts';
 import { problemsOf } from '../../lab/results/health.ts';
 import type { Health, Stack } from '../../lab/stack.ts';
 import { messageOf } from '../../lab/util/errors.ts';
-import { describeDrbd, drbdProblems, parseProcDrbd, type DrbdState } from '../parts/cluster/drbd.ts';
+import { describeDrbd, drbdProblems, parseProcDrbd } from '../parts/cluster/drbd.ts';
 import type { Manager, Reachable, Reading, ServiceModel, Volume } from './cluster-model.ts';
 
 export type Output = (name: string) => string;
 export type Answer = { server: string } & ({ output: Output } | { error: string });
 
-/** Returns the servers of a service or a volume, or all of them. */
 export function serverNames(
   { topology }: Reachable,
   of: { servers?: readonly string[] } = {},
@@ -44,8 +43,7 @@ export async function ask(
         .join('; ');
       try {
         const { stdout } = await lab.machine(server).exec(script, { timeoutMs: 30_000, signal });
-        const sections = parseSections(stdout);
-        return { server, output: (name: string) => (sections.get(name) ?? '').trim() };
+        return { server, output: (name: string) => sectionOf(stdout, name) };
       } catch (error) {
         return { server, error: messageOf(error) };
       }
@@ -53,24 +51,11 @@ export async function ask(
   );
 }
 
-/** Splits the output of the script of `ask` into the output of each named command. */
-function parseSections(text: string): Map<string, string> {
-  const sections = new Map<string, string>();
-  let name: string | undefined;
-  for (const line of text.split('\n')) {
-    const header = /^=== (\S+)$/.exec(line)?.[1];
-    if (header !== undefined) {
-      name = header;
-      sections.set(name, '');
-    } else if (name !== undefined) {
-      sections.set(name, `${sections.get(name) ?? ''}${line}\n`);
-    }
-  }
-  return sections;
-}
-
-function drbdOf(output: Output, minor: number): DrbdState | undefined {
-  return parseProcDrbd(output('drbd'), minor);
+/** Returns what a named command printed, from the output of the script of `ask`. */
+function sectionOf(text: string, name: string): string {
+  const header = `=== ${name}\n`;
+  const section = text.split(/^(?==== \S+$)/m).findLast((each) => each.startsWith(header));
+  return section?.slice(header.length).trim() ?? '';
 }
 
 /** Returns which parts of a service a server has. An idle server may still be primary, because DRBD can allow two primaries. */
@@ -82,7 +67,7 @@ export function holding(
     const state = part.read(output);
     return state === undefined ? [] : [{ ...state, shared: part.shared === true }];
   });
-  const roles = minors.map((minor) => drbdOf(output, minor)?.role ?? 'unconfigured');
+  const roles = minors.map((minor) => parseProcDrbd(output('drbd'), minor)?.role ?? 'unconfigured');
   return {
     active: seen.every(({ here }) => here) && roles.every((role) => role === 'Primary'),
     idle: seen.every(({ here, shared }) => shared || !here),
@@ -111,7 +96,7 @@ export function replicasOn(
   const states = volumes
     .filter((volume) => serverNames(lab, volume).includes(server))
     .map((volume) => ({
-      drbd: drbdOf(output, volume.minor),
+      drbd: parseProcDrbd(output('drbd'), volume.minor),
       peer: othersThan(server, serverNames(lab, volume)).join(', '),
     }));
   return {

@@ -243,7 +243,6 @@ function pacemaker(settings: Settings): PlanSection {
   };
 }
 
-/** Returns the command that mounts the export on a client, unless it is mounted. */
 export function clientMountCommand(settings: Settings): string {
   const version = nfsVersion(settings);
   // With fsid=root, the export is the root of NFSv4.

@@ -15,7 +15,6 @@ import { portblockAgent, portblockParams } from '../parts/pacemaker/portblock-ag
 import { layout } from './layout.ts';
 import { fencingDelaySeconds, hasNfsdcld, hasPortblock } from './settings.ts';
 
-/** Returns the CIB with the article's properties, defaults, resources and constraints. */
 export function cibOf(settings: Settings): string {
   const { resources, constraints } = inGroups(settings);
   const delay = fencingDelaySeconds(settings);
@@ -44,9 +43,17 @@ export function groupOrder(settings: Settings): string[] {
   return hasPortblock(settings) ? ['block', ...members, 'unblock'] : members;
 }
 
-/** Returns the group, and the clone of the NFS server if there is one. */
 function inGroups(settings: Settings): Pick<ClusterConfiguration, 'resources' | 'constraints'> {
-  const all = [fs(settings), vip(settings), nfsserver(settings), exportfs(settings), ...portblocks(settings)];
+  const member = (id: string, agent: string, timeout: number, params: Record<string, string>): Element =>
+    primitive(id, agent, { params, operations: [...startStop(timeout), monitor(settings, timeout)] });
+  const { device, mountPoint, service, nic } = layout;
+  const all = [
+    member('fs', 'ocf:heartbeat:Filesystem', 60, { device, directory: mountPoint, fstype: 'xfs' }),
+    member('vip', 'ocf:heartbeat:IPaddr2', 20, { ip: service, cidr_netmask: '24', nic }),
+    nfsserver(settings),
+    exportfs(settings),
+    ...Object.entries(portblockParams(layout)).map(([id, params]) => member(id, portblockAgent, 60, params)),
+  ];
   const members = groupOrder(settings).flatMap((id) => all.filter((each) => attribute(each, 'id') === id));
   const moving = group('group-nfs', members);
   const onBoth = (id: string, resource: Element): ReturnType<typeof inGroups> => ({
@@ -85,26 +92,6 @@ function drbd(settings: Settings): Element {
   return clone('drbd-master', resource, { promotable: 'true', notify: 'true', ...priority });
 }
 
-function fs(settings: Settings): Element {
-  return primitive('fs', 'ocf:heartbeat:Filesystem', {
-    params: { device: layout.device, directory: layout.mountPoint, fstype: 'xfs' },
-    operations: [...startStop(60), monitor(settings, 60)],
-  });
-}
-
-function vip(settings: Settings): Element {
-  return primitive('vip', 'ocf:heartbeat:IPaddr2', {
-    params: { ip: layout.service, cidr_netmask: '24', nic: layout.nic },
-    operations: [...startStop(20), monitor(settings, 20)],
-  });
-}
-
-function portblocks(settings: Settings): Element[] {
-  return Object.entries(portblockParams(layout)).map(([id, params]) =>
-    primitive(id, portblockAgent, { params, operations: [...startStop(60), monitor(settings, 60)] }),
-  );
-}
-
 function nfsserver(settings: Settings): Element {
   return primitive('nfsserver', 'ocf:heartbeat:nfsserver', {
     params: hasNfsdcld(settings) ? { nfsv4_only: 'true' } : { nfs_shared_infodir: layout.infoDirectory },
@@ -127,6 +114,7 @@ const clonedServer = primitive('nfsserver', 'systemd:nfs-server', {
 
 function exportfs(settings: Settings): Element {
   const server = textSetting(settings, 'nfsserver');
+  const interval = server === 'agent' ? numberSetting(settings, 'monitorInterval') : 30;
   return primitive('exportfs', 'ocf:heartbeat:exportfs', {
     params: {
       clientspec: layout.network,
@@ -135,12 +123,7 @@ function exportfs(settings: Settings): Element {
       fsid: 'root',
     },
     // Where the article sets no value, pcs uses the agent's default.
-    operations: [
-      ...timeouts({ start: 40, stop: 120 }),
-      server === 'agent'
-        ? { name: 'monitor', interval: numberSetting(settings, 'monitorInterval'), timeout: 20 }
-        : { name: 'monitor', interval: 30, timeout: 20 },
-    ],
+    operations: [...timeouts({ start: 40, stop: 120 }), { name: 'monitor', interval, timeout: 20 }],
   });
 }
 

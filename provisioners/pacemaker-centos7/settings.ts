@@ -12,6 +12,7 @@ import {
   both,
   flag,
   mebibytesBetween,
+  onOffSetting,
   oneOf,
   scoreAbove0,
   wholeNumberBetween,
@@ -28,23 +29,17 @@ import { tokenSetting } from '../parts/pacemaker/nfs-cluster.ts';
 const safeguards: readonly Setting[] = [
   fencingDelaySetting(0),
   ...corosyncUnitSettings(false),
-  {
-    name: 'portblock',
-    description:
-      'Whether the port of NFS is closed while the service moves, so that clients wait instead of being refused. The new ' +
+  onOffSetting(
+    'portblock',
+    'Whether the port of NFS is closed while the service moves, so that clients wait instead of being refused. The new ' +
       'server then resets their connections, and they return at once.',
-    defaults: both(false),
-    schema: flag,
-  },
+  ),
   nfsVersionSetting('NFS version that the clients mount with.'),
-  {
-    name: 'nfsdcld',
-    description:
-      'Whether the server lists its NFSv4 clients on the replicated disk. They then keep their locks, and the grace period ' +
+  onOffSetting(
+    'nfsdcld',
+    'Whether the server lists its NFSv4 clients on the replicated disk. They then keep their locks, and the grace period ' +
       'ends as soon as all of them are back.',
-    defaults: both(false),
-    schema: flag,
-  },
+  ),
 ];
 
 export const settings: readonly Setting[] = [
@@ -236,7 +231,6 @@ export const nfsVersion = (values: Settings): string => textSetting(withImplied(
 export const fencingDelaySeconds = (values: Settings): number =>
   numberSetting(withImplied(values), 'fencing.delay');
 
-/** Returns a message for each conflict between settings. */
 export function validate(values: Settings): string[] {
   const broken: string[] = [];
   const version = nfsVersion(values);

@@ -51,7 +51,6 @@ export const settings: readonly Setting[] = [
 /** The boot delay is only needed with fencing. */
 export const bootDelayOf = (values: Settings): number => (fences(values) ? bootDelaySeconds(values) : 0);
 
-/** Returns a message for each conflict between settings. */
 export function validate(values: Settings): string[] {
   return [
     ...(drbdFencing(values) === 'resource-and-stonith' && !fences(values)

@@ -61,7 +61,6 @@ export const notRun =
 export const cardsOfVagrant =
   'If you create the machines with lab vagrantfile, Vagrant takes eth0, so the number of each network card is one higher than in these files.';
 
-/** Waits for the initial sync of DRBD 0.7. */
 export function initialSyncStep(servers: readonly string[], hours: number, why: string): PlanStep {
   const isConsistent = "cat /proc/drbd; grep -q 'cs:Connected .* ld:Consistent' /proc/drbd";
   return wait(servers, 'the initial sync to end', isConsistent, { why, timeoutMs: hours * 3_600_000 });

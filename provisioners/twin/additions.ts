@@ -83,7 +83,6 @@ function unsetOptionsOf(configuration: Configuration): Setting[] {
   }));
 }
 
-/** Returns the names and values of the added settings that are set. */
 export function addedOptions(configuration: Configuration, settings: Settings): [string, string][] {
   return additionsOf(configuration).flatMap(({ name }) =>
     name in settings ? [[name, String(settings[name])]] : [],

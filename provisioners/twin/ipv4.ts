@@ -6,7 +6,6 @@ export function nthAddress(address: string, prefix: number, n: number): string {
   return ipv4Text(ipv4Number(address) - (ipv4Number(address) % 2 ** (32 - prefix)) + n);
 }
 
-/** Returns the number of leading bits that all addresses share. */
 export function commonPrefix([first = '', ...others]: readonly string[]): number {
   return Math.min(32, ...others.map((other) => Math.clz32(ipv4Number(first) ^ ipv4Number(other))));
 }

@@ -62,7 +62,6 @@ export function layoutFor(layout: Layout, service: TwinService): Layout {
   };
 }
 
-/** Returns the mount points of the layout's service. */
 export function foldersOf({ storage, group }: Layout): string[] {
   return storage.mounts
     .filter(({ resource }) => group.includes(resource))

@@ -19,7 +19,6 @@ import { storageHelper } from './shared-disks.ts';
 import { backingDisk, minorsOf, replicatedFor } from './storage.ts';
 import { storedRecords } from './stored-records.ts';
 
-/** Describes the twin as a cluster. */
 export function modelOf(design: Design, settings: Settings): ClusterModel {
   const { manager, storage } = design;
   const [first, ...further] = design.used;

@@ -100,7 +100,6 @@ function hostNames({ configuration, start, standIn }: Input): string[] {
   return names;
 }
 
-/** Finds a server by any of its names. */
 export function serverNamed(servers: Servers, name: string | undefined): Server | undefined {
   return servers.find(({ host, member, node }) =>
     [host, member, node].some((each) => each.toLowerCase() === name?.toLowerCase()),

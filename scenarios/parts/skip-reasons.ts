@@ -3,7 +3,6 @@ import type { Scenario } from '../../lab/scenario.ts';
 
 type Cluster = Parameters<NonNullable<Scenario['unsuited']>>[0];
 
-/** Rejects clusters whose stack does not define what faults can act on. */
 export function withoutFaultTargets({ stack, edition, settings }: Cluster): string | undefined {
   return stack.anatomy(edition, settings) === undefined ? noFaultTargetsMessage(stack, edition) : undefined;
 }
@@ -34,7 +33,6 @@ export const withoutReplicas = skippedWhere((targets) =>
       : 'it has a shared disk instead of replicas',
 );
 
-/** Rejects clusters that have no replicas, or whose clients write nothing. */
 export function withoutReplicatedWrites(cluster: Cluster): string | undefined {
   return withoutReplicas(cluster) ?? withoutWrites(cluster);
 }

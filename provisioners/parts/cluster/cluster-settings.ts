@@ -1,16 +1,13 @@
 import type { Setting, Settings } from '../../../lab/stack.ts';
-import { both, flag, mebibytesBetween, millisecondsBetween, oneOf } from '../guest/setting-values.ts';
+import { both, mebibytesBetween, millisecondsBetween, onOffSetting, oneOf } from '../guest/setting-values.ts';
 
 /** Settings that all clusters with DRBD share. A `note` parameter is appended to the setting's description. */
 
-export const recommendedSetting: Setting = {
-  name: 'recommended',
-  description:
-    'Whether the cluster follows the advice of experts instead of the article, in all settings that you do not give. Compare ' +
+export const recommendedSetting: Setting = onOffSetting(
+  'recommended',
+  'Whether the cluster follows the advice of experts instead of the article, in all settings that you do not give. Compare ' +
     'both with lab sweep --set recommended=off,on. The period edition ignores it.',
-  defaults: both(false),
-  schema: flag,
-};
+);
 
 export const protocolSetting: Setting = {
   name: 'drbd.protocol',

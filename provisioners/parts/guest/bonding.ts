@@ -34,7 +34,6 @@ export function bondInterface(
   ].join('\n');
 }
 
-/** Joins the NICs of every bond, now and at every boot. */
 export function bondSteps(nodes: readonly Node[], options: BondOptions): PlanStep[] {
   const bonds = nodes.flatMap(({ name, bonds: own = [] }) => own.map((bond) => ({ node: name, bond })));
   const bonded = [...new Set(bonds.map(({ node }) => node))];

@@ -1,11 +1,9 @@
 import { TimeoutError, messageOf } from '../../../lab/util/errors.ts';
 import type { Health } from '../../../lab/stack.ts';
 
-/** The result of one health check. */
 export type Condition = Health[number];
 
 /**
- * Returns the result of a health check.
  * @param what the expected state, e.g. `nfs01 is active`
  * @param problem what is wrong, e.g. `nfs01 has no disk`; false or empty if the condition holds
  */

@@ -15,7 +15,6 @@ export function followLogs(node: string, files: readonly string[], parse: Monito
 /** The event kind of the log lines that match each pattern. The capture group `subject` becomes the subject of the event. */
 export type Meanings = readonly { pattern: RegExp; kind: EventKind }[];
 
-/** Returns the event of the first pattern that a line matches. */
 export function eventIn(
   { text, guestMs }: { text: string; guestMs: number },
   source: MonitorEvent['source'],

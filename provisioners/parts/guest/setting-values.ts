@@ -65,6 +65,10 @@ export const flag = schemaOf('on or off', (value) => {
   return undefined;
 });
 
+export function onOffSetting(name: string, description: string, isOn = false): Setting {
+  return { name, description, defaults: both(isOn), schema: flag };
+}
+
 /** Accepts comma-separated options without characters that are special to a shell, fstab(5) or haresources. */
 export function optionWords(rule: string): z.ZodType<string> {
   return z

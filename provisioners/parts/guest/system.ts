@@ -6,7 +6,6 @@ import { both, oneOf } from './setting-values.ts';
 
 const standard = String(impliedSettings['system']);
 
-/** The guest system, for every stack. */
 export const systemSetting: Setting = {
   name: 'system',
   description:
@@ -15,7 +14,6 @@ export const systemSetting: Setting = {
   schema: oneOf(...currentSystems.map(({ name }) => name)),
 };
 
-/** Returns the guest system of the current edition. */
 export function systemOf(settings: Settings = {}): Platform {
   const name = settings['system'] ?? standard;
   const system = currentSystems.find((each) => each.name === name);

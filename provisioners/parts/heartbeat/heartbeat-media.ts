@@ -45,7 +45,6 @@ export function withSerialLine(machines: Topology, settings: Settings = {}): Top
   return { ...machines, serialLines: [{ between: [one, other] }] };
 }
 
-/** Returns the time that a heartbeat takes on the serial line, in seconds. */
 function transitSeconds(baud: number): number {
   return heartbeatBits / baud;
 }

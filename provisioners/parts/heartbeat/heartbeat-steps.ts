@@ -68,15 +68,14 @@ export function patchMessageWritesStep(servers: readonly string[]): PlanStep {
  * heartbeat restarts itself under a new process id when its peer returns after a partition, or when its own heartbeats are late. The
  * packaged unit (Type=simple) mistakes the restart for the end of the service and runs its ExecStop, which stops the new process.
  */
-function restartSurvivesStep(servers: readonly string[]): PlanStep {
-  return file(
-    servers,
-    '/etc/systemd/system/heartbeat.service.d/lab.conf',
-    '[Service]\nRemainAfterExit=yes\n',
-    {
+export function startClusterSteps(servers: readonly string[]): PlanStep[] {
+  return [
+    patchMessageWritesStep(servers),
+    file(servers, '/etc/systemd/system/heartbeat.service.d/lab.conf', '[Service]\nRemainAfterExit=yes\n', {
       why: 'heartbeat restarts itself after a partition. The packaged unit would stop the new process, so that no server is active.',
-    },
-  );
+    }),
+    startHeartbeatStep(servers),
+  ];
 }
 
 export function startHeartbeatStep(servers: readonly string[]): PlanStep {
@@ -94,11 +93,6 @@ export function startHeartbeatStep(servers: readonly string[]): PlanStep {
   );
 }
 
-export function startClusterSteps(servers: readonly string[]): PlanStep[] {
-  return [patchMessageWritesStep(servers), restartSurvivesStep(servers), startHeartbeatStep(servers)];
-}
-
-/** Waits until the servers see each other. */
 export function seeEachOther(): PlanStep[] {
   return servers.map((name) =>
     wait(

@@ -14,7 +14,9 @@ export function timeSection(servers: readonly string[], articleSection: string):
   };
 }
 
-export function nfsSteps(servers: readonly string[], exports: string): PlanStep[] {
+/** @param network the address of the /24 network that may mount the export */
+export function nfsSteps(servers: readonly string[], network: string): PlanStep[] {
+  const exports = `/data/export/ ${network}/255.255.255.0(rw,no_root_squash,no_all_squash,sync)\n`;
   return [
     packages(servers, ['nfs-kernel-server']),
     run(

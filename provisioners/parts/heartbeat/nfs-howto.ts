@@ -10,7 +10,7 @@ import { systemOf } from '../guest/system.ts';
 import type { ClientState } from '../nfs/nfs-client.ts';
 import { nfsResourceScript, nfsScopeStep, nfsUnits, unusedNfsUnits } from '../nfs/nfs-server.ts';
 import { authKeysStep, haCfOf, haResourcesStep, seeEachOther, startClusterSteps } from './heartbeat-steps.ts';
-import { dopdFencing, dopdSteps, haltWithoutData } from './safeguards.ts';
+import { dopdFencing, dopdSteps } from './safeguards.ts';
 import { autoFailbackSetting, timeSettings } from './settings.ts';
 
 /** heartbeat-sarge and heartbeat-etch-iscsi set NFS, DRBD and heartbeat up in the same way, because their articles do. */
@@ -42,7 +42,6 @@ export const heartbeatSettings: readonly Setting[] = [
   ),
 ];
 
-/** Installs and configures the NFS server, and leaves it to heartbeat to start it. */
 export function nfsServerSection(
   articleSection: string,
   settings: Settings,
@@ -91,7 +90,6 @@ force=1
   };
 }
 
-/** Returns the disk for the meta-data of a DRBD device of this size. */
 export function metaDisk(deviceMib: number): LoopDisk {
   return { device: '/dev/loop1', image: howtoLayout.metaImage, sizeMib: metaDiskMib(deviceMib) };
 }
@@ -111,7 +109,8 @@ export function drbdSection(
       drbdResourceStep(machines, settings, howtoLayout, {
         ...lower,
         metaDisk: '/dev/loop1',
-        init: { inconsistentCommand: haltWithoutData(settings) },
+        // Without -n, as in the article, halt syncs the disks, which hangs, because DRBD holds writes until the command returns.
+        init: { inconsistentCommand: settings['recommended'] === true ? 'halt -f -f -n' : 'halt -f -f' },
         activityLogExtents: 257,
         ...dopdFencing(settings),
       }),

@@ -3,7 +3,7 @@ import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
 import type { DrbdOptions } from '../cluster/drbd-steps.ts';
-import { both, flag } from '../guest/setting-values.ts';
+import { onOffSetting } from '../guest/setting-values.ts';
 import { run } from '../guest/steps.ts';
 import { hasSerialLine } from './heartbeat-media.ts';
 
@@ -12,22 +12,16 @@ import { hasSerialLine } from './heartbeat-media.ts';
 const programs = '/usr/libexec/heartbeat';
 
 export const safeguardSettings: readonly Setting[] = [
-  {
-    name: 'heartbeat.dopd',
-    description:
-      'Whether a standby that lost its replication refuses to take over, since its data is old. Needs heartbeat.media=eth+serial. ' +
+  onOffSetting(
+    'heartbeat.dopd',
+    'Whether a standby that lost its replication refuses to take over, since its data is old. Needs heartbeat.media=eth+serial. ' +
       'The period edition ignores it.',
-    defaults: both(false),
-    schema: flag,
-  },
-  {
-    name: 'heartbeat.ipfail',
-    description:
-      'Whether the service moves away from a server that cannot reach the clients. Needs heartbeat.media=eth+serial. The period ' +
+  ),
+  onOffSetting(
+    'heartbeat.ipfail',
+    'Whether the service moves away from a server that cannot reach the clients. Needs heartbeat.media=eth+serial. The period ' +
       'edition ignores it.',
-    defaults: both(false),
-    schema: flag,
-  },
+  ),
 ];
 
 /** These settings prevent a split brain, stale data, an active server that clients cannot reach, and a second outage at failback. */
@@ -74,14 +68,6 @@ export function dopdFencing(settings: Settings): Pick<DrbdOptions, 'fencing' | '
     fencing: 'resource-only',
     fencingHandlers: { 'fence-peer': `${programs}/drbd-peer-outdater -t 5` },
   };
-}
-
-/**
- * Returns the command that halts a Primary without valid data. Without -n, halt syncs the disks, which hangs, because DRBD holds writes
- * until the command returns. Only recommended=on adds -n; the default follows the article.
- */
-export function haltWithoutData(settings: Settings): string {
-  return settings['recommended'] === true ? 'halt -f -f -n' : 'halt -f -f';
 }
 
 /** Makes the DRBD tools setuid root, because dopd runs as hacluster and has to change the state of DRBD. */

@@ -1,7 +1,7 @@
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
-import { both, flag, secondsBetween } from '../guest/setting-values.ts';
+import { both, onOffSetting, secondsBetween } from '../guest/setting-values.ts';
 import { brokenMedia, defaultBaud } from './heartbeat-media.ts';
 import { brokenSafeguards } from './safeguards.ts';
 
@@ -32,20 +32,17 @@ export function timeSettings(defaults: Partial<Record<Time, number>>, note = '')
 }
 
 export function autoFailbackSetting(value: boolean, note = ''): Setting {
-  return {
-    name: 'autoFailback',
-    description: `Whether the service moves back to the first server when that returns.${note}`,
-    defaults: both(value),
-    schema: flag,
-  };
+  return onOffSetting(
+    'autoFailback',
+    `Whether the service moves back to the first server when that returns.${note}`,
+    value,
+  );
 }
 
-/** Returns a message for each conflict between the times, media and safeguards of heartbeat. */
 export function heartbeatProblems(values: Settings, baud = defaultBaud): string[] {
   return [...timerProblems(values), ...brokenMedia(values, baud), ...brokenSafeguards(values)];
 }
 
-/** Returns a message for each conflict between the times of heartbeat. */
 export function timerProblems(values: Settings): string[] {
   const value = (name: string): number => numberSetting(values, name);
   const broken: string[] = [];

@@ -81,10 +81,6 @@ export function loginCommand({ iqn, address }: Portal): string {
   return `iscsiadm -m node -T ${iqn} -p ${address} -l`;
 }
 
-export function logoutCommand({ iqn, address }: Portal): string {
-  return `iscsiadm -m node -T ${iqn} -p ${address} -u`;
-}
-
 /** Waits up to 30 s for a disk to appear after a login. */
 export function awaitDisk(disk: string): string {
   return `looks=0; until [ -b ${disk} ]; do looks=$((looks + 1)); [ "$looks" -le 300 ]; sleep 0.1; done`;

@@ -1,5 +1,4 @@
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
-import type { Advice } from '../../../lab/results/record.ts';
 import type { Budget, Settings, Takeover } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { sum } from '../../model/budget.ts';
@@ -8,12 +7,10 @@ import { clients } from '../cluster/machines.ts';
 import { wait } from '../guest/steps.ts';
 import { nfsTimeouts } from './nfs-options.ts';
 
-/** Returns the mount options with the NFS version appended. */
 export function nfsMountOptions(version: string, options: string): string {
   return [options, `vers=${version}`].filter((word) => word !== '').join(',');
 }
 
-/** Waits until the clients reach the folder of the writers through their mount. */
 export function mountRespondsStep(layout: { clientMountPoint: string; recordsFolder: string }): PlanStep {
   const { clientMountPoint: folder, recordsFolder } = layout;
   return wait(
@@ -102,14 +99,6 @@ export function nfsClientTiming(mount: NfsMount, cause: Takeover['cause']): Retu
         : `as in earlier runs${grace}`,
   };
 }
-
-/** Advice on the grace period, which ends early if all clients have reclaimed their state. */
-export const graceAdvice: Advice = {
-  change:
-    'a smaller nfs.graceTime, down to nfs.leaseTime; this helps only if the grace period did not end early',
-  risk: 'a client that returns later cannot reclaim its locks and open files',
-  source: 'RFC 8881, 8.4.2',
-};
 
 const afterClose = {
   name: 'retries of the clients',

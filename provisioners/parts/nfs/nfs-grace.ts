@@ -3,7 +3,7 @@ import { guestProgram, perlCommand } from '../../../lab/util/guest-program.ts';
 import { stampOf } from '../../../lab/results/log-lines.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
-import { graceAdvice, graceRetrySeconds, type ClientState } from './nfs-client.ts';
+import { graceRetrySeconds, type ClientState } from './nfs-client.ts';
 
 const everySeconds = 0.1;
 
@@ -39,7 +39,14 @@ export function gracePhases(
       on: to,
       setting: 'nfs.graceTime',
       governedBy: `the last client to reclaim, nfs.graceTime=${graceSeconds} at most`,
-      shorten: [graceAdvice],
+      shorten: [
+        {
+          change:
+            'a smaller nfs.graceTime, down to nfs.leaseTime; this helps only if the grace period did not end early',
+          risk: 'a client that returns later cannot reclaim its locks and open files',
+          source: 'RFC 8881, 8.4.2',
+        },
+      ],
     }),
     phase('resume', {
       governedBy: `the next try of a client that the grace period refused, ${graceRetrySeconds} s later at most`,

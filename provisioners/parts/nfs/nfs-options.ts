@@ -22,12 +22,8 @@ const sinceVersion4 = ['clientaddr', 'migration', 'nomigration'];
 /** If an option is given twice, the last one counts, as in mount(8). */
 export function nfsTimeouts(mountOptions: string): NfsTimeouts {
   const options = words(mountOptions);
-  const number = (name: string, otherwise: number): number => {
-    const given = options.get(name);
-    return given === undefined ? otherwise : Number(given);
-  };
-  const timeoSeconds = number('timeo', tcpDefaults.timeo) / 10;
-  const retrans = number('retrans', tcpDefaults.retrans);
+  const timeoSeconds = Number(options.get('timeo') ?? tcpDefaults.timeo) / 10;
+  const retrans = Number(options.get('retrans') ?? tcpDefaults.retrans);
   return {
     timeoSeconds,
     retrans,
@@ -43,6 +39,7 @@ export function mountOptionProblems(mountOptions: string, version: string): stri
   const broken = (rule: string): string =>
     `nfs.mountOptions=${mountOptions} and NFS ${version} contradict each other: ${rule}`;
   const givenAmong = (list: readonly string[]): string[] => names.filter((name) => list.includes(name));
+  const hardness = ['hard', 'soft', 'softerr'].filter((name) => options.has(name));
   const udp = options.has('udp') || options.get('proto') === 'udp';
   return [
     ...(version === '3'
@@ -52,7 +49,8 @@ export function mountOptionProblems(mountOptions: string, version: string): stri
     ...[
       ...(version === '3' && udp ? [noUdp] : []),
       ...wrongNumbers(options),
-      ...conflictingOptions(options),
+      ...(hardness.length > 1 ? [`${hardness.join(' and ')} contradict each other`] : []),
+      ...(options.has('ro') ? ['ro contradicts the writers, whose writes are what is measured'] : []),
     ].map((rule) => `nfs.mountOptions=${mountOptions}: ${rule}`),
   ];
 }
@@ -68,23 +66,8 @@ function wrongNumbers(options: ReadonlyMap<string, string>): string[] {
   return [...wrong, ...(tooLong ? [`timeo is at most ${maxTimeo} over TCP (${maxTimeo / 10} s)`] : [])];
 }
 
-function conflictingOptions(options: ReadonlyMap<string, string>): string[] {
-  const hardness = ['hard', 'soft', 'softerr'].filter((name) => options.has(name));
-  return [
-    ...(hardness.length > 1 ? [`${hardness.join(' and ')} contradict each other`] : []),
-    ...(options.has('ro') ? ['ro contradicts the writers, whose writes are what is measured'] : []),
-  ];
-}
-
 /** Returns the value of each option by name; '' for an option without one. */
 function words(mountOptions: string): Map<string, string> {
-  return new Map(
-    mountOptions
-      .split(',')
-      .filter((word) => word !== '')
-      .map((word) => {
-        const [name = '', value = ''] = word.split('=');
-        return [name, value];
-      }),
-  );
+  const pairs = mountOptions.split(',').map((word) => word.split('='));
+  return new Map(pairs.map(([name = '', value = '']) => [name, value]));
 }

@@ -3,27 +3,23 @@ import { numberSetting } from '../../../lab/stack/settings.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
 import { both, wholeSecondsBetween, oneOf, optionWords } from '../guest/setting-values.ts';
 
-/** Returns the settings for the NFSv4 lease time and grace period. `note` is appended to their descriptions. */
-export const nfsTimeSettings = (note = ''): Setting[] => [
-  {
-    name: 'nfs.leaseTime',
-    description: `How long the server keeps the state of an NFSv4 client that is silent. The default is that of the kernel${note}.`,
-    unit: 's',
-    defaults: both(90),
-    schema: wholeSecondsBetween(10, 3600),
-  },
-  {
-    name: 'nfs.graceTime',
-    description:
-      'How long clients may reclaim their locks after the NFS server starts. During this time, new locks and new NFSv4 ' +
-      `opens are refused. It ends early when all clients have reclaimed. The default is that of the kernel${note}.`,
-    unit: 's',
-    defaults: both(90),
-    schema: wholeSecondsBetween(10, 3600),
-  },
-];
+const timeDescriptions = {
+  'nfs.leaseTime': 'How long the server keeps the state of an NFSv4 client that is silent.',
+  'nfs.graceTime':
+    'How long clients may reclaim their locks after the NFS server starts. During this time, new locks and new NFSv4 ' +
+    'opens are refused. It ends early when all clients have reclaimed.',
+};
 
-/** Returns a message if the grace time conflicts with the lease time. */
+/** Returns the settings for the NFSv4 lease time and grace period. `note` is appended to their descriptions. */
+export const nfsTimeSettings = (note = ''): Setting[] =>
+  Object.entries(timeDescriptions).map(([name, description]) => ({
+    name,
+    description: `${description} The default is that of the kernel${note}.`,
+    unit: 's',
+    defaults: both(90),
+    schema: wholeSecondsBetween(10, 3600),
+  }));
+
 export function nfsTimerProblems(values: Settings): string[] {
   return numberSetting(values, 'nfs.graceTime') < numberSetting(values, 'nfs.leaseTime')
     ? [

@@ -2,26 +2,22 @@
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { servers } from '../cluster/machines.ts';
-import { both, flag } from '../guest/setting-values.ts';
+import { onOffSetting } from '../guest/setting-values.ts';
 import { file, run } from '../guest/steps.ts';
 import { detectionMs } from './pacemaker-takeover.ts';
 
 export const corosyncUnitSettings = (isOn: boolean): Setting[] => [
-  {
-    name: 'corosync.bootDelay',
-    description:
-      'Whether Corosync waits after a boot until the other server has noticed the loss. If a fenced server is back sooner, ' +
+  onOffSetting(
+    'corosync.bootDelay',
+    'Whether Corosync waits after a boot until the other server has noticed the loss. If a fenced server is back sooner, ' +
       'Pacemaker can exit there and stay down.',
-    defaults: both(isOn),
-    schema: flag,
-  },
-  {
-    name: 'corosync.stopsWithPacemaker',
-    description:
-      "Whether stopping Pacemaker also stops Corosync. Otherwise DRBD's fence-peer handler can delay the handover by 90 s.",
-    defaults: both(isOn),
-    schema: flag,
-  },
+    isOn,
+  ),
+  onOffSetting(
+    'corosync.stopsWithPacemaker',
+    "Whether stopping Pacemaker also stops Corosync. Otherwise DRBD's fence-peer handler can delay the handover by 90 s.",
+    isOn,
+  ),
 ];
 
 /** Returns the uptime before which Corosync does not start; 0 if corosync.bootDelay is off. */

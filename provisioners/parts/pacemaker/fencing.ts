@@ -18,7 +18,6 @@ export function fenceAgent(): string {
   return guestProgram(new URL('fence-agent.pl', import.meta.url), { fenceDevice });
 }
 
-/** Installs the fence agent on every server, and checks that the host answers it. */
 export function fenceAgentSteps(servers: readonly string[]): PlanStep[] {
   const proof = [`test -c ${fenceDevice}`, `${fenceAgentPath} -o list`];
   return [
@@ -46,7 +45,6 @@ export function fenceDeviceOf(server: string): string {
   return `fence-${server}`;
 }
 
-/** Returns the device that fences a server. */
 export function fenceResource(server: string): Element {
   return primitive(fenceDeviceOf(server), 'stonith:fence_lab', {
     params: { pcmk_host_list: server, pcmk_host_check: 'static-list' },

@@ -19,7 +19,6 @@ export const pacemakerLayout = {
   ...common,
   resource: 'nfs',
   serviceName: 'nfsvip',
-  /** Where the clients mount the export. */
   clientMountPoint: '/mnt',
   /** Folder of the writers, below the export. */
   recordsFolder: 'lab',

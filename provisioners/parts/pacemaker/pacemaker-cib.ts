@@ -109,7 +109,6 @@ export function follows(
   ];
 }
 
-/** Returns a location constraint that has one rule with one expression. */
 export function locationRule(id: string, resource: string, rule: Values, expression: Values): Element {
   const condition = element('rule', { id: `${id}-rule`, ...rule }, element('expression', expression));
   return element('rsc_location', { id, rsc: resource }, condition);
@@ -130,7 +129,6 @@ function operation(
   });
 }
 
-/** Returns a set of names and values, or nothing if it would be empty. */
 function nvset(tag: string, id: string, values: Values): Element[] {
   const pairs = Object.entries(values).map(([name, value]) =>
     element('nvpair', { id: `${id}-${name}`, name, value }),

@@ -7,7 +7,6 @@ import type { MonitorEvent } from '../../../lab/stack.ts';
 import { eventIn, type Meanings } from '../guest/logging.ts';
 
 export interface VmHost {
-  /** Name of the virtual machine. */
   name: string;
   image: string;
   memoryMib: number;

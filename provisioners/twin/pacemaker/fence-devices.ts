@@ -136,24 +136,14 @@ function delaysOf(device: Resource, server: Server, settings: Settings): FenceDe
   const delayMax = delayOf('pcmk_delay_max');
   const pacemakerDelay = delayMax.seconds > 0 ? { ...delayMax, isRandom: true } : delayOf('pcmk_delay_base');
   const kdump = kdumpSeconds(device);
+  const waitingFor = (setting: string, seconds: number, ofDevice: { why: string }): FenceDelay[] => [
+    pacemakerDelay,
+    { setting, seconds, ofDevice },
+  ];
   if (isSbdDevice(device))
-    return [
-      pacemakerDelay,
-      {
-        setting: 'sbd.msgwait',
-        seconds: Number(settings['sbd.msgwait'] ?? 0),
-        ofDevice: watchdogExplanation,
-      },
-    ];
+    return waitingFor('sbd.msgwait', Number(settings['sbd.msgwait'] ?? 0), watchdogExplanation);
   if (kdump !== undefined)
-    return [
-      pacemakerDelay,
-      {
-        setting: `${device.id}.timeout`,
-        seconds: kdump,
-        ofDevice: { why: 'fence_kdump waits this long for a crash dump' },
-      },
-    ];
+    return waitingFor(`${device.id}.timeout`, kdump, { why: 'fence_kdump waits this long for a crash dump' });
   return [delayOf('delay'), pacemakerDelay, ...switchDelays(settings)];
 }
 
