@@ -62,7 +62,8 @@ export function examplesText(examples: Examples): string {
 /** Replaces commander's layout: description first, and the global options as one line instead of a list. */
 export const helpLayout: Partial<Help> = {
   formatHelp: (command, help) => (command.parent === null ? overview(command) : details(command, help)),
-  commandUsage: (command) => `${pathOf(command)} ${optionsLast(command.usage())}`,
+  commandUsage: (command) =>
+    `${pathOf(command)} ${command.usage().replace(/^\[options\] (.*)$/, '$1 [options]')}`,
   optionDescription: ({ description, defaultValue, defaultValueDescription, envVar }) => {
     const notes = [
       ...(defaultValueDescription === undefined && typeof defaultValue !== 'string'
@@ -126,10 +127,6 @@ function flagsOf(options: readonly Option[]): string {
 /** Returns the full name of a command, e.g. `lab report merge`. */
 function pathOf(command: CommandUnknownOpts): string {
   return command.parent === null ? command.name() : `${pathOf(command.parent)} ${command.name()}`;
-}
-
-function optionsLast(usage: string): string {
-  return usage.replace(/^\[options\] (.*)$/, '$1 [options]');
 }
 
 /** Left-aligned terms with their meaning. */

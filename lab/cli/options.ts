@@ -47,7 +47,6 @@ export interface ApplicationOptions {
   load?: string | undefined;
 }
 
-/** Returns the settings that --client and --load stand for. */
 export function applicationsOf({ client, load }: ApplicationOptions): Record<string, string> {
   return { ...(client !== undefined && { 'client.command': client }), ...(load !== undefined && { load }) };
 }

@@ -3,6 +3,7 @@ import { problemOf } from '../results/health.ts';
 import type { Health } from '../stack.ts';
 import { printable, printableLines } from '../util/printable.ts';
 import type { CliContext, GlobalOptions, OutputStream } from './program.ts';
+import { jsonEscape } from '../../reports/shared/html.ts';
 import type { Layout, Paint } from '../../reports/shared/terminal-text.ts';
 
 /** Prints a result on stdout, which is for results only. Escape sequences in it do not reach the terminal. */
@@ -25,14 +26,10 @@ function withNewline(text: string): string {
 
 /** Prints JSON. Characters that could change the terminal are escaped, which changes no value. */
 export function printJson(context: CliContext, value: unknown): void {
-  const text = JSON.stringify(value, null, 2).replace(
-    /[\u007f-\u009f\p{Bidi_Control}]/gu,
-    (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`,
-  );
+  const text = JSON.stringify(value, null, 2).replace(/[\u007f-\u009f\p{Bidi_Control}]/gu, jsonEscape);
   context.stdout.write(`${text}\n`);
 }
 
-/** Prints the data with --json, and otherwise the text. */
 export function printResult(context: CliContext, { json }: GlobalOptions, data: unknown, text: string): void {
   if (json === true) printJson(context, data);
   else print(context, text);
@@ -47,7 +44,6 @@ export function tell(context: CliContext, text: string): void {
   context.stderr.write(`${printableLines(text)}\n`);
 }
 
-/** The result of each health check of a cluster, one per line. */
 export function healthLines(health: Health): string[] {
   return health.map((each) =>
     each.ok ? `  ok    ${each.what}: ${each.found}` : `  FAIL  ${problemOf(each)}`,

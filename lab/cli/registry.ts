@@ -49,7 +49,6 @@ import { splitBrain } from '../../scenarios/split-brain.ts';
 import { staleStandby } from '../../scenarios/stale-standby.ts';
 import { standbyDiskStall } from '../../scenarios/standby-disk-stall.ts';
 import { standbyLoss } from '../../scenarios/standby-loss.ts';
-import { currentSystems } from '../machines/platforms/current-systems.ts';
 import type { LabTime } from '../providers/qemu/virtual-time/choice.ts';
 import type { VirtualHardware } from '../providers/qemu/virtual-time/hardware.ts';
 import type { Box } from '../machines/platforms/box.ts';
@@ -154,15 +153,6 @@ export const providers: readonly ProviderEntry[] = [
     open: async (options) => (await import('../providers/libvirt.ts')).libvirtProvider(options),
   },
 ];
-
-/** The platforms of all stacks and editions, each once. */
-export function platforms(): Platform[] {
-  const all = [
-    ...stacks.flatMap((stack) => stack.editions.map((edition) => stack.platform(edition))),
-    ...currentSystems,
-  ];
-  return all.filter((platform, i) => all.findIndex((each) => each.name === platform.name) === i);
-}
 
 /** @throws UsageError for an unknown name, suggesting similar names */
 export function stackNamed(name: string): Stack {

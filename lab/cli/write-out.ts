@@ -45,7 +45,6 @@ export async function writeOut(
   }
 }
 
-/** Returns the error for an existing file that is not overwritten without --force. */
 export function refusal(path: string): UsageError {
   return new UsageError(
     `${path} already exists with different content`,

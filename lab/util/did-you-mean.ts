@@ -17,13 +17,8 @@ export function nearest(given: string, allowed: readonly string[]): string[] {
 export function named<T extends { name: string }>(kind: string, name: string, all: readonly T[]): T {
   const found = all.find((each) => each.name === name);
   if (found !== undefined) return found;
-  throw new UsageError(
-    `unknown ${kind} ${inQuotes(name)}`,
-    didYouMean(
-      name,
-      all.map((each) => each.name),
-    ),
-  );
+  const names = all.map((each) => each.name);
+  throw new UsageError(`unknown ${kind} ${inQuotes(name)}`, didYouMean(name, names));
 }
 
 const maxNames = 10;

@@ -48,7 +48,6 @@ export class InfrastructureError extends LabError {
   }
 }
 
-/** A command on a node failed. */
 export class CommandError extends InfrastructureError {
   readonly node: string;
   readonly status: number | null;
@@ -64,7 +63,6 @@ export class CommandError extends InfrastructureError {
   }
 }
 
-/** A wait timed out. */
 export class TimeoutError extends InfrastructureError {
   constructor(awaited: string, timeoutMs: number, lastState: string) {
     super(

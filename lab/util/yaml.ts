@@ -10,17 +10,12 @@ export type YamlPath = readonly (string | number)[];
 /** Returns `file, line n` of a value, or of its nearest parent if the value does not exist. */
 export type LineOf = (path: YamlPath) => string;
 
-export interface ReadYaml {
-  value: unknown;
-  lineOf: LineOf;
-}
-
 /**
  * Parses YAML. An empty text is an empty mapping.
  * @param file its name, for messages
  * @throws UsageError with the line of the syntax error
  */
-export function readYaml(text: string, file: string): ReadYaml {
+export function readYaml(text: string, file: string): { value: unknown; lineOf: LineOf } {
   refuseOddSpaces(text, file);
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
@@ -34,7 +29,12 @@ export function readYaml(text: string, file: string): ReadYaml {
     const offset = offsetOf(document, path);
     return offset === undefined ? file : `${file}, line ${lines.linePos(offset).line}`;
   };
-  return { value: valueOf(document, file), lineOf };
+  try {
+    return { value: document.toJS() ?? {}, lineOf };
+  } catch (error) {
+    // Aliases would expand a small file to a huge value.
+    throw new UsageError(`${file}: ${messageOf(error)}`);
+  }
 }
 
 /** @throws UsageError for Unicode spaces, often pasted from web pages, which look like normal spaces but are not whitespace in YAML */
@@ -49,15 +49,6 @@ function refuseOddSpaces(text: string, file: string): void {
       `${file}, line ${i + 1}: contains a special space (U+${code})`,
       'type the spaces of this line again',
     );
-  }
-}
-
-/** @throws UsageError if aliases would expand a small file to a huge value */
-function valueOf(document: Document, file: string): unknown {
-  try {
-    return document.toJS() ?? {};
-  } catch (error) {
-    throw new UsageError(`${file}: ${messageOf(error)}`);
   }
 }
 

@@ -103,6 +103,8 @@ function compareCell(
   const stall = pairOf(medianOf(runsA), medianOf(runsB), comparable);
   const [lastA, lastB] = [runsA.at(-1), runsB.at(-1)];
   const phases = phaseChanges(phaseMedians(runsA), phaseMedians(runsB), comparable);
+  const size = ({ differenceSeconds }: PhaseChange): number => Math.abs(differenceSeconds ?? 0);
+  const [largest] = phases.toSorted((one, other) => size(other) - size(one));
   return {
     cell: key,
     a: countsOf(key, a.night, runsA),
@@ -110,7 +112,7 @@ function compareCell(
     stall,
     share: stall.difference === null || stall.a === null || stall.a === 0 ? null : stall.difference / stall.a,
     phases,
-    mostChanged: mostChanged(phases),
+    mostChanged: largest === undefined || size(largest) === 0 ? null : largest.name,
     errors: errorsOf(sumByName(runsA.map((run) => run.errors)), sumByName(runsB.map((run) => run.errors))),
     settings: lastA && lastB ? differing(withImplied(lastA.settings), withImplied(lastB.settings)) : [],
     versions:
@@ -139,10 +141,4 @@ function countsOf(key: string, { cells, attempts }: Night, measured: readonly Ru
 
 function medianOf(runs: readonly RunSummary[]): number | null {
   return distributionOf(runs.flatMap(({ stallSeconds }) => stallSeconds ?? []))?.median ?? null;
-}
-
-function mostChanged(phases: readonly PhaseChange[]): string | null {
-  const size = ({ differenceSeconds }: PhaseChange): number => Math.abs(differenceSeconds ?? 0);
-  const [first] = [...phases].sort((a, b) => size(b) - size(a));
-  return first === undefined || size(first) === 0 ? null : first.name;
 }

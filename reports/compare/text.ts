@@ -99,7 +99,6 @@ function alignedWithNotes(rows: readonly (readonly string[])[]): string[] {
   return figures.map((line, i) => `${line.slice(0, -1)}${printable(rows[i]?.at(-1) ?? '')}`.trimEnd());
 }
 
-/** Returns a table of the acknowledged writes and the locks that clients lost. */
 function dataAndLockLines({ a, b }: RunComparison): string[] {
   const count = (value: number | null): string => (value === null ? 'not checked' : String(value));
   return aligned([

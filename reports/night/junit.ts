@@ -54,20 +54,13 @@ function caseOf(cell: CellView): TestCase {
 /** A cell that fails as often as before counts as passed, because a night only looks for regressions. */
 function problemOf(cell: CellView): Problem | undefined {
   const { verdict } = cell.judged;
-  if (verdict === 'regressed') return failureOf(cell);
+  if (verdict === 'regressed') {
+    const { kind: type = 'regressed', message = 'worse than before' } = cell.findings[0] ?? {};
+    return { kind: 'failure', type, message, text: [stallChange(cell), ...detailsOf(cell)].join('\n') };
+  }
   if (verdict === 'not-run' && cell.runs.length === 0)
     return { kind: 'skipped', text: cell.leftOut.map(({ why }) => why).join('; ') || 'not run' };
   return verdict === 'not-run' || verdict === 'unknown' ? errorOf(cell) : undefined;
-}
-
-function failureOf(cell: CellView): Problem {
-  const [worst] = cell.findings;
-  return {
-    kind: 'failure',
-    type: worst?.kind ?? 'regressed',
-    message: worst?.message ?? 'worse than before',
-    text: [stallChange(cell), ...detailsOf(cell)].join('\n'),
-  };
 }
 
 function errorOf(cell: CellView): Problem {

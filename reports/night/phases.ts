@@ -34,16 +34,10 @@ export function phaseChanges(
     const phaseNow = now.find((phase) => phase.name === name);
     const beforeSeconds = phaseBefore?.seconds ?? null;
     const nowSeconds = phaseNow?.seconds ?? null;
-    return {
-      name,
-      beforeSeconds,
-      nowSeconds,
-      differenceSeconds:
-        beforeSeconds === null || nowSeconds === null || !comparable
-          ? null
-          : thousandths(nowSeconds - beforeSeconds),
-      governedBy: governor(phaseBefore?.governedBy ?? null, phaseNow?.governedBy ?? null),
-    };
+    const isKnown = beforeSeconds !== null && nowSeconds !== null && comparable;
+    const differenceSeconds = isKnown ? thousandths(nowSeconds - beforeSeconds) : null;
+    const governedBy = governor(phaseBefore?.governedBy ?? null, phaseNow?.governedBy ?? null);
+    return { name, beforeSeconds, nowSeconds, differenceSeconds, governedBy };
   });
 }
 

@@ -81,7 +81,9 @@ export function nightView(report: NightReport): NightView {
         findings.some(({ kind }) => kind !== 'infrastructure' && kind !== 'not-run'),
     ),
     gaps: gapsOf(cells, report),
-    changes: changesOf(cells),
+    changes: [...new Set(cells.flatMap(({ judged }) => judged.suspects))]
+      .map((change) => ({ change, cells: cells.filter(({ judged }) => judged.suspects.includes(change)) }))
+      .sort((a, b) => b.cells.length - a.cells.length),
   };
 }
 
@@ -119,12 +121,6 @@ function gapsOf(cells: readonly CellView[], { setAside }: NightReport): Gap[] {
   ];
 }
 
-function changesOf(cells: readonly CellView[]): NightView['changes'] {
-  return [...new Set(cells.flatMap(({ judged }) => judged.suspects))]
-    .map((change) => ({ change, cells: cells.filter(({ judged }) => judged.suspects.includes(change)) }))
-    .sort((a, b) => b.cells.length - a.cells.length);
-}
-
 function cellView(cell: NightCell, id: string, report: NightReport): CellView {
   const { night, judgement } = report;
   const judged = judgement.cells.find((each) => each.cell === cell.key) ?? notJudged(cell.key);
@@ -136,7 +132,7 @@ function cellView(cell: NightCell, id: string, report: NightReport): CellView {
   return {
     id,
     cell,
-    row: rowOf(cell),
+    row: cell.key.endsWith(`/${cell.scenario}`) ? cell.key.slice(0, -cell.scenario.length - 1) : cell.key,
     judged,
     findings: [...judged.findings].sort((a, b) => order[a.weight] - order[b.weight]),
     runs,
@@ -169,11 +165,6 @@ function runView(attempt: Attempt, report: NightReport): RunView {
 function relativeOnly(address: string | undefined): string | null {
   if (address === undefined || address === '') return null;
   return /^(?:[a-z][a-z0-9+.-]*:|[/\\]|[\s\p{Cc}])/iu.test(address) ? null : address;
-}
-
-/** The key without its scenario. */
-function rowOf({ key, scenario }: NightCell): string {
-  return key.endsWith(`/${scenario}`) ? key.slice(0, -scenario.length - 1) : key;
 }
 
 /** A cell without a judgement is unknown, never unchanged. */
@@ -220,7 +211,6 @@ export const findingWords: Readonly<Record<NightFinding['kind'], string>> = {
   'not-run': 'not run',
 };
 
-/** Why a run measured nothing. */
 export function whyNotMeasured(summary: RunSummary | null): string {
   if (summary === null) return 'its record is missing';
   if (summary.broken !== null) return summary.broken;

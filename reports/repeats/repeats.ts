@@ -64,7 +64,6 @@ function summaryOf(records: readonly [RunRecord, ...RunRecord[]]): RepeatSummary
   };
 }
 
-/** Returns the seeds of the timing of the faults, each once. */
 export function seedsOf(records: readonly RunRecord[]): number[] {
   return [...new Set(records.flatMap((record) => record.blow?.seed ?? []))];
 }

@@ -9,7 +9,7 @@ import { shownVerdict } from '../run/verdict.ts';
 import { sum } from '../../lab/results/figures.ts';
 import { aboutSeconds, capitalised, shortSeconds } from '../shared/figures.ts';
 import { h, type Content, type Html } from '../shared/html.ts';
-import { reasonsOf, runsSentence, worstVerdict, type ListedRun } from './listed-run.ts';
+import { reasonsOf, runsSentence, stallText, worstVerdict, type ListedRun } from './listed-run.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { relativeUrl, renderPage, table, unbroken, verdictBadge } from '../shared/page.ts';
 
@@ -42,14 +42,13 @@ function runSection(runs: readonly ListedRun[]): Html {
     ['Run', 'Verdict', 'Longest stall'],
     runs.map(({ record, page }, i) => {
       const seconds = stalls[i] ?? 0;
-      const window = worstOf(record.windows);
       const reasons = reasonsOf(record);
       return [
         h`<a href="${relativeUrl(page)}">${count(i + 1)} ${record.scenario}</a> on ${record.stack}`,
         verdictBadge(shownVerdict(record)),
         [
-          window !== undefined &&
-            h`<span class="stall-bar" style="${`width:${((seconds / longest) * 100).toFixed(2)}%`}"></span>${unbroken(`${shortSeconds(seconds)} in ${window.name}`)}`,
+          worstOf(record.windows) !== undefined &&
+            h`<span class="stall-bar" style="${`width:${((seconds / longest) * 100).toFixed(2)}%`}"></span>${unbroken(stallText(record))}`,
           reasons.length > 0 && h`<ul>${reasons.map((reason) => h`<li>${reason}</li>`)}</ul>`,
         ],
       ];

@@ -37,13 +37,8 @@ export function withoutAttachments(text: string): string {
 }
 
 function totals({ name, time }: Timed, cases: readonly TestCase[]): Record<string, string | number> {
-  return {
-    name,
-    tests: cases.length,
-    failures: count(cases, 'failure'),
-    errors: count(cases, 'error'),
-    time,
-  };
+  const [failures, errors] = [count(cases, 'failure'), count(cases, 'error')];
+  return { name, tests: cases.length, failures, errors, time };
 }
 
 function count(cases: readonly TestCase[], kind: Problem['kind']): number {

@@ -45,7 +45,6 @@ export function table(
   )}</tbody></table></div>`;
 }
 
-/** A table of names and their values. */
 export function valueTable(label: string, head: string, values: RunRecord['settings']): Html {
   const rows = Object.entries(values).map(([name, value]) => [name, h`<code>${String(value)}</code>`]);
   return table(label, [head, 'Value'], rows);

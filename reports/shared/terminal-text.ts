@@ -10,7 +10,6 @@ export interface Layout {
   width: number;
 }
 
-/** Colours a text, or leaves it as it is. */
 export type Paint = (style: Style, text: string) => string;
 
 /** What the parts of a report need to render their lines. */

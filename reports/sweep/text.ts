@@ -25,11 +25,13 @@ function windowTable(name: string, { axes, cells }: Sweep, paint: Paint): string
   const rows = cells.map((cell) => {
     const window = cell.windows.find((each) => each.name === name);
     const { pass, fail, unknown } = cell.verdicts;
+    const measured = window?.measured ?? [];
+    const unexpected = measured.filter((each) => isUnexpected(each.standing)).length;
     return [
       ...axes.map((axis) => String(cell.at[axis.name] ?? '')),
       ...[pass, fail, unknown].map(String),
       ...figureCells(window, { none: '-', to: '-' }),
-      noteOf(window),
+      unexpected === 0 ? '' : `${unexpected} of ${measured.length} outside prediction`,
     ];
   });
   const [headLine = '', ...lines] = aligned([head, ...rows]);
@@ -53,11 +55,4 @@ export function figureCells(
     text(predicted?.expectedSeconds),
     band ? `${band.fromSeconds.toFixed(0)}${to}${band.toSeconds.toFixed(0)} s` : none,
   ];
-}
-
-/** How many runs were outside the prediction. */
-function noteOf(window: SweptWindow | undefined): string {
-  const measured = window?.measured ?? [];
-  const unexpected = measured.filter((each) => isUnexpected(each.standing)).length;
-  return unexpected === 0 ? '' : `${unexpected} of ${measured.length} outside prediction`;
 }

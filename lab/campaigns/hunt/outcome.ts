@@ -53,7 +53,8 @@ const aheadSeconds = 5;
 /** Summarises a run for the hunt: its violation, if any, and the moments at which another step could be added. */
 export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
   const history = historyOf(record);
-  const isMissed = record.broken === null && stepsEndedMs(record) === undefined && waitedInVain(record);
+  const waitedInVain = record.events.some(({ shows }) => shows === 'event-missed');
+  const isMissed = record.broken === null && stepsEndedMs(record) === undefined && waitedInVain;
   const harm = record.broken === null ? violationOf(record, history, steps) : undefined;
   const doubt = record.broken ?? (harm === undefined ? whyInconclusive(record, isMissed) : undefined);
   const excused = onlyIfServiceWasPossible.flatMap((kind) => failureIn(record, kind) ?? []).join('; ');
@@ -78,11 +79,6 @@ export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
     moments: harm === undefined && !skippedStep(record) ? momentsOf(record, history) : [],
     timeline: harm === undefined ? [] : lines.slice(0, 60),
   };
-}
-
-/** Returns true if the steps ended because an event never came, and not because one of them hung. */
-function waitedInVain({ events }: RunRecord): boolean {
-  return events.some(({ shows }) => shows === 'event-missed');
 }
 
 /** Returns why a run that found no violation is inconclusive; undefined if it is conclusive. */

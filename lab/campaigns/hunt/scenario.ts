@@ -27,7 +27,6 @@ import { slowStart } from './slow-start.ts';
 
 /** Actions of an operator, which are not faults. */
 const operatorActions = ['heal', 'move', 'reattach', 'run'];
-/** The names of all actions that a step can take. */
 export const actionNames = [...operatorActions, 'slow-start', ...namedFaults.map(({ name }) => name)];
 
 /** These faults stop a server until they are healed. */

@@ -52,7 +52,6 @@ export interface NightOutputs {
   signal: AbortSignal;
 }
 
-/** File name of the night's page. */
 export const nightPage = 'night.html';
 
 /**

@@ -18,11 +18,6 @@ export interface CellPast {
   lastRun: number | null;
 }
 
-/** Urgency of a cell, 0 for the most urgent. */
-function rankOf({ conspicuous, lastRun }: CellPast): number {
-  return conspicuous ? 0 : lastRun === null ? 1 : 2;
-}
-
 /** True for a run that did not pass, lost writes or stalled longer than predicted. The cell of such a run goes first in the next night. */
 export function isConspicuous(
   run: Pick<RunSummary, 'verdict' | 'lost' | 'damaged' | 'stallSeconds' | 'predicted'>,
@@ -46,8 +41,9 @@ export function isConspicuous(
  */
 export function tasksInOrder(cells: readonly NightCell[], pastOf: (cell: NightCell) => CellPast): Task[] {
   const ranked = cells.map((cell) => {
-    const past = pastOf(cell);
-    return { cell, lab: labNameOf(cell), rank: rankOf(past), lastRun: past.lastRun ?? -1 };
+    const { conspicuous, lastRun } = pastOf(cell);
+    const rank = conspicuous ? 0 : lastRun === null ? 1 : 2;
+    return { cell, lab: labNameOf(cell), rank, lastRun: lastRun ?? -1 };
   });
   const mostRepeats = Math.max(0, ...cells.map(({ repeats }) => repeats));
   const passes = [

@@ -194,15 +194,11 @@ export function rememberTimes(
   overheadMs: number,
   around = durationKeys.around(stack.name),
 ): void {
-  if (!steps.includes('provision')) durations.remember(around, Math.max(0, overheadMs));
-  else
-    durations.remember(
-      durationKeys.provision(stack.name),
-      Math.max(0, overheadMs - (durations.expectedMs(around) ?? 0)),
-    );
+  const hasProvisioned = steps.includes('provision');
+  const ms = hasProvisioned ? overheadMs - (durations.expectedMs(around) ?? 0) : overheadMs;
+  durations.remember(hasProvisioned ? durationKeys.provision(stack.name) : around, Math.max(0, ms));
 }
 
-/** Extracts from a record what `runNight` needs. */
 export function resultOf(record: RunRecord): AttemptResult {
   const failed = record.checks.filter(({ verdict }) => verdict !== 'pass');
   const outcome = outcomeOf({ ...record, failed });

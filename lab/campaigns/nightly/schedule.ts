@@ -15,7 +15,6 @@ interface ScheduleState {
   leftSeconds: number | undefined;
 }
 
-/** What to do next. */
 type Step =
   | { kind: 'start'; task: Task }
   /** Skip the task, because not enough time is left. */

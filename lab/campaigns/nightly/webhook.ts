@@ -57,6 +57,7 @@ export async function notify(
   body: Notification,
   { signal, retries = 3, timeoutMs = 10_000, firstPauseMs = 1000, wait = pause }: NotifyOptions = {},
 ): Promise<string | undefined> {
+  const host = URL.canParse(url) ? new URL(url).host : 'the webhook';
   for (let tries = 1; ; tries += 1) {
     const failure = await post(url, JSON.stringify(body), timeoutMs, signal);
     if (failure === undefined) return undefined;
@@ -64,7 +65,7 @@ export async function notify(
     if (retryAfterMs !== undefined && tries <= retries)
       await wait(Math.max(firstPauseMs * 2 ** (tries - 1), retryAfterMs), signal).catch(() => undefined);
     if (retryAfterMs === undefined || tries > retries || signal?.aborted === true)
-      return `cannot notify ${hostOf(url)} after ${counted(tries, 'attempt')}: ${problem}`;
+      return `cannot notify ${host} after ${counted(tries, 'attempt')}: ${problem}`;
   }
 }
 
@@ -113,8 +114,4 @@ export function parseRetryAfter(header: string | null, now = Date.now()): number
   if (header === null) return 0;
   const ms = /^\d+$/.test(header) ? Number(header) * 1000 : Date.parse(header) - now;
   return ms > 0 ? Math.min(ms, longestPauseMs) : 0;
-}
-
-function hostOf(url: string): string {
-  return URL.canParse(url) ? new URL(url).host : 'the webhook';
 }

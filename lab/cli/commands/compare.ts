@@ -84,16 +84,12 @@ async function compareByName(
         : `give two nights: ${nights.map(({ id }) => id).join(', ')}`,
     );
   }
-  return compareRuns(
-    await readComparedRun(context, results, first),
-    await readComparedRun(context, results, second),
-  );
-}
-
-/** Reads a run and judges it with the checks of this release, as reports do. */
-async function readComparedRun(context: CliContext, results: string, asked: string): Promise<ComparedRun> {
-  const record = judgedAgain((await readRun(context.cwd, results, asked)).record);
-  return { record, summary: summaryOf(record, null) };
+  // Runs are judged with the checks of this release, as in reports.
+  const read = async (asked: string): Promise<ComparedRun> => {
+    const record = judgedAgain((await readRun(context.cwd, results, asked)).record);
+    return { record, summary: summaryOf(record, null) };
+  };
+  return compareRuns(await read(first), await read(second));
 }
 
 async function loadAndCompareNights(

@@ -17,7 +17,7 @@ import { labsHome } from '../../run/lab-folder.ts';
 import type { Progress } from '../../util/progress.ts';
 import { vagrantCandidates } from '../labs/candidates.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
-import { isLively, painter, printColoured, printJson, table } from '../output.ts';
+import { layoutOf, painter, printColoured, printJson, table } from '../output.ts';
 import { stacks } from '../registry.ts';
 import { withProgress } from '../terminal/progress.ts';
 
@@ -53,11 +53,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const { rows, ready, provider, pace } = diagnosis;
       if (options.json === true)
         printJson(context, { ready, provider, pace, accelerator: findings.accelerator, rows });
-      else
-        printColoured(
-          context,
-          renderDiagnosis(findings, diagnosis, isLively(context.stdout, context.env, options)),
-        );
+      else printColoured(context, renderDiagnosis(findings, diagnosis, layoutOf(context, options).colour));
       if (!ready) context.exitWith(exitCode.unavailable);
     });
 }

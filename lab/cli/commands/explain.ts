@@ -1,6 +1,5 @@
 import { UsageError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
-import type { RunRecord } from '../../results/record.ts';
 import { explain } from '../../../reports/run/explain.ts';
 import { renderExplanation } from '../../../reports/run/explain/text.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
@@ -36,7 +35,11 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         return;
       }
       const record = await readRunOrLatest(context, options.out, asked);
-      const explanation = explain(judgedAgain(checkedForWindows(record)));
+      if (record.windows.length === 0) {
+        const why = record.broken?.split('\n')[0] ?? 'its scenario measured no window';
+        throw new UsageError(`${record.id} has no stall to explain: ${why}`, `see 'lab report ${record.id}'`);
+      }
+      const explanation = explain(judgedAgain(record));
       const layout = {
         ...layoutOf(context, options),
         evidence: options.evidence === true || options.verbose === true,
@@ -45,11 +48,4 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       if (options.json === true) printJson(context, explanation);
       else printColoured(context, renderExplanation(explanation, layout));
     });
-}
-
-/** @throws UsageError if the run measured nothing */
-function checkedForWindows(record: RunRecord): RunRecord {
-  if (record.windows.length > 0) return record;
-  const why = record.broken?.split('\n')[0] ?? 'its scenario measured no window';
-  throw new UsageError(`${record.id} has no stall to explain: ${why}`, `see 'lab report ${record.id}'`);
 }

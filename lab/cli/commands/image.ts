@@ -86,14 +86,11 @@ async function buildSystem(context: CliContext, options: ImageOptions): Promise<
 function checkedProvider(name: string | undefined): BoxProvider {
   const provider = boxProviders.find((each) => each === name);
   if (provider !== undefined) return provider;
-  if (name === undefined)
-    throw new UsageError('no provider given for the box', `use --provider ${boxProviders.join(' or ')}`);
-  throw new UsageError(
-    name === 'qemu'
-      ? 'provider qemu needs no box: it uses the system image itself'
-      : `lab cannot build boxes for provider ${inQuotes(name)}`,
-    `use --provider ${boxProviders.join(' or ')}`,
-  );
+  const hint = `use --provider ${boxProviders.join(' or ')}`;
+  if (name === undefined) throw new UsageError('no provider given for the box', hint);
+  if (name === 'qemu')
+    throw new UsageError('provider qemu needs no box: it uses the system image itself', hint);
+  throw new UsageError(`lab cannot build boxes for provider ${inQuotes(name)}`, hint);
 }
 
 function checkedPlatform(name: string): Platform {

@@ -124,7 +124,6 @@ async function listingOf(topic: Topic, context: CliContext, asked: ListRequest):
   }
 }
 
-/** One row for the fault, then one for each option. */
 function faultRows({ name, summary, options }: NamedFault): Row[] {
   return [
     { fault: name, option: '', description: summary },

@@ -151,7 +151,6 @@ function total(all: readonly { bytes: number }[], noun: string): string {
   return `${counted(all.length, noun)}, ${sizeInWords(all.reduce((sum, { bytes }) => sum + bytes, 0))}`;
 }
 
-/** One line for each cluster: folder, size, and last use or what uses it. */
 function clusterLines(clusters: readonly SavedCluster[]): string {
   return table(
     clusters.map(({ path, bytes, usedAt, inUse }) => [
@@ -162,7 +161,6 @@ function clusterLines(clusters: readonly SavedCluster[]): string {
   );
 }
 
-/** One line for each image. */
 function imageLines(images: readonly CachedImage[]): string {
   return table(
     images.map(({ kind, path, bytes, inUse }) => [path, kind, sizeInWords(bytes), inUse ?? 'unused']),

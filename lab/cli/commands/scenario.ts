@@ -126,7 +126,6 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     });
 }
 
-/** The runs that the command line asks for. */
 async function askedBatch(
   context: CliContext,
   options: GlobalOptions & Asked & { seed?: string | undefined; maxStall?: string | undefined },

@@ -35,12 +35,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         ...rest,
         ...(health.has(description.name) ? { health: health.get(description.name) } : {}),
       }));
-      printResult(
-        context,
-        options,
-        data,
-        labs.length === 0 ? `no labs in ${home}` : renderStatus(labs, health),
-      );
+      const text = labs.length === 0 ? `no labs in ${home}` : renderStatus(labs, health);
+      printResult(context, options, data, text);
     });
 }
 

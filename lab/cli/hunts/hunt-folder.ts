@@ -47,7 +47,6 @@ export async function saveHunt(folder: string, hunt: Hunt): Promise<void> {
   await replaceFile(join(folder, 'hunt.json'), `${JSON.stringify(hunt)}\n`);
 }
 
-/** Writes the scenario file of each finding. */
 export async function writeFindings(folder: string, { findings }: Hunt): Promise<void> {
   for (const [n, finding] of findings.entries())
     await replaceFile(

@@ -7,7 +7,8 @@ import { didYouMean } from '../../util/did-you-mean.ts';
 import { PackageSource } from '../../machines/platforms/package-source.ts';
 import { VirtualHardware } from '../../providers/qemu/virtual-time/hardware.ts';
 import { readYaml, yamlErrorOf, type LineOf, type YamlPath } from '../../util/yaml.ts';
-import { platforms, type ProviderOptions } from '../registry.ts';
+import { currentSystems } from '../../machines/platforms/current-systems.ts';
+import { stacks, type ProviderOptions } from '../registry.ts';
 import { isPath } from '../load/own-file.ts';
 import { TwinOptions } from '../../own-cluster/twin-options.ts';
 import { Acceptance } from '../../own-cluster/audit/accept.ts';
@@ -85,7 +86,6 @@ function keysAt([key]: YamlPath): string[] {
   return Object.keys((sections[String(key)] ?? Config).shape);
 }
 
-/** Returns the settings of lab.yaml that providers use. */
 export function providerSettings(config: LabConfig): Omit<ProviderOptions, 'home'> {
   return {
     boxFor: (platform) => config.boxes?.[(platform.addsTo ?? platform).name],
@@ -95,7 +95,8 @@ export function providerSettings(config: LabConfig): Omit<ProviderOptions, 'home
 }
 
 function parsedBoxes(boxes: Record<string, unknown>, lineOf: LineOf): Record<string, Box> {
-  const known = platforms().map((platform) => platform.name);
+  const used = stacks.flatMap((stack) => stack.editions.map((edition) => stack.platform(edition)));
+  const known = [...new Set([...used, ...currentSystems].map(({ name }) => name))];
   return Object.fromEntries(
     Object.entries(boxes).map(([name, value]) => {
       const line = lineOf(['boxes', name]);

@@ -157,7 +157,6 @@ async function chosenStack(
   return config.stack === undefined ? undefined : await stackFrom(config.stack, context, configFile);
 }
 
-/** The stack of an existing lab. */
 async function stackOfLab({ description, directory }: KnownLab, context: CliContext): Promise<ChosenStack> {
   const { stack, ownStack } = description;
   if (ownStack === undefined) return { stack: stackNamed(stack) };

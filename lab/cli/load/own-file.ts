@@ -54,7 +54,6 @@ export function checkedExport(
   throw invalidFile(file, `not a valid ${kind}`, complaints(parsed.error));
 }
 
-/** Returns the error for a user's file, with one line for each problem. */
 export function invalidFile(file: string, summary: string, problems: readonly string[]): UsageError {
   return new UsageError([`${file}: ${summary}:`, ...problems].join('\n  '), exampleHint);
 }

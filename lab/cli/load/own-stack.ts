@@ -131,7 +131,8 @@ export async function loadStack(file: string, exported?: Readonly<Record<string,
 function problemsOf(file: string, stack: Stack, edition: Edition): string[] {
   let currentCall = 'settings';
   try {
-    const settings = resolveSettings(stack, edition, defaultsOf(stack, edition));
+    const defaults = Object.fromEntries(stack.settings.map((each) => [each.name, each.defaults[edition]]));
+    const settings = resolveSettings(stack, edition, defaults);
     currentCall = 'topology()';
     const topology = Topology.safeParse(stack.topology(edition, settings));
     if (!topology.success) return complaints(topology.error).map((each) => `topology(): ${each}`);
@@ -163,10 +164,6 @@ function strayNodes({ sections }: Plan, nodes: readonly string[]): string[] {
         .filter((node) => !nodes.includes(node))
         .map((node) => `plan(): step '${step.title}' runs on ${node}, which is not in topology()`),
     );
-}
-
-function defaultsOf({ settings }: Stack, edition: Edition): Record<string, unknown> {
-  return Object.fromEntries(settings.map(({ name, defaults }) => [name, defaults[edition]]));
 }
 
 function defaultPlan(stack: Stack, edition: Edition): Plan {

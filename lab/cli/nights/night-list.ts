@@ -49,8 +49,6 @@ export function printPlan(
   else print(context, textOf(data));
 }
 
-type Listed = ReturnType<typeof listed>;
-
 function listed(request: NightRequest, { night, plan, without }: PreparedNight) {
   const tasks = plan.tasks.filter(({ cell, repeat }) => nextAttempt(night, cell.key, repeat) !== null);
   const { budgetSeconds } = request;
@@ -78,7 +76,7 @@ function listed(request: NightRequest, { night, plan, without }: PreparedNight) 
   };
 }
 
-function textOf(data: Listed): string {
+function textOf(data: ReturnType<typeof listed>): string {
   const { runs, cells, leftOut, without, labsAtOnce, host, shard } = data;
   const part = shard === null ? '' : `, part ${shard.index} of ${shard.of}`;
   const labs = `${counted(Math.max(1, labsAtOnce), 'cluster')} at a time`;

@@ -151,12 +151,9 @@ function statesOf({ cells, attempts }: Pick<Night, 'cells' | 'attempts'>): Map<s
 }
 
 function titleOf({ cell, repeat }: Task, attempt: number): string {
-  return `${cell.key}${repeatLabel(repeat, cell.repeats)}${attempt === 1 ? '' : ', second attempt'}`;
-}
-
-function repeatLabel(repeat: number, repeats: number): string {
-  if (repeat > repeats) return `, confirming run ${repeat - repeats}`;
-  return repeats === 1 ? '' : `, run ${repeat} of ${repeats}`;
+  const planned = cell.repeats === 1 ? '' : `, run ${repeat} of ${cell.repeats}`;
+  const run = repeat > cell.repeats ? `, confirming run ${repeat - cell.repeats}` : planned;
+  return `${cell.key}${run}${attempt === 1 ? '' : ', second attempt'}`;
 }
 
 function resultText({ outcome, verdict, stallSeconds, why }: AttemptResult): string {

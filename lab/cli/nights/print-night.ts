@@ -65,7 +65,6 @@ function outputsOf(context: CliContext, parts = nightParts): NightOutputs {
   return { ...parts, signal: context.signal, note: tell.bind(undefined, context) };
 }
 
-/** Prints a night as text, or as data with --json. */
 function printNight(
   context: CliContext,
   options: GlobalOptions,

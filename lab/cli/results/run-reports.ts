@@ -16,6 +16,9 @@ import { sweepOf } from '../../../reports/sweep/sweep.ts';
 
 /** File name of the HTML overview of several runs, in the results folder. */
 const runsPage = 'runs.html';
+/** Recognises a report that lab wrote, in any of the formats. */
+const ownReport =
+  /Runs of one command|<testsuites name="lab scenario"|^run,stack,|^\| Scenario \| Stack \| Verdict /m;
 
 const writers: readonly { file: string; render: (runs: readonly ListedRun[]) => string }[] = [
   { file: runsPage, render: renderRunsHtml },
@@ -42,7 +45,7 @@ export async function writeReports(
     try {
       await makeFolder(folder);
       for (const { file, render } of formats)
-        await replaceOwnFile(join(folder, file), render(listed), isReport);
+        await replaceOwnFile(join(folder, file), render(listed), (text) => ownReport.test(text));
       return true;
     } catch (error) {
       tell(context, `note: the reports could not be written to ${folder}: ${messageOf(error)}`);
@@ -54,13 +57,6 @@ export async function writeReports(
   if (options.reports !== undefined) await write(resolve(context.cwd, options.reports), writers);
   if (hasPage && options.json !== true)
     print(context, `All runs: ${shown(context, join(results, runsPage))}`);
-}
-
-/** Recognises a report that lab wrote, in any of the formats. */
-function isReport(text: string): boolean {
-  return /Runs of one command|<testsuites name="lab scenario"|^run,stack,|^\| Scenario \| Stack \| Verdict /m.test(
-    text,
-  );
 }
 
 /** Writes sweep.html and sweep.json. If that fails, a note says so. */

@@ -1,7 +1,6 @@
 import type { RunSummary } from '../../results/run-summary.ts';
 import type { Stack } from '../../stack.ts';
 
-/** The part of a run's summary that is used here. */
 type RunOfStack = Pick<
   RunSummary,
   'id' | 'stack' | 'edition' | 'scenario' | 'provider' | 'verdict' | 'startedAt'
@@ -32,12 +31,8 @@ function newest(runs: readonly RunOfStack[], verdict: RunSummary['verdict']) {
 }
 
 /** `hard-halt passed 2026-11-21; link-flap failed 2026-11-20` */
-export function describeRuns({
-  edition,
-  ran,
-  newestPass,
-  newestFail,
-}: StackRuns['editions'][number]): string {
+export function describeRuns(runs: StackRuns['editions'][number]): string {
+  const { edition, ran, newestPass, newestFail } = runs;
   if (!ran) return edition === 'period' ? 'none; for lab plan only' : 'none yet';
   const describe = (run: ReturnType<typeof newest>, how: string): string[] =>
     run === null ? [] : [`${run.scenario} ${how} ${run.startedAt.slice(0, 10)}`];

@@ -14,7 +14,6 @@ export interface DrawnProgress extends Progress {
   end(): void;
 }
 
-/** Returns the progress display that suits the options and the terminal. */
 export function progressOf(context: CliContext, options: GlobalOptions): DrawnProgress {
   if (options.quiet === true) return { ...silent, aside: (work) => work(), end: () => undefined };
   return drawProgress({

@@ -6,7 +6,7 @@ import { cellWords, findingWords, runName, type CellView, type NightView, type R
 import { errorList } from '../../run/verdict.ts';
 import { phaseColour, phaseLabel } from '../../../lab/results/phases.ts';
 import { phaseChanges, phaseMedians, type PhaseChange } from '../phases.ts';
-import { distributionOf } from '../../../lab/util/statistics.ts';
+import { distributionOf, type Distribution } from '../../../lab/util/statistics.ts';
 import { badge, chartHeight, chartWidth, valueAxis, verdictBadge } from '../../shared/page.ts';
 
 /** Each regression with its plots, phases and runs. */
@@ -160,11 +160,13 @@ function stripPlot(before: readonly number[], now: readonly number[]): Html {
     { name: `Before, ${counted(before.length, 'run')}`, values: before, kind: 'dots' },
     { name: `Tonight, ${counted(now.length, 'run')}`, values: now, kind: 'dots tonight' },
   ];
+  const median = (found: Distribution | null): Content =>
+    found !== null && h`<path class="median" d="M${scale.x(found.median)} 6V94"/>`;
   const ticks = scale.ticks.map((tick) => ({ text: scale.label(tick), left: Number(scale.x(tick)) / 10 }));
   return h`<figure class="strip"><div role="img" aria-label="Stall. ${rangeInWords('Before', before)}. ${rangeInWords('Tonight', now)}.">
 ${rows.map(
   ({ name, values, kind }) => h`<div class="row"><div class="label">${name}</div>
-<div class="plot"><svg viewBox="0 0 ${chartWidth} ${chartHeight}" preserveAspectRatio="none" aria-hidden="true"><path class="grid" d="${scale.ticks.map((tick) => `M${scale.x(tick)} 0V${chartHeight}`).join('')}"/>${median(values, scale)}<path class="${kind}" d="${dots(values, scale)}"/></svg></div></div>
+<div class="plot"><svg viewBox="0 0 ${chartWidth} ${chartHeight}" preserveAspectRatio="none" aria-hidden="true"><path class="grid" d="${scale.ticks.map((tick) => `M${scale.x(tick)} 0V${chartHeight}`).join('')}"/>${median(distributionOf(values))}<path class="${kind}" d="${dots(values, scale)}"/></svg></div></div>
 `,
 )}${valueAxis(ticks)}</div>
 <figcaption>Stall of each run; the line is the median.</figcaption></figure>`;
@@ -210,11 +212,6 @@ function dots(values: readonly number[], scale: Scale): string {
       return `M${x.toFixed(1)} ${chartHeight / 2 + offset * 16}h0`;
     })
     .join('');
-}
-
-function median(values: readonly number[], scale: Scale): Html {
-  const found = distributionOf(values);
-  return found === null ? h`` : h`<path class="median" d="${`M${scale.x(found.median)} 6V94`}"/>`;
 }
 
 function rangeInWords(name: string, values: readonly number[]): string {

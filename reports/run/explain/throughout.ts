@@ -2,23 +2,16 @@ import type { RunRecord, HoldingPeriod } from '../../../lab/results/record.ts';
 import { listed, moment, shortSeconds } from '../../shared/figures.ts';
 import { overlapsOf } from '../../../lab/results/overlaps.ts';
 
-/** Titles for the things that only one server should hold at a time. */
-const titles = {
-  address: 'Service address',
-  announcement: 'Service address in ARP',
-  service: 'Answers to clients',
-  replica: 'DRBD primary',
-} as const;
-/** The things that a server can hold, in the order in which they are reported. */
+/** The things that only one server should hold at a time, in the order in which they are reported. */
 export const holdingKinds = ['address', 'announcement', 'service', 'replica'] as const;
 
-/** Completes the sentence "Both servers ...". */
-const heldByTwo = {
-  address: 'used the service address',
-  announcement: 'announced the service address by ARP',
-  service: 'answered clients',
-  replica: 'were DRBD primary',
-} as const;
+/** `byTwo` completes the sentence "Both servers ...". */
+const holdingWords = {
+  address: { title: 'Service address', byTwo: 'used the service address' },
+  announcement: { title: 'Service address in ARP', byTwo: 'announced the service address by ARP' },
+  service: { title: 'Answers to clients', byTwo: 'answered clients' },
+  replica: { title: 'DRBD primary', byTwo: 'were DRBD primary' },
+};
 
 /** Reports who held the service, what happened to the file lock, and the delay of the first fault. */
 export function throughoutSentences(record: RunRecord): string[] {
@@ -42,13 +35,13 @@ function holderSentences({ tenures: periods, durationMs }: RunRecord): string[] 
     ...shown.map((of) => {
       const held = periods.filter((period) => period.of === of);
       const several = new Set(held.map((each) => each.subject)).size > 1;
-      return `${titles[of]}: ${held.map((each) => spanOf(each, durationMs, several)).join(', ')}.`;
+      return `${holdingWords[of].title}: ${held.map((each) => spanOf(each, durationMs, several)).join(', ')}.`;
     }),
     ...(overlaps.length === 0
       ? ['The servers were never active at the same time.']
       : overlaps.map(
           ({ of, holders, fromMs, toMs }) =>
-            `${listed(holders)} both ${heldByTwo[of]} for ${shortSeconds((toMs - fromMs) / 1000)}, from ${moment(fromMs)}.`,
+            `${listed(holders)} both ${holdingWords[of].byTwo} for ${shortSeconds((toMs - fromMs) / 1000)}, from ${moment(fromMs)}.`,
         )),
   ];
 }

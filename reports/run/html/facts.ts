@@ -74,7 +74,6 @@ ${
 }</section>`;
 }
 
-/** When writes failed, by error. */
 function failingTable({ clients }: RunRecord): Html {
   const rows = clients.flatMap((client) =>
     errorStretchesOf(client).map(({ error, fromMs, toMs, operations }) => [

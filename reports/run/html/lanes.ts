@@ -18,7 +18,6 @@ interface Span {
   className: string;
 }
 
-/** One row of the chart, with its label. */
 function lane(label: string, content: Content, className = ''): Html {
   return h`<div class="row lane ${className}"><div class="label">${label}</div><div class="track">${content}</div></div>`;
 }
@@ -53,7 +52,6 @@ export function runLanes(record: RunRecord, endMs: number): Content {
   return [spanLane('fault', faults, endMs), spanLane('window', windows, endMs)];
 }
 
-/** A row for each server with its state. */
 export function serverLanes(record: RunRecord, endMs: number): Content {
   const periods = periodsOf(historyOf(record), 0, endMs);
   const rows = new Map<string, Span[]>();

@@ -53,7 +53,9 @@ interface Series {
 function panel(record: RunRecord, { client, all, points }: Series, axis: LogAxis, endMs: number): Html {
   const ticks = timeTicks(endMs, 12);
   const edges = record.windows.flatMap((window) => [window.startMs, window.endMs]);
-  const x = (ms: number): string => ((Math.min(Math.max(ms, 0), endMs) / endMs) * chartWidth).toFixed(1);
+  const share = (ms: number): number => Math.min(Math.max(ms, 0), endMs) / endMs;
+  const percent = (ms: number): string => `${(share(ms) * 100).toFixed(3)}%`;
+  const x = (ms: number): string => (share(ms) * chartWidth).toFixed(1);
   const y = (ms: number): string => ((1 - axis.position(ms)) * chartHeight).toFixed(2);
   const dots = (some: readonly Point[]): string =>
     some.map((point) => `M${x(point.dueMs)} ${y(point.latencyMs)}h0`).join('');
@@ -80,12 +82,8 @@ ${stalls
   .filter((stall) => (stall.endMs - stall.startMs) / endMs > 0.01)
   .map(
     (stall) =>
-      h`<span class="caption" style="${stall.startMs / endMs > 0.7 ? `right:${percentOf(endMs - stall.endMs, endMs)}` : `left:${percentOf(stall.startMs, endMs)}`}">${stall.open ? '> ' : ''}${shortSeconds(stall.seconds)}</span>`,
+      h`<span class="caption" style="${stall.startMs / endMs > 0.7 ? `right:${percent(endMs - stall.endMs)}` : `left:${percent(stall.startMs)}`}">${stall.open ? '> ' : ''}${shortSeconds(stall.seconds)}</span>`,
   )}</div></div>`;
-}
-
-function percentOf(ms: number, endMs: number): string {
-  return `${((Math.min(Math.max(ms, 0), endMs) / endMs) * 100).toFixed(3)}%`;
 }
 
 /** Describes a panel in words, for screen readers. */

@@ -24,10 +24,9 @@ export function thinned(points: readonly Point[], most: number): Point[] {
   if (points.length <= most) return [...points];
   const stretches = Math.max(1, Math.floor(most / 2));
   const size = points.length / stretches;
-  const kept: Point[] = [];
-  for (let i = 0; i < stretches; i++)
-    kept.push(...extremes(points.slice(Math.round(i * size), Math.round((i + 1) * size))));
-  return kept;
+  return Array.from({ length: stretches }, (_, i) =>
+    extremes(points.slice(Math.round(i * size), Math.round((i + 1) * size))),
+  ).flat();
 }
 
 function extremes(points: readonly Point[]): Point[] {

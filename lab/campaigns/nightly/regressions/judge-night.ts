@@ -37,20 +37,17 @@ export function judgeNight(judged: Judged): Judgement {
   const testing = significanceOf(figures, rules);
   const cells = figures.map((each) => judgeCell(each, testing, judged));
   const finished = night.endedAt !== null;
-  const verdict = nightVerdict(cells, { finished, isPart: night.shard !== null });
+  const verdict = nightVerdict(cells, night);
   return { night: night.id, verdict, sentence: verdictSentence(verdict, cells, { finished }), cells, rules };
 }
 
-/** A night without cells is incomplete, unless it is a shard (`isPart`). With more shards than clusters, some shards may be empty. */
-function nightVerdict(
-  cells: readonly CellJudgement[],
-  { finished, isPart }: { finished: boolean; isPart: boolean },
-): Judgement['verdict'] {
+/** A night without cells is incomplete, unless it is a shard. With more shards than clusters, some shards may be empty. */
+function nightVerdict(cells: readonly CellJudgement[], night: NightRuns['night']): Judgement['verdict'] {
   const has = (...verdicts: CellJudgement['verdict'][]): boolean =>
     cells.some(({ verdict }) => verdicts.includes(verdict));
   if (has('regressed')) return 'regressed';
-  if (!finished || has('not-run', 'unknown')) return 'incomplete';
-  if (cells.length === 0) return isPart ? 'unchanged' : 'incomplete';
+  if (night.endedAt === null || has('not-run', 'unknown')) return 'incomplete';
+  if (cells.length === 0) return night.shard !== null ? 'unchanged' : 'incomplete';
   return cells.every(({ verdict }) => verdict === 'first-night') ? 'first-night' : 'unchanged';
 }
 

@@ -45,12 +45,8 @@ function lossFinding(
     ...(lost > 0 ? [`${counted(lost, 'acknowledged write')} lost`] : []),
     ...(damaged > 0 ? [`${counted(damaged, 'acknowledged write')} damaged`] : []),
   ].join(', ');
-  return {
-    kind: 'lost-write',
-    weight,
-    message: `${writes} in ${counted(runs.length, 'run')}${more}`,
-    runs: idsOf(runs),
-  };
+  const message = `${writes} in ${counted(runs.length, 'run')}${more}`;
+  return { kind: 'lost-write', weight, message, runs: idsOf(runs) };
 }
 
 /** Reports runs in which two servers were active for a time so short that accepted runs ignored it. */

@@ -54,7 +54,6 @@ interface ReadSources {
   baselineProblem: string | null;
 }
 
-/** Reads the nights of a results folder and their history. */
 export async function readSources(store: Store): Promise<ReadSources> {
   const { folder } = store;
   const { runs, setAside, notes } = await store.read();

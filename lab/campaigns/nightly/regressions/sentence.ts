@@ -55,9 +55,10 @@ const bySeverity: readonly NightFinding['kind'][] = [
 ];
 
 function regressionText(regressed: readonly CellJudgement[], all: number): string {
-  const worst = [...regressed].sort(
+  const rank = (cell: CellJudgement): number => bySeverity.indexOf(worstFinding(cell)?.kind ?? 'slower');
+  const [worst] = regressed.toSorted(
     (a, b) => rank(a) - rank(b) || (b.shift?.share ?? 0) - (a.shift?.share ?? 0),
-  )[0];
+  );
   const finding = worst === undefined ? undefined : worstFinding(worst);
   if (worst === undefined || finding === undefined) return '';
   const others = regressed.length - 1;
@@ -67,10 +68,6 @@ function regressionText(regressed: readonly CellJudgement[], all: number): strin
 
 function suspectsText(suspects: readonly string[]): string {
   return suspects.length === 0 ? '' : `; also changed: ${listed(suspects, 2)}`;
-}
-
-function rank(cell: CellJudgement): number {
-  return bySeverity.indexOf(worstFinding(cell)?.kind ?? 'slower');
 }
 
 function worstFinding({ findings }: CellJudgement): NightFinding | undefined {

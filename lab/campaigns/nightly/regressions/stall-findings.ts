@@ -28,11 +28,9 @@ export function stallFindings(figures: CellFigures, testing: Significance, rules
       found.shift = { seconds, share, pValue };
     }
     if (compared.way === 'same') continue;
-    let phase = '';
-    if (series.window === null) {
-      found.phase = phaseThatChanged(figures.runs, figures.history, compared.way === 'slower');
-      phase = found.phase === null ? '' : `; largest change: ${phaseText(found.phase)}`;
-    }
+    const isFirst = series.window === null;
+    if (isFirst) found.phase = phaseThatChanged(figures.runs, figures.history, compared.way === 'slower');
+    const phase = isFirst && found.phase !== null ? `; largest change: ${phaseText(found.phase)}` : '';
     found.findings.push({
       kind: compared.way,
       weight: compared.way === 'slower' ? 'regression' : 'improvement',
