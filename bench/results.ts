@@ -108,9 +108,9 @@ async function writeSection(results: Results): Promise<void> {
   const hasOutdated = [...results.values()].some((text) => text.endsWith(outdated));
   const text = `${readFileSync(page, 'utf8').split(heading)[0]}${heading}
 
-\`npm run bench -- results\` generates this section with \`lab nightly --seed ${seed}\`. Each cell has the verdict, the stall in
+\`npm run bench -- results\` generates this section with \`lab nightly --seed ${seed}\`. The [reference](reference.md#scenarios) describes each scenario. Each cell has the verdict, the stall in
 seconds for each event, such as the failure and the return of a server, and any lost or damaged writes. \`–\` means that the scenario
-does not apply, \`?\` that no stall could be measured, and "over" that it had not ended.${hasOutdated ? `${outdated} marks results of an earlier version.` : ''}
+does not apply, \`?\` that no stall could be measured, "over" that it had not ended, and "not measured" that no run was made.${hasOutdated ? `${outdated} marks results of an earlier version.` : ''}
 
 ${resultsTable(results, builtIn, names)}
 

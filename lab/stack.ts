@@ -223,7 +223,7 @@ export interface Stack {
   service(edition: Edition): Service;
   /** Returns the node that holds the service when all nodes are healthy. */
   preferredActive(edition: Edition): string;
-  /** Checks every condition of a healthy cluster. `thorough` adds the checks that write data. */
+  /** Checks every condition of a healthy cluster. `thorough` adds the slow checks, such as test writes and fsck. */
   health(lab: Lab, settings: Settings, options: { thorough: boolean; signal?: AbortSignal }): Promise<Health>;
   /** Returns the nodes that hold the service now. In a split brain there are several. */
   active(lab: Lab): Promise<string[]>;

@@ -15,7 +15,7 @@ export const cutWhileBooting: Scenario = {
   unsuited: withoutFaultTargets,
 
   async run(stage) {
-    const { networks, replication, bootAlone, clusterService } = stage.faultTargets();
+    const { networks, replication, bootAlone, clusterService: managerUnit } = stage.faultTargets();
     const server = await stage.active();
     const standby = stage.peerOf(server);
     // With more than two servers, cut off the standby rather than the active server, which thus keeps its quorum.
@@ -31,7 +31,7 @@ export const cutWhileBooting: Scenario = {
       },
       // VRRP has no membership list, so DRBD's state is used to see that the standby has joined.
       keepalived: { command: replication.stateCommand, prints: /ro:Secondary\/Primary/ },
-    }[clusterService] ?? {
+    }[managerUnit] ?? {
       command: 'corosync-quorumtool -s',
       prints: new RegExp(`Nodes: +${stage.servers.length}`),
     };

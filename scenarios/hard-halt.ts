@@ -1,6 +1,6 @@
 import { halt } from '../lab/faults/halt.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { serverFails, serverReturns } from './parts/recovery.ts';
+import { serverReturns } from './parts/recovery.ts';
 import { usualChecks } from './parts/usual-checks.ts';
 
 export const hardHalt: Scenario = {
@@ -12,7 +12,13 @@ export const hardHalt: Scenario = {
   async run(stage) {
     const victim = await stage.active();
     await stage.baseline(3000);
-    await serverFails(stage, [halt], victim, `${victim} is halted`);
+    await stage.window(
+      { name: 'failover', title: `${victim} is halted`, from: victim, cause: 'node-lost' },
+      async () => {
+        await stage.inject(halt, victim);
+        await stage.clientsWrite();
+      },
+    );
     await serverReturns(stage, halt, victim, `${victim} comes back`);
   },
 

@@ -50,7 +50,7 @@ export const quorumDeviceLoss: Scenario = {
         await stage.heal(devicePowerLoss, quorumDevice);
         await stage.clientsWrite({ timeoutMs: stage.timeouts.takeoverMs + withoutQuorumMs });
         await stage.redundant();
-        await stage.settled();
+        await stage.settled(); // Either server may take the service. This waits until one of them keeps it.
         await writersRecover(stage);
       },
     );

@@ -8,7 +8,7 @@ const delayMs = 100;
 
 export const slowReplication: Scenario = {
   name: 'slow-replication',
-  title: `Frames between the servers are delayed by ${delayMs} ms each way`,
+  title: `Frames on the replication network are delayed by ${delayMs} ms each way`,
   question: 'How much does a slow link between the servers delay writes, and does it cause a failover?',
   needs: ['network-rules'],
   unsuited: withoutReplicas,

@@ -22,8 +22,8 @@ export const serviceOnExpectedNode: Check = {
 
 /**
  * Returns `unknown` if a fenced server rebooted and served again, because the run then does not show that another server can take
- * over. This applies only if all faults of the run, ignoring `fence-device`, are of one kind and hit that server. After a power-off or
- * a mix of faults, it may be correct that the cluster waits for that server.
+ * over. Runs with a power cut are left out: the server then only returns when the scenario lets it. So are runs with several different
+ * faults, in which no other server may have been able to take over. A broken fence device is no such fault: it only delays a takeover.
  */
 function untestedTakeover({ faults, tenures: holdingPeriods, events }: RunRecord): Judgement | undefined {
   const [first, ...more] = faults.filter(({ name }) => name !== 'fence-device');
@@ -49,6 +49,7 @@ function untestedTakeover({ faults, tenures: holdingPeriods, events }: RunRecord
 function missedTakeover(server: string, record: RunRecord): string | undefined {
   const servingPeriods = record.tenures.filter(({ of }) => of !== 'replica'); // `tenures`: who held what, and when.
   if (servingPeriods.length === 0 || servingPeriods.some(({ node }) => node === server)) return undefined;
-  const firstTrouble = happeningsOf(record).happenings.find(isTrouble);
+  const { happenings: storyLines } = happeningsOf(record);
+  const firstTrouble = storyLines.find(isTrouble);
   return `${server} did not take over${firstTrouble === undefined ? '' : `: ${firstTrouble.text}`}`;
 }

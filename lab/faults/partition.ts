@@ -48,5 +48,5 @@ export function rulesFor(
   );
 }
 
-/** @deprecated Use `rulesFor`. */
+/** @deprecated The name of `rulesFor` in the first release, which users may import. */
 export const wishesFor = rulesFor;

@@ -48,8 +48,8 @@ export function setClockCommand(): string {
 }
 
 /**
- * Sets the wall clock of a machine that has just started to the host's time, as exactly as possible. Otherwise NTP would
- * make the clock jump 20 s after a restore, in the middle of a measurement.
+ * Sets the wall clock of a machine that has just started to the host's time, as exactly as possible. Otherwise, about 20 s
+ * later, NTP would step the clock in the middle of a measurement.
  */
 async function alignClock(machine: Machine): Promise<void> {
   if (hasVirtualTime()) return;

@@ -199,7 +199,7 @@ async function withLogs(
   return failure;
 }
 
-/** Restores the lab from its snapshot. Tries twice, because a machine may just have died; then returns undefined. */
+/** Restores the lab from its snapshot. If a machine fails to start, tries once more. Returns undefined if that fails too. */
 async function restored(startup: Startup, snapshot: string, retriesLeft = 1): Promise<Lab | undefined> {
   const { spec, progress, signal } = startup;
   try {
@@ -213,6 +213,7 @@ async function restored(startup: Startup, snapshot: string, retriesLeft = 1): Pr
   }
 }
 
+/** With `thorough`, also runs the slow checks, such as test writes. A lab only needs them once, before its snapshot is taken. */
 async function untilHealthy(
   { spec, progress, signal }: Startup,
   lab: Lab,

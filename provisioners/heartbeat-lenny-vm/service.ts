@@ -62,6 +62,7 @@ export function vmService(settings: Settings): ServiceModel {
     ],
     terms: (takeover) => vmTerms(takeover, settings),
     clients: webClients(web, settings),
+    // How to read the writers' records back from each replica, without the virtual machine.
     stored: replicaReader(layout, (writers) =>
       printFromDisk(
         diskImage,
@@ -71,7 +72,7 @@ export function vmService(settings: Settings): ServiceModel {
   };
 }
 
-/** Returns what the virtual machine adds to a stall's budget. It is the same with vm.autostart=off, so that such a run fails. */
+/** Returns what the virtual machine adds to a stall's budget. With vm.autostart=off nothing boots it, and the run exceeds this budget. */
 function vmTerms({ cause, emulated }: Takeover, settings: Settings): Budget['terms'] {
   const machineKind = emulated ? 'emulated' : 'accelerated';
   const seconds = numberSetting(settings, 'vm.stopSeconds');

@@ -9,7 +9,7 @@ export type Locate = (at: Place) => Place;
 const textOf = ({ message, consequence, remedy }: AuditFinding): string =>
   `${message} ${consequence} ${remedy}`;
 
-/** False for notes about a twin's stand-ins, and for findings that lab.yaml accepts: GitHub would show those even as suppressed. */
+/** Returns false for what CI reports leave out: notes about a twin's stand-ins, and findings that lab.yaml accepts. */
 export const isOpen = ({ id, accepted }: AuditFinding): boolean =>
   id !== 'stand-in' && accepted === undefined;
 

@@ -59,7 +59,7 @@ interface PipelineOptions {
 /** Minutes that a GitLab job needs outside lab, to prepare the container and to upload the results. */
 const overheadMinutes = 15;
 
-/** Minutes that a night may need beyond its budget: for its last run, the host packages and the report. */
+/** Minutes that a night may need beyond its budget: to install missing packages, to finish its last run and to write the report. */
 const afterBudgetMinutes = 45;
 
 /** A child pipeline for GitLab with a job for each shard. */

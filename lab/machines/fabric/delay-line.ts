@@ -13,7 +13,7 @@ export function createDelayLine(): DelayLine {
   return { paths: new Set(), cancel: () => undefined, dueMs: Infinity };
 }
 
-/** Copies a frame with its length prefix and delays it until releaseMs. Drops it if the receiver's queue is full. */
+/** Copies a frame, as it is to be sent on QEMU's socket, and delays it until releaseMs. Drops it if the receiver's queue is full. */
 export function hold(line: DelayLine, path: Path, frame: Buffer, releaseMs: number): void {
   const { to } = path;
   if (to.waitingBytes + (to.socket?.writableLength ?? 0) + frame.length > maxQueueBytes) {
@@ -23,7 +23,7 @@ export function hold(line: DelayLine, path: Path, frame: Buffer, releaseMs: numb
   path.waiting.push({ bytes: Buffer.from(frame), releaseMs });
   path.lastReleaseMs = releaseMs;
   to.waitingBytes += frame.length;
-  to.segment.delayedFrames++;
+  to.network.delayedFrames++;
   line.paths.add(path);
   if (releaseMs < line.dueMs) schedule(line, releaseMs);
 }
@@ -72,7 +72,7 @@ function send(path: Path, frames: Path['waiting']): void {
 }
 
 function dequeue(path: Path, frames: Path['waiting']): void {
-  path.to.segment.delayedFrames -= frames.length;
+  path.to.network.delayedFrames -= frames.length;
   for (const { bytes } of frames) path.to.waitingBytes -= bytes.length;
 }
 

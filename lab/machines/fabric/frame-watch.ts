@@ -29,18 +29,15 @@ export type FrameWatch = (
   atMs: number,
 ) => void;
 
-/**
- * Reports the frames of one network that match the filter. A SYN begins a new TCP connection, so one that reuses the ports of an
- * earlier connection is reported too.
- */
+/** Reports the frames of one network that match the filter. */
 export function frameWatch(
   filter: NetworkEventFilter,
   report: (networkEvent: NetworkEvent) => void,
 ): FrameWatch {
   const { tcpPort } = filter;
-  const holderChange = changeWatch(filter.holderOf); // The holder of an IP address sends any frame from it.
-  const announcerChange = changeWatch(filter.announcerOf); // Its announcer sends ARP packets from it.
-  const serverChange = changeWatch(filter.serverOf); // Its server sends TCP data from it, with the source port `tcpPort`.
+  const holderChange = changeWatch(filter.holderOf); // Holder: the node that last sent any frame from an address.
+  const announcerChange = changeWatch(filter.announcerOf); // Announcer: the node that last sent ARP for it.
+  const serverChange = changeWatch(filter.serverOf); // Server: the node that last sent TCP data from it and `tcpPort`.
   const reportTcp = tcpPort === undefined ? undefined : tcpWatch(tcpPort, report);
   return (node, network, chunk, start, end, atMs) => {
     const payload = payloadOf(chunk, start, end);

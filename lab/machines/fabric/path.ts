@@ -38,7 +38,7 @@ export function pathBetween(from: Port, to: Port): Path {
 
 export function refreshRules(path: Path): void {
   const { from, to } = path;
-  const { rules, rulesVersion } = from.segment;
+  const { rules, rulesVersion } = from.network;
   if (path.version !== rulesVersion) {
     const before = new Map(path.steps.map((step) => [step.rule, step]));
     path.steps = rules

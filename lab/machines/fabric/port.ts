@@ -24,7 +24,7 @@ export interface Segment {
 export interface Port {
   readonly node: string;
   readonly nic: string;
-  readonly segment: Segment;
+  readonly network: Segment;
   socket: Duplex | undefined;
   framesFromNode: number;
   framesToNode: number;
@@ -74,7 +74,7 @@ export function addPort(segment: Segment, node: string, nic: string): Port {
   const port: Port = {
     node,
     nic,
-    segment,
+    network: segment,
     socket: undefined,
     framesFromNode: 0,
     framesToNode: 0,

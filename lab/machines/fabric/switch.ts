@@ -79,7 +79,7 @@ function switchFrame(
   atMs: number,
   touched: Port[],
 ): void {
-  const { segment } = port;
+  const segment = port.network;
   const frame = start + lengthBytes;
   port.framesFromNode++;
   learn(segment, port, macAt(chunk, frame + 6));
@@ -106,7 +106,7 @@ function forward(
   touched: Port[],
 ): void {
   if (to.socket === undefined) return;
-  if (from.segment.rules.length > 0 || from.segment.delayedFrames > 0) {
+  if (from.network.rules.length > 0 || from.network.delayedFrames > 0) {
     const path = pathBetween(from, to);
     const leavesMs = admit(path, end - start - lengthBytes, atMs, fabric.random);
     if (leavesMs === refused) return;
@@ -163,9 +163,9 @@ export function unplug(fabric: Switch, port: Port, socket: Duplex): void {
   socket.destroy();
   if (port.socket !== socket) return;
   port.socket = undefined;
-  const { macs } = port.segment;
+  const { macs } = port.network;
   for (const [mac, holder] of macs) if (holder === port) macs.delete(mac);
-  port.segment.macsVersion++;
+  port.network.macsVersion++;
   discardTo(fabric.delayLine, port);
 }
 
@@ -173,7 +173,7 @@ export function portStates(fabric: Switch): FabricPort[] {
   return fabric.ports.map((port) => ({
     node: port.node,
     nic: port.nic,
-    network: port.segment.name,
+    network: port.network.name,
     connected: port.socket !== undefined,
     framesFromNode: port.framesFromNode,
     framesToNode: port.framesToNode,

@@ -40,12 +40,12 @@ export const stateStaysBehind: Rule = (configuration) => {
       .map((server) =>
         finding('state-stays-behind', 'warning', server.at, {
           message: isCloned(server)
-            ? `${server.id} runs on both servers, and each keeps its own NFS state.`
-            : `These files do not put the NFS state of ${server.id} on the replicated disk.`,
+            ? `${server.id} runs on several servers, and each keeps its own NFS state.`
+            : `These files do not put the NFS state of ${server.id} on a disk that moves with it.`,
           consequence,
           remedy:
             configuration.cib === undefined
-              ? 'Link /var/lib/nfs to a folder on the replicated disk. If it already is such a link, include it in the files that you audit.'
+              ? 'Link /var/lib/nfs to a folder on such a disk. If it already is such a link, include it in the files that you audit.'
               : 'Start ocf:heartbeat:nfsserver after the file system, with nfs_shared_infodir on it.',
           set: settingsThatMoveState(configuration, server),
         }),

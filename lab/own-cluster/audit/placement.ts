@@ -75,10 +75,9 @@ export const unknownNeeds: Rule = (configuration, answers) => {
   const mounts = all.filter((each) => kindOf(each) === 'filesystem');
   const disks = all.filter((each) => ['drbd', 'volumes'].includes(kindOf(each)));
   const unknownStorage = all.filter(isUnknownStorage);
-  const serviceStorage = [
-    ...mounts,
-    ...(unknownStorage.length > 0 ? unknownStorage : disks.filter((each) => !neededByOthers.has(each))),
-  ];
+  const rawDisks = disks.filter((each) => !neededByOthers.has(each));
+  // A service keeps its data on the top layer of storage. Storage that lab does not know, such as ZFS, is taken to lie on top of the disks.
+  const serviceStorage = [...mounts, ...(unknownStorage.length > 0 ? unknownStorage : rawDisks)];
   const mayHaveData = (each: Resource): boolean =>
     needs.get(each)?.length === 0 &&
     !isCloned(each) &&
@@ -133,7 +132,8 @@ export const addressElsewhere: Rule = (configuration, answers) => {
       finding('address-elsewhere', severity, resource.at, {
         message: `The address ${resource.id} can run on ${node} while ${service.resource.id} runs on ${service.node}.`,
         consequence: 'Clients of this address then reach a server without the service.',
-        remedy: 'Put it into the group of the service, or colocate it with that with the score INFINITY.',
+        remedy:
+          'Put the address into the group of the service, or colocate it with the service (score INFINITY).',
         about: [valueOf(resource.params, 'ip') ?? ''], // The report of a run cites this finding only if this IP address was misplaced.
       }),
     );

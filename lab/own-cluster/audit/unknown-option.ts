@@ -12,7 +12,7 @@ import {
 } from './known-options.ts';
 import { hasPlaceholder } from '../input/placeholders.ts';
 
-/** Reports only names that are close to a known option, because other versions have other options, and users may add their own. */
+/** An unknown name is only reported if it is close to a known one, because other versions have other options, and users add their own. */
 export const unknownOption: Rule = ({ cib, corosync, haCf = [] }) => {
   const resources = cib?.resources ?? [];
   const corosyncNames = [

@@ -7,7 +7,7 @@ import { unreadable, type Line, type Source, type UnreadableError } from '../sou
 import { entriesOf } from './entries.ts';
 import {
   isCandidate,
-  isNeverRead,
+  isNeverConfiguration,
   kindByPath,
   kindOf,
   clusterKinds,
@@ -126,7 +126,7 @@ function sourcesIn(
       : written;
   if (called.has(posix.basename(file)) && kindByPath(file) === undefined)
     return [{ file, kind: 'copied', text: withoutSecrets(text) }];
-  if (isNeverRead(file)) return [];
+  if (isNeverConfiguration(file)) return [];
   const parts = kindOf(file, '') === 'copied' ? [{ text }] : partsOf(text);
   return parts.flatMap((original: Part) => {
     const isSession = original.path === undefined && kindOf(file, original.text) === undefined;

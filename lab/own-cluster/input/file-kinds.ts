@@ -61,7 +61,7 @@ export const reportPath = /(?:^|\/)(?:sos_commands\/|sysinfo\.txt$)/;
 const pathToMatch = (file: string): string =>
   `/${file.toLowerCase().replace(/\.(?:j2|erb|tm?pl|template)$/, '')}`;
 
-export const isNeverRead = (file: string): boolean => neverConfiguration.test(pathToMatch(file));
+export const isNeverConfiguration = (file: string): boolean => neverConfiguration.test(pathToMatch(file));
 
 export function kindByPath(file: string): Kind | undefined {
   const path = pathToMatch(file);
@@ -86,7 +86,7 @@ export function kindOf(file: string, text: string): Kind | undefined {
   // Some people save the output of crm configure show as cib.xml.
   if (pathKind === 'cib' && !text.trimStart().startsWith('<')) return 'crmsh';
   if (pathKind !== undefined) return pathKind;
-  if (isNeverRead(file)) return undefined;
+  if (isNeverConfiguration(file)) return undefined;
   if (copiedPath.test(`/${file}`)) return 'copied';
   return kindsByContent.find(([pattern]) => pattern.test(text))?.[1];
 }

@@ -52,7 +52,7 @@ function devices(request: VagrantfileRequest, node: Node): string[] {
   ];
 }
 
-/** Each network is a separate bridge. Promiscuous NICs need no extra setting on a bridge. */
+/** The options of the lab's networks, each of which is a separate bridge. */
 const isolatedNetworkOptions = [
   '# The host is not on these networks, so labs can share addresses. Spanning tree would block a NIC for seconds after link-up.',
   'isolated = { libvirt__forward_mode: "veryisolated", libvirt__dhcp_enabled: false, libvirt__bridge_stp: false }',
@@ -65,7 +65,7 @@ function processor(accelerator: 'kvm' | 'tcg' | undefined): string[] {
   return ['if Lab::Host.kvm?', ...indented(kvm), 'else', ...indented(emulated), 'end'];
 }
 
-/** Without Internet access, isolates the management network, over which Vagrant reaches eth0 of each machine. */
+/** If the machines must not reach the Internet, isolates the management network, over which Vagrant reaches eth0 of each machine. */
 function managementNetwork({ options }: VagrantfileRequest): string[] {
   if (options?.internet !== false) return [];
   return [

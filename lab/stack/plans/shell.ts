@@ -5,7 +5,7 @@ import { shellQuote } from '../../util/shell-quote.ts';
 
 /**
  * Renders the steps of one node as a POSIX shell script. Before a step that may depend on other nodes, the script pauses and shows what
- * those nodes must have done. The script contains secrets, so keep it private.
+ * those nodes must have done.
  * @throws UsageError with similar names if the plan has no such node
  */
 export function renderShell(plan: Plan, node: string): string {

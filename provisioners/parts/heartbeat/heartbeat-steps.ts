@@ -65,8 +65,8 @@ export function patchMessageWritesStep(servers: readonly string[]): PlanStep {
 }
 
 /**
- * heartbeat restarts itself under a new process id when its peer returns after a partition, or when its own heartbeats are late. The
- * packaged unit (Type=simple) mistakes the restart for the end of the service and runs its ExecStop, which stops the new process.
+ * Corrects the packaged scripts and unit, and starts heartbeat. heartbeat restarts itself under a new process id after a partition, or
+ * when its own heartbeats are late. The unit (Type=simple) mistakes that for the end of the service, and stops the new process.
  */
 export function startClusterSteps(servers: readonly string[]): PlanStep[] {
   return [

@@ -1,6 +1,9 @@
 import type { ClockUsers } from './clock-scheduler.ts';
 
-/** A `lab` command that uses the virtual clock. The clock is paused while any participant is busy, and while there are no participants. */
+/**
+ * A `lab` command that uses the virtual clock. The clock is paused while any participant is busy, and while there are no participants.
+ * The fabric sends participants messages about what it has observed, such as a frame or a request to fence a node.
+ */
 export interface Participant {
   /**
    * Lets time run until `untilMs`, or until there is a message for any participant.
@@ -27,7 +30,7 @@ interface Sleep {
   wake: () => void;
 }
 
-/** `publishTime` writes the time to the file from which participants read it. `reschedule` makes the scheduler call `untilNs` again. */
+/** `publishTime` writes the time to the file that participants read. `reschedule` makes the scheduler ask again how far time may run. */
 export function createParticipants({
   publishTime,
   reschedule,
