@@ -53,7 +53,7 @@ export function vmService(settings: Settings): ServiceModel {
     daemons: [],
     // The phases of a start on the server `on`. The resource script announces the address before it boots the virtual machine.
     starts: (on) => [
-      ...storagePhases(on, 'vm'),
+      ...storagePhases(on, 'vm'), // Promotion and mount. They are over when heartbeat starts the next script, which is called vm.
       // An event of either of these two kinds ends the phase.
       phase('address', { on, ends: [['address-announced'], ['address-holder']] }),
       phase('boot', { on, governedBy: 'the kernel of the virtual machine' }),

@@ -102,7 +102,7 @@ export function isNoRun(path: string): boolean {
   );
 }
 
-/** Judges a record with today's checks. For a user's own scenario, redoes only the stall's budget and the checks that judge every run. */
+/** Judges a record with today's checks. A user's own scenario is not at hand, so most of its checks keep their stored results. */
 export function judgedAgain(record: RunRecord): RunRecord {
   return judgeRun(withProvenPhases(record), scenarios.find(({ name }) => name === record.scenario)?.checks);
 }

@@ -36,7 +36,7 @@ export function frameWatch(
 ): FrameWatch {
   const { tcpPort } = filter;
   const holderChange = changeWatch(filter.holderOf); // Holder: the node that last sent any frame from an address.
-  const announcerChange = changeWatch(filter.announcerOf); // Announcer: the node that last sent ARP for it.
+  const announcerChange = changeWatch(filter.announcerOf); // Announcer: the MAC address that last sent ARP for it.
   const serverChange = changeWatch(filter.serverOf); // Server: the node that last sent TCP data from it and `tcpPort`.
   const reportTcp = tcpPort === undefined ? undefined : tcpWatch(tcpPort, report);
   return (node, network, chunk, start, end, atMs) => {

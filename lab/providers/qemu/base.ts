@@ -44,7 +44,8 @@ export async function ensureBase(
   signal: AbortSignal,
 ): Promise<Base> {
   const { build: qemuId } = await qemuVersion();
-  // In virtual time, `flushMs` is how long a disk flush takes. It is set to 0 here, so that one base machine serves all values.
+  // The id of a base machine is a hash of all that its saved state depends on. In virtual time, that includes the date of its boot.
+  // The time that a disk flush takes is hashed as 0, so that one base machine serves all values.
   const time = timeKindOf(accelerator) === 'real' ? {} : { firstDate: guestBootDate, flushMs: 0 };
   // With KVM, the saved state depends on the host's CPU.
   const host = accelerator.name === 'kvm' ? [processorId()] : [];

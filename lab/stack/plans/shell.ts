@@ -46,13 +46,13 @@ barrier() {
   fi
 }
 
-# wait_for WHAT SECONDS COMMAND: repeat COMMAND until it succeeds. SECONDS is the number of tries, a second apart.
+# wait_for WHAT TRIES COMMAND: repeat COMMAND, with a pause of a second, until it succeeds.
 wait_for() {
   left=$2
   until seen=$(sh -c "$3" 2>&1); do
     left=$((left - 1))
     if [ "$left" -le 0 ]; then
-      echo "waited $2 s for $1; last seen: $seen" >&2
+      echo "gave up waiting for $1 at try $2; last seen: $seen" >&2
       exit 1
     fi
     sleep 1

@@ -101,7 +101,7 @@ describe('a plan as shell scripts', () => {
       ]);
       const { status, stderr } = spawnSync('sh', { input: renderShell(plan, 'nfs01'), encoding: 'utf8' });
       expect(status).to.equal(1);
-      expect(stderr).to.equal("waited 1 s for the peer's end; last seen: still 2\n");
+      expect(stderr).to.equal("gave up waiting for the peer's end at try 1; last seen: still 2\n");
     });
   });
 
