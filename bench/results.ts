@@ -109,7 +109,7 @@ async function writeSection(results: Results): Promise<void> {
   const text = `${readFileSync(page, 'utf8').split(heading)[0]}${heading}
 
 \`npm run bench -- results\` generates this section with \`lab nightly --seed ${seed}\`. The [reference](reference.md#scenarios) describes each scenario. Each cell has the verdict, the stall in
-seconds for each event, such as the failure and the return of a server, and any lost or damaged writes. \`–\` means that the scenario
+seconds for each window, in the order of the run's report, and any lost or damaged writes. \`–\` means that the scenario
 does not apply, \`?\` that no stall could be measured, "over" that it had not ended, and "not measured" that no run was made.${hasOutdated ? `${outdated} marks results of an earlier version.` : ''}
 
 ${resultsTable(results, builtIn, names)}

@@ -10,7 +10,8 @@ const powerLoss = powerOff();
 export const cutWhileBooting: Scenario = {
   name: 'cut-while-booting',
   title: 'The standby boots, and loses the other server a second after it has seen it',
-  question: 'Does a server that has only half joined start the service a second time?',
+  question:
+    'If the standby is cut off while it joins, does it start the service although the other server runs it?',
   needs: ['power', 'network-rules'],
   unsuited: withoutFaultTargets,
 

@@ -9,6 +9,7 @@ import { injectManually, ensureSupported, type ManualFaultOptions } from './manu
 import type { LabSpec, UpOutcome } from './spec.ts';
 import { letSettle } from './settle.ts';
 import { bringUp, labRequestOf } from './up.ts';
+import { shellQuote } from '../util/shell-quote.ts';
 import { makeFolder } from '../util/make-folder.ts';
 import { InfrastructureError, UsageError } from '../util/errors.ts';
 
@@ -44,7 +45,8 @@ export async function up(
  * @throws UsageError if there is no such lab, InfrastructureError if it is not running
  */
 export async function attach(spec: LabSpec, signal: AbortSignal): Promise<Lab> {
-  const hint = `start it with: lab up ${spec.stack.name}`;
+  const nameOption = spec.name === spec.stack.name ? '' : ` --name ${spec.name}`;
+  const hint = `start it with: lab up ${shellQuote(spec.ownStack?.file ?? spec.stack.name)}${nameOption}`;
   const stored = await readLabJson(directoryOf(spec));
   if (stored === undefined) throw new UsageError(`there is no lab '${spec.name}'`, hint);
   const lab = await spec.provider.attach(labRequestOf(spec), signal, { evenBroken: true });

@@ -79,7 +79,7 @@ export function gitlabPipeline(
         script: [`${command} nightly ${args} || test $? -le 2`],
         timeout: `${scriptMinutes + overheadMinutes} minutes`,
         variables: {
-          LAB_SHARD: `${shard.index}of${shard.of}`,
+          LAB_SHARD: `${shard.index}of${shard.of}`, // For the user's own steps in the job; lab does not read it.
           // A job that reaches its timeout uploads no artifacts. So the script gets a shorter timeout, after which the upload still runs.
           RUNNER_SCRIPT_TIMEOUT: `${scriptMinutes}m`,
         },

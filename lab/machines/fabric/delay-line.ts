@@ -13,7 +13,7 @@ export function createDelayLine(): DelayLine {
   return { paths: new Set(), cancel: () => undefined, dueMs: Infinity };
 }
 
-/** Copies a frame, as it is to be sent on QEMU's socket, and delays it until releaseMs. Drops it if the receiver's queue is full. */
+/** Keeps a copy of a frame, and sends it at releaseMs. Drops it if the receiver's queue is full. */
 export function hold(line: DelayLine, path: Path, frame: Buffer, releaseMs: number): void {
   const { to } = path;
   if (to.waitingBytes + (to.socket?.writableLength ?? 0) + frame.length > maxQueueBytes) {

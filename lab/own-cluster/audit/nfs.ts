@@ -84,7 +84,7 @@ export const serverScope: Rule = (configuration) =>
       }),
     );
 
-/** Returns the settings that put an NFS server's state on the file system that moves with it, if a new parameter can do that. */
+/** Returns the settings that put an NFS server's state on its file system. Only for an uncloned OCF resource without nfs_shared_infodir. */
 function settingsThatMoveState(configuration: Configuration, server: Resource): string[] {
   const { id, agent, params } = server;
   const mount = movingWith(configuration, server).find((each) => kindOf(each) === 'filesystem');

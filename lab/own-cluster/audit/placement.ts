@@ -61,8 +61,8 @@ export const notTiedToData: Rule = (configuration, answers) => {
         configuration.cib === undefined
           ? `Start it after ${data.id}, in the same line or script.`
           : `Colocate it with ${colocationTarget} with the score INFINITY, and order it to start after that resource is ${isPromotable(data) ? 'promoted' : 'started'}.`,
-      // The report of a run cites this finding if the resource in `about` failed to start before its data was promoted or mounted.
-      // A run's events show that for no other kind of storage, so `about` is empty then, and no report cites the finding.
+      // The report of a run cites this finding only if the resource in `about` failed to start before its data was promoted or mounted.
+      // Runs record no other kind of storage. With an empty `about`, no report cites the finding.
       about: ['drbd', 'filesystem'].includes(kindOf(data)) && !isPromotable(resource) ? [resource.id] : [],
     });
   });

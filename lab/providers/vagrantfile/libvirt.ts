@@ -22,7 +22,7 @@ export const libvirt: Dialect = {
       ...commonCpusAndRam(request.topology, 'libvirt', userChoices),
       `libvirt.nic_model_type = ${rubyString(request.platform.nicModel ?? 'virtio')}`,
       `libvirt.disk_bus = ${rubyString(request.platform.diskBus ?? 'virtio')}`,
-      "# Keep flushed data in the host's memory; otherwise you would measure the disk that the machines share.",
+      "# Keep flushed data in the host's memory; otherwise you would measure the disk of the host.",
       'libvirt.disk_driver cache: "unsafe"',
       `libvirt.graphics_type = ${userChoices === undefined ? '' : `${userChoices.hasScreen} ? "vnc" : `}"none"`,
       ...(userChoices === undefined ? ['libvirt.video_type = "none"'] : []),

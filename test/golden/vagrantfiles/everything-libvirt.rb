@@ -38,7 +38,7 @@ Vagrant.configure("2") do |config|
     libvirt.driver, libvirt.cpu_mode, libvirt.cpu_model = "qemu", "custom", "qemu64"
     libvirt.nic_model_type = "virtio"
     libvirt.disk_bus = "virtio"
-    # Keep flushed data in the host's memory; otherwise you would measure the disk that the machines share.
+    # Keep flushed data in the host's memory; otherwise you would measure the disk of the host.
     libvirt.disk_driver cache: "unsafe"
     libvirt.graphics_type = "none"
     libvirt.video_type = "none"

@@ -38,7 +38,7 @@ Vagrant.configure("2") do |config|
     libvirt.cpus = cluster[:cpus].to_i
     libvirt.nic_model_type = "virtio"
     libvirt.disk_bus = "virtio"
-    # Keep flushed data in the host's memory; otherwise you would measure the disk that the machines share.
+    # Keep flushed data in the host's memory; otherwise you would measure the disk of the host.
     libvirt.disk_driver cache: "unsafe"
     libvirt.graphics_type = cluster[:console] == "on" ? "vnc" : "none"
     libvirt.usb_controller model: "none"

@@ -51,7 +51,7 @@ Vagrant.configure("2") do |config|
     libvirt.cpus = 1
     libvirt.nic_model_type = "e1000"
     libvirt.disk_bus = "ide"
-    # Keep flushed data in the host's memory; otherwise you would measure the disk that the machines share.
+    # Keep flushed data in the host's memory; otherwise you would measure the disk of the host.
     libvirt.disk_driver cache: "unsafe"
     libvirt.graphics_type = "none"
     libvirt.video_type = "none"

@@ -334,6 +334,15 @@ describe('bringing a lab up', () => {
     expect((await able.up()).how).to.equal('attached');
   });
 
+  it('names the command that starts this very lab', async () => {
+    const { spec, controller } = await rig({ known: false });
+    const own = { ...spec, name: 'second', ownStack: { file: '/srv/my cluster', plan: '' } };
+    expect(await failureOf(attach(own, controller.signal))).to.have.property(
+      'hint',
+      "start it with: lab up '/srv/my cluster' --name second",
+    );
+  });
+
   it('attaches only to what exists and runs', async () => {
     const unknown = await rig({ known: false });
     expect(await failureOf(attach(unknown.spec, unknown.controller.signal))).to.be.instanceOf(UsageError);
