@@ -46,7 +46,7 @@ function cluster(values: Settings): ClusterModel {
     volumes: [volumeOf(layout, 'crossover', values)],
     services: [vmService(values)],
     health: vmHealth,
-    packages: ['e2fsprogs'],
-    files: [consoleLog],
+    packages: ['e2fsprogs'], // Each run records the versions of these packages,
+    files: [consoleLog], // and keeps a copy of these files.
   };
 }

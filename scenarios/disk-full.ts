@@ -15,7 +15,7 @@ export const diskFullScenario: Scenario = {
     const isTwin = stack.twin !== undefined;
     // In a twin, only NFS and Samba clients are known to write to the replicated file system. For all other stacks, assume that they do.
     return isTwin && !['nfs-append', 'smb-append'].includes(stack.workload(settings).kind)
-      ? 'its clients do not write files to the replicated disk'
+      ? 'lab can only fill the disk of a twin that serves NFS or SMB'
       : undefined;
   }),
 

@@ -143,7 +143,7 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
         unlessBroken(Promise.race([lab.broken, startWatch.rejectsOnResetLoop]), signal, (workSignal) =>
           applyPlan(lab, plan, inner, workSignal, startWatch),
         ),
-      'provision',
+      'provision', // The id by which time estimates recognise this step.
     );
     const health = await untilHealthy(startup, lab, { thorough: true });
     startWatch.stop();

@@ -35,7 +35,7 @@ export function vmService(settings: Settings): ServiceModel {
     ...commonService,
     title: vm,
     tcpPort: port,
-    path: '/',
+    path: '/', // The path of the URL that the clients ask for.
     needsPreferred: flagSetting(settings, 'autoFailback'), // If true, the cluster is healthy only while the first server is active.
     mountPoint: layout.mountPoint,
     parts: [
@@ -49,7 +49,7 @@ export function vmService(settings: Settings): ServiceModel {
         `${vm} does not run`,
       ]),
     ],
-    packages: ['user-mode-linux', 'busybox-static'],
+    packages: ['user-mode-linux', 'busybox-static'], // Each run records their versions.
     daemons: [],
     // The phases of a start on the server `on`. The resource script announces the address before it boots the virtual machine.
     starts: (on) => [

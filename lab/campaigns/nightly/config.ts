@@ -19,7 +19,9 @@ const SettingValues = z.record(z.string(), z.unknown());
 const Repeats = z.int().min(1).max(1000);
 
 export const StackEntry = z.strictObject({
-  stack: z.string().describe('Name of a stack, see: lab list stacks'),
+  stack: z
+    .string()
+    .describe('Name of a stack (see: lab list stacks), or the path of your own stack or cluster'),
   label: Label.optional(),
   edition: z.enum(['current', 'period']).optional().describe('Default: current'),
   settings: SettingValues.optional().describe(

@@ -62,7 +62,7 @@ export const notTiedToData: Rule = (configuration, answers) => {
           ? `Start it after ${data.id}, in the same line or script.`
           : `Colocate it with ${colocationTarget} with the score INFINITY, and order it to start after that resource is ${isPromotable(data) ? 'promoted' : 'started'}.`,
       // The report of a run cites this finding only if the resource in `about` failed to start before its data was promoted or mounted.
-      // Runs record no other kind of storage. With an empty `about`, no report cites the finding.
+      // Runs only record promotions of DRBD and mounts. For other storage, such as LVM, `about` is empty, and no report cites the finding.
       about: ['drbd', 'filesystem'].includes(kindOf(data)) && !isPromotable(resource) ? [resource.id] : [],
     });
   });

@@ -127,10 +127,10 @@ async function bootAndFreeze(
 
 /** Starts a fabric for the base machine alone, and joins its virtual clock, if it has one. @returns a function that ends the fabric */
 async function startOwnFabric(runtime: string, spec: MachineSpec): Promise<() => Promise<void>> {
-  const sockets = commandSockets('', 'base');
+  const sockets = commandSockets('', 'base'); // Without a folder, because the fabric takes bare file names.
   await startFabric({
     directory: runtime,
-    networks: ['none'],
+    networks: ['unused'], // A fabric needs at least one network, but the base machine is on none.
     ports: [],
     commands: [{ node: 'base', ...sockets }],
     ...(spec.gateSocket === undefined ? {} : { gates: [gateOf(spec, 'base')] }),
