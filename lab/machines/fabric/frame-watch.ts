@@ -36,8 +36,8 @@ export function frameWatch(
 ): FrameWatch {
   const { tcpPort } = filter;
   const holderChange = changeWatch(filter.holderOf); // Holder: the node that last sent any frame from an address.
-  const announcerChange = changeWatch(filter.announcerOf); // Announcer: the MAC address that last sent ARP for it.
-  const serverChange = changeWatch(filter.serverOf); // Server: the node that last sent TCP data from it and `tcpPort`.
+  const announcerChange = changeWatch(filter.announcerOf); // Announcer: the MAC address that last sent ARP for an address.
+  const serverChange = changeWatch(filter.serverOf); // Server: the node that last sent data from the port `tcpPort` of an address.
   const reportTcp = tcpPort === undefined ? undefined : tcpWatch(tcpPort, report);
   return (node, network, chunk, start, end, atMs) => {
     const payload = payloadOf(chunk, start, end);

@@ -69,7 +69,7 @@ function misspelt(
     if (distance(name.toLowerCase(), meant) > mostTypos) return [];
     return finding('unknown-option', 'warning', at, {
       message: `${program} has no option ${name}; did you mean ${meant}?`,
-      consequence: 'It is ignored without a message, and the default applies.',
+      consequence: 'It is ignored, as if you had not set it.',
       remedy: `Write ${meant}.`,
     });
   });

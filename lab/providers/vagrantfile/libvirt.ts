@@ -123,7 +123,7 @@ function reconnectOption({ topology }: VagrantfileRequest): string[] {
   if ((topology.serialLines ?? []).length === 0) return [];
   const { renamedIn, before: oldOption, since: newOption } = reconnectEachSecond;
   return [
-    `# QEMU ${renamedIn} renamed the option that connects a serial cable again.`,
+    `# QEMU ${renamedIn} renamed the option that reconnects a serial cable.`,
     `reconnect = Lab::Host.qemu_at_least?(${rubyString(renamedIn)}) ? ${rubyString(newOption)} : ${rubyString(oldOption)}`,
     '',
   ];

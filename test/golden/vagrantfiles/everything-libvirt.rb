@@ -30,7 +30,7 @@ Vagrant.configure("2") do |config|
 
   # The host is not on these networks, so labs can share addresses. Spanning tree would block a NIC for seconds after link-up.
   isolated = { libvirt__forward_mode: "veryisolated", libvirt__dhcp_enabled: false, libvirt__bridge_stp: false }
-  # QEMU 9.2 renamed the option that connects a serial cable again.
+  # QEMU 9.2 renamed the option that reconnects a serial cable.
   reconnect = Lab::Host.qemu_at_least?("9.2") ? "reconnect-ms=1000" : "reconnect=1"
 
   config.vm.provider "libvirt" do |libvirt|
