@@ -5,7 +5,7 @@ export const locksKept: Check = {
   name: 'locks-kept',
   judge({ locks, settings }) {
     if (locks === null)
-      // Records without a lock test come from old releases, which only had built-in stacks. Only their NFS stacks have nfs.mountOptions.
+      // A lock test is only expected of NFS stacks, which are recognised by their setting nfs.mountOptions.
       return 'nfs.mountOptions' in settings
         ? { verdict: 'unknown', message: 'file locks were not tested' }
         : { verdict: 'pass', message: 'the clients mount no NFS' };

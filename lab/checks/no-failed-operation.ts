@@ -43,7 +43,7 @@ function causesOf(errors: ReadonlySet<string>, { settings }: RunRecord): string[
         ]
       : []),
     ...(errors.has('EACCES')
-      ? ['EACCES: the NFS server answered at the service address while the directory was not exported']
+      ? ['EACCES: the NFS server answered before the directory was exported, or the export forbids the write']
       : []),
   ];
 }

@@ -83,7 +83,7 @@ const HuntFinding = z.object({
   windows: z.array(z.object({ step: z.number(), holds: z.number(), fails: z.number().nullable() })),
   /** A repeat run of these steps. Absent if the hunt was interrupted first. */
   replay: z.object({ run: z.string(), isIdentical: z.boolean() }).optional(),
-  /** The same steps, run with the settings that should prevent the harm. `harm` is null if the settings worked. */
+  /** The same steps, run with the settings that should prevent the harm. They worked if there is neither `harm` nor `doubt`. */
   remedy: z
     .object({ setting: z.string(), harm: Violation.nullable(), doubt: z.string().optional() })
     .optional(),

@@ -42,7 +42,7 @@ export function parseLog(node: string, log: string): LogLine[] {
 /** Words that indicate a problem in any program's log. */
 const trouble = anyOf(
   /\b(?:err(?:or)?s?|warn(?:ing)?|crit(?:ical)?|emerg|fatal|fail(?:s|ed|ure|ing)?|fault|abort\w*|kill(?:ed|ing))\b/,
-  /\b(?:cannot|can't|could ?n[o']t|did not|unable|refus\w+|reject\w+|denied|invalid|unknown (?:option|parameter|keyword|file ?system)|unrecognized|wrong|bad|mismatch\w*|broken)\b/,
+  /\b(?:cannot|can't|could ?n[o']t|did not|unable|refus\w+|reject\w+|denied|invalid|unknown (?:option|parameter|keyword|file ?system)|unrecognized|wrong|bad|mismatch\w*|broken|unsafe)\b/,
   /\b(?:missing|not (?:found|set|running|installed|configured)|no such|no space|is down|dead|corrupt\w*|read-only)\b/,
   /\b(?:timed[ _]out|timeout|expired|busy|in use|held|locked|blocked|waiting for|split-brain)\b/,
   /\b(?:higher|lower|effective) priority|\boutput \[/,
@@ -105,8 +105,7 @@ export function reasonOf(line: LogLine): Reason {
     words
       .replace(/^(?:notice|info|warn(?:ing)?|error|crit): +/i, '')
       .replace(/#012|\\n(?:ocf-exit-reason:)?/g, '; ')
-      // Drop the padded server column of a scheduler action, which would push the reason off the screen.
-      .replace(/^(Actions: \w+ +\S+) +\(.*?\)/, '$1')
+      .replace(/\( +(.*?) +\)/, '($1)')
       .replace(/ {2,}/g, ' '),
   );
   const shortened = text.length > 200 ? `${text.slice(0, 200)}…` : text;

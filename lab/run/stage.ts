@@ -1,4 +1,5 @@
 import type { FaultResult } from '../results/record.ts';
+import type { TimelineEvent } from '../results/timeline.ts';
 import type { Stage, WindowRequest } from '../scenario.ts';
 import type { Takeover } from '../stack.ts';
 import { serversOf } from '../machines/topology.ts';
@@ -129,7 +130,10 @@ export function openStage(parts: StageParts): OpenStage {
       const holders = serversThat(watch.state, isActive);
       // A server that was fenced or has halted did not hand anything over.
       const hasKeptRunning = serversThat(watch.state).includes(from) && watch.bootsOf(from) === boots;
-      const hasMoved = hasKeptRunning && holders.length > 0 && !holders.includes(from);
+      const hasServed = ({ kind, node, atMs }: TimelineEvent): boolean =>
+        kind === 'service-holder' && node !== from && atMs >= opened.startMs;
+      const hasMoved =
+        hasKeptRunning && ((holders.length > 0 && !holders.includes(from)) || journal.events.some(hasServed));
       if (request.cause === 'none' && request.mayMove && hasMoved)
         Object.assign(opened, { cause: 'planned' });
       opened.endMs = round(journal.nowMs());

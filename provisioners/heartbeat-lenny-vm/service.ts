@@ -85,7 +85,7 @@ function vmTerms({ cause, emulated }: Takeover, settings: Settings): Budget['ter
       name: 'boot of the virtual machine',
       seconds: bootSeconds[machineKind],
       from: flagSetting(settings, 'vm.autostart')
-        ? `allowance for its kernel, the check of its file system and its server, on ${machineKind} machines`
+        ? `allowance to boot its kernel, run fsck and start its web server, on ${machineKind} machines`
         : 'usual allowance, although vm.autostart=off means that nothing boots it',
       phases: ['boot', 'fsck', 'serve'],
     },

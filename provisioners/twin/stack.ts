@@ -78,7 +78,7 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
       ...(disk === 'no disk' && { noDisk: true }),
       standIns: standIns(values),
       lines,
-      statements: citableLines(design.configuration),
+      statements: citableLines(cluster.configurations),
       ...(findings && auditFacts(findings, design, values)),
     }),
     settings: settingsOf(design),

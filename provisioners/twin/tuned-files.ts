@@ -105,9 +105,9 @@ export function settingLines(configuration: Configuration): Record<string, Setti
   return Object.fromEntries(
     tunablesOf(configuration).flatMap(({ setting, written }) =>
       written.slice(-1).flatMap((option) => {
-        const line = configuration.sources.find(({ file }) => file === option.at.file)?.text.split('\n')[
-          option.at.line - 1
-        ];
+        const line = configuration.sources
+          .map(({ file, text }) => (file === option.at.file ? text.split('\n')[option.at.line - 1] : ''))
+          .find(Boolean);
         const parts = splitLine(line?.trim() ?? '', option);
         return parts === undefined ? [] : [[setting.name, { ...option.at, ...parts }] as const];
       }),
@@ -119,8 +119,8 @@ const citable =
   /location|<expression|group|order|track_|weight|priority|notify|shutdown|garp|preempt|advert_int|drbdadm|fence-peer|pri-|time|delay|sleep/i;
 
 /** Returns the lines that a report may cite as the reason for what a cluster did. */
-export function citableLines({ sources }: Configuration): NonNullable<TwinFacts['statements']> {
-  return sources
+export function citableLines(ofServers: readonly Configuration[]): NonNullable<TwinFacts['statements']> {
+  return [...new Set(ofServers.flatMap(({ sources }) => sources))]
     .flatMap((source) => statementsOf(source))
     .filter(({ text }) => citable.test(text))
     .slice(0, 500)

@@ -6,9 +6,8 @@ export const debian12: Platform = {
   name: 'debian-12',
   title: 'Debian 12 (bookworm)',
   init: 'systemd',
-  // With systemd a single -f still asks PID 1 for a clean shutdown, which sends SIGTERM and lets heartbeat hand its resources over; a
-  // second -f calls reboot(2) at once (halt(8), "Force immediate halt"). sysvinit's `halt -f`, which the original HA articles use, needs
-  // only one -f for that.
+  // Some versions of systemd's halt(8) describe a single -f as a clean shutdown, in which heartbeat would hand its resources over. With two,
+  // every version calls reboot(2) at once, as sysvinit's `halt -f` in the original HA articles does.
   haltNowCommand: 'halt -f -f',
   box: { name: 'debian/bookworm64' },
   virtualboxBox: { name: 'bento/debian-12' },

@@ -154,3 +154,21 @@ describe('a twin', () => {
       expect(await active(whole.filter((each) => each !== missing)), missing).to.deep.equal([]);
   });
 });
+
+describe('the lines that a report may cite', () => {
+  it('come from the files of every server', async () => {
+    const cluster = await exampleCluster('heartbeat-nfs');
+    const [first] = cluster.configurations;
+    const sources = first.sources.map((each) => ({ ...each, file: `south/${each.file}` }));
+    const stack = twinOf(
+      { ...cluster, configurations: [first, { ...first, sources }] },
+      { name: 'a', path: 'a', options: {} },
+    );
+    const { statements = [] } = stack.twin?.(resolveSettings(stack, 'current', {})) ?? {};
+    expect(
+      statements
+        .filter(({ text }) => text.startsWith('deadtime'))
+        .map(({ file }) => file.startsWith('south/')),
+    ).to.deep.equal([false, true]);
+  });
+});

@@ -27,6 +27,17 @@ describe('the stage', () => {
     expect(result.windows.map(({ cause }) => cause)).to.deep.equal(['planned', 'none', 'none']);
   });
 
+  it('judges a window as a planned move if the service has moved away and back', async () => {
+    const { stage, journal, result } = await rig();
+    for (const event of healthy) journal.note(event);
+    await stage.window({ name: 'a', title: 'a', cause: 'none', from: 'nfs01', mayMove: true }, () => {
+      for (const node of ['nfs02', 'nfs01'])
+        journal.note({ source: 'fabric', kind: 'service-holder', node, text: '' });
+      return Promise.resolve();
+    });
+    expect(result.windows[0]?.cause).to.equal('planned');
+  });
+
   it('does not take the fencing of a server for a planned move, even if it is back', async () => {
     const gone = {
       source: 'fabric',

@@ -2,6 +2,7 @@ import { isPrimary, serversThat } from '../cluster-state.ts';
 import {
   after,
   before,
+  clientsStillWrite,
   lastMs,
   nextMs,
   quotesOf,
@@ -56,7 +57,7 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
     holder === undefined
       ? `the service does not run on ${node} ${toMs === Infinity ? 'although it is' : `for ${((toMs - atMs) / 1000).toFixed(1)} s after it becomes`} master`
       : `DRBD on ${holder} stays primary, so ${node} cannot promote it`;
-  const quotes = quotesOf(run, holder ?? node, [atMs - longMs, toMs]);
+  const quotes = quotesOf(run, holder ?? node, [atMs - 2 * longMs, toMs - 100]);
   const weight = toMs - atMs > 3 * longMs || holder !== undefined ? 'trouble' : 'step';
   const script =
     holder === undefined
@@ -191,15 +192,69 @@ const faultState: Teller = ({ node, atMs, shows }, run) => {
     atMs,
     (each) => each.node !== node && (each.shows === shows || each.kind === 'became-backup'),
   );
-  const because = 'keepalived is in the FAULT state on both servers';
-  const waits = peer?.shows === shows ? [{ fromMs: atMs, toMs, because }] : [];
-  const quotes = quotesOf(run, node, [atMs - longMs, atMs - 0.001]);
   const text = `keepalived on ${node} enters the FAULT state`;
+  // A standby in this state only keeps the clients waiting once the master has given up the address.
+  const releasedMs = nextMs(
+    run,
+    atMs + 1000,
+    (each) => each.kind === 'address-removed' && each.node !== node,
+  );
+  const waits =
+    peer?.shows === shows
+      ? [{ fromMs: atMs, toMs, because: 'keepalived is in the FAULT state on both servers' }]
+      : releasedMs < toMs
+        ? [
+            {
+              fromMs: releasedMs,
+              toMs,
+              because: `keepalived on ${node} is in the FAULT state, and cannot take over`,
+            },
+          ]
+        : [];
+  const quotes = quotesOf(run, node, [atMs - longMs, atMs - 0.001]);
   return [
     {
       text,
       weight: 'trouble',
       setting,
+      quotes,
+      waits,
+      stopsService: waits.length === 0 && hadService(run, node, atMs),
+    },
+  ];
+};
+
+/** Reports that keepalived counts a vrrp_script as failed, which it does after `fall` runs of the script. */
+const checkFailed: Teller = ({ node, resource = '', atMs, timedOut }, run) => {
+  const text = `the vrrp_script ${resource} ${timedOut === true ? 'times out' : 'fails'} on ${node}`;
+  const quotes = quotesOf(run, node, [atMs - 30_000, atMs], { resource });
+  if (!stateAt(run, atMs - 1000).servers[node]?.addresses.length)
+    return [{ text, weight: 'trouble', quotes }];
+  const timers = settingsOf(run, [
+    `${resource}.${timedOut === true ? 'timeout' : 'interval'}`,
+    `${resource}.fall`,
+  ]);
+  // A script with a weight only changes the priority, which may not be enough.
+  if (nextMs(run, atMs - 1000, { kind: 'address-removed', node }) > atMs + 2 * longMs)
+    return [
+      {
+        text,
+        weight: 'trouble',
+        quotes,
+        setting: linesWith(run, /^(?:weight|priority|nopreempt)/, node) ?? timers,
+      },
+    ];
+  const value = (name: string): number => Number(run.settings[`${resource}.${name}`] ?? 1);
+  const fromMs = atMs - 1000 * value('interval') * value('fall');
+  const because = `keepalived waits until the vrrp_script ${resource} has failed often enough`;
+  const waits: Wait[] = clientsStillWrite(run, atMs)
+    ? []
+    : [{ fromMs, toMs: atMs, because, phase: 'monitor' }];
+  return [
+    {
+      text,
+      weight: 'trouble',
+      setting: timers,
       quotes,
       waits,
       stopsService: waits.length === 0 && hadService(run, node, atMs),
@@ -213,17 +268,5 @@ export const ofAddresses: Record<string, Teller> = {
   'address-removed': addressRemoved,
   'address-added': addressAdded,
   'fault-state': faultState,
-  'check-failed': ({ node, resource = '', atMs, timedOut }, run) => {
-    const text = `the vrrp_script ${resource} ${timedOut === true ? 'times out' : 'fails'} on ${node}`;
-    const timers = [`${resource}.${timedOut === true ? 'timeout' : 'interval'}`, `${resource}.fall`];
-    // A script with a weight only changes the priority, which may not be enough.
-    const isIgnored = nextMs(run, atMs - 1000, { kind: 'address-removed', node }) > atMs + 2 * longMs;
-    const setting =
-      (isIgnored ? linesWith(run, /^(?:weight|priority|nopreempt)/, node) : undefined) ??
-      settingsOf(run, timers);
-    const quotes = quotesOf(run, node, [atMs - 30_000, atMs], { resource });
-    return [
-      { text, weight: 'trouble', setting, quotes, stopsService: !isIgnored && hadService(run, node, atMs) },
-    ];
-  },
+  'check-failed': checkFailed,
 };

@@ -81,7 +81,10 @@ function stopped(all: readonly TimelineEvent[], run: Run): Happening[] {
   const text = 'Pacemaker stops the service, and plans no start on another server';
   const setting =
     bansOf(run, resourcesIn(stops)) ??
-    settingsOf(run, ['property.placement-strategy', 'property.symmetric-cluster']) ??
+    settingsOf(
+      run,
+      ['placement-strategy', 'node-health-strategy', 'symmetric-cluster'].map((name) => `property.${name}`),
+    ) ??
     timersAsLongAs(run, toMs - atMs);
   const waits = [{ fromMs, toMs, because: text, isRough: true }];
   return [

@@ -61,7 +61,8 @@ export function linesWith({ twin }: RunSettings, word: RegExp | string, server =
     typeof word === 'string' ? text.split(/[\s="]+/).includes(word) : word.test(text),
   );
   const own = all.filter(({ file }) => file.startsWith(`${server}/`));
-  const cited = (own.length > 0 ? own : all).slice(0, 3);
+  const distinct = all.filter((each) => all.find(({ text }) => text === each.text) === each);
+  const cited = (own.length > 0 ? own : distinct).slice(0, 3);
   return together(...cited.map(({ text, file, line }) => `${text.replace(/ ?[{;]$/, '')} (${file}:${line})`));
 }
 

@@ -143,8 +143,12 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
     return {
       ...explained(`${server} has the service but ${answers}, and ${during}${noReaction}`),
       // The wait may begin while the server is still starting the service.
-      atMs: Math.max(startMs, lastMs(run, startMs + longMs, { kind: 'serving', node: server })),
-      setting: fault?.setting,
+      atMs: Math.max(
+        startMs,
+        lastMs(run, startMs + longMs, { kind: ['serving', 'first-reply'], node: server }),
+      ),
+      setting:
+        fault?.setting ?? (managerOf(run) === 'heartbeat' ? 'heartbeat monitors no resource' : undefined),
       isUnnoticed: true,
       isRefusing: answers === refuses,
     };
