@@ -105,7 +105,11 @@ export function reasonOf(line: LogLine): Reason {
     words
       .replace(/^(?:notice|info|warn(?:ing)?|error|crit): +/i, '')
       .replace(/#012|\\n(?:ocf-exit-reason:)?/g, '; ')
-      .replace(/\( +(.*?) +\)/, '($1)')
+      // The scheduler pads the column with the server. Before a long reason, that column is dropped to keep the reason on the screen.
+      .replace(
+        /\( +(.*?) +\)( +due to required)?/,
+        (_, server: string, reason?: string) => reason ?? `(${server})`,
+      )
       .replace(/ {2,}/g, ' '),
   );
   const shortened = text.length > 200 ? `${text.slice(0, 200)}…` : text;

@@ -300,7 +300,9 @@ describe('the cause of an outage', () => {
     ];
     const { causes, story } = outage([decides('Stop fs'), ...away]);
     expect(causes).to.deep.equal(['Pacemaker stops the service, and plans no start on another server']);
-    expect(story.find(isTrouble)?.quotes?.[0]?.text).to.equal('Actions: Stop fs due to node availability');
+    expect(story.find(isTrouble)?.quotes?.[0]?.text).to.equal(
+      'Actions: Stop fs (nfs01) due to node availability',
+    );
     expect(
       outage([decides('Stop fs'), decides('Move vip'), event(12, 'nfs02', 'address-added', 'vip'), ...away])
         .causes,
