@@ -1,7 +1,8 @@
-import { Argument, Option } from '@commander-js/extra-typings';
+import { Argument, Option, type Command, type OptionValues } from '@commander-js/extra-typings';
 import { randomInt } from 'node:crypto';
 import { UsageError, inQuotes } from '../util/errors.ts';
 import { didYouMean } from '../util/did-you-mean.ts';
+import type { GlobalOptions, Subcommand } from './program.ts';
 
 /** Options that several commands share, each with its help text and the function that parses its value. */
 
@@ -38,9 +39,14 @@ export const setOption = new Option(
   'change a setting; repeatable (see: lab list settings)',
 ).argParser(collect);
 
-export const clientOption = new Option('--client <command>', 'also repeat this command on the clients');
-
-export const loadOption = new Option('--load <kind>', 'also write on the clients: files or stream');
+/** Adds the stack as the first argument, and the options that choose its edition and settings. */
+export function withStackArgument(subcommand: Subcommand) {
+  return subcommand
+    .addArgument(stackArgument)
+    .addOption(sameStackOption)
+    .addOption(editionOption)
+    .addOption(setOption);
+}
 
 export interface ApplicationOptions {
   client?: string | undefined;
@@ -51,14 +57,26 @@ export function applicationsOf({ client, load }: ApplicationOptions): Record<str
   return { ...(client !== undefined && { 'client.command': client }), ...(load !== undefined && { load }) };
 }
 
-export const repeatOption = new Option('--repeat <n>', 'run each scenario n times');
-
 export const jobsOption = new Option(
   '--jobs <n>',
   'runs at a time (default: as many as free cores and memory allow)',
 )
   .env('LAB_JOBS')
   .argParser((text) => countOf('--jobs', text, 1, 1000));
+
+type RunOptions = Partial<Record<'client' | 'load' | 'repeat', string> & { jobs: number }>;
+
+/** Adds the options of the commands that run scenarios. */
+export function withRunOptions<Args extends unknown[], Options extends OptionValues>(
+  command: Command<Args, Options, GlobalOptions>,
+) {
+  // Not chained, to avoid nesting commander's inferred types on a generic command.
+  command.option('--client <command>', 'also repeat this command on the clients');
+  command.option('--load <kind>', 'also write on the clients: files or stream');
+  command.option('--repeat <n>', 'run each scenario n times');
+  command.addOption(jobsOption);
+  return command as Command<Args, Options & RunOptions, GlobalOptions>;
+}
 
 export const seedOption = new Option(
   '--seed <n>',

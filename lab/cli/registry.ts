@@ -49,16 +49,13 @@ import { splitBrain } from '../../scenarios/split-brain.ts';
 import { staleStandby } from '../../scenarios/stale-standby.ts';
 import { standbyDiskStall } from '../../scenarios/standby-disk-stall.ts';
 import { standbyLoss } from '../../scenarios/standby-loss.ts';
-import type { LabTime } from '../providers/qemu/virtual-time/choice.ts';
-import type { VirtualHardware } from '../providers/qemu/virtual-time/hardware.ts';
-import type { Box } from '../machines/platforms/box.ts';
 import { UsageError } from '../util/errors.ts';
 import { named } from '../util/did-you-mean.ts';
-import type { PackageSource } from '../machines/platforms/package-source.ts';
-import type { Platform } from '../machines/platforms/platform.ts';
 import type { Provider, ProviderName } from '../provider.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Stack } from '../stack.ts';
+import type { BoxProviderOptions } from '../providers/vagrant.ts';
+import type { WantedMachines } from '../providers/qemu/kept-machines.ts';
 
 /** All stacks, scenarios and providers. index.ts exports the stacks, too. */
 export const stacks: readonly Stack[] = [
@@ -123,17 +120,8 @@ interface ProviderEntry {
   open: (options: ProviderOptions) => Promise<Provider>;
 }
 
-export interface ProviderOptions {
-  /** Folder that holds the labs' folders. */
-  home: string;
-  /** Returns the Vagrant box for a platform; not used by QEMU. */
-  boxFor: (platform: Platform) => Box | undefined;
-  /** Where the packages of the system image come from. */
-  packages?: PackageSource;
-  /** Whether emulated machines run in virtual or real time. */
-  time?: LabTime | undefined;
-  virtualTime?: VirtualHardware | undefined;
-}
+/** What any of the providers needs. QEMU does not use the Vagrant boxes. */
+export type ProviderOptions = BoxProviderOptions & WantedMachines;
 
 /** Each provider is loaded when it is first used, so that other commands start faster. */
 export const providers: readonly ProviderEntry[] = [

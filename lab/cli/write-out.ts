@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import { HostError, UsageError, messageOf } from '../util/errors.ts';
+import { UsageError, hostFailure } from '../util/errors.ts';
 import { readIfExists, replaceFile } from '../util/files.ts';
 import { makeFolder } from '../util/make-folder.ts';
 
@@ -41,7 +41,7 @@ export async function writeOut(
     }
   } catch (error) {
     if (error instanceof UsageError) throw error;
-    throw new HostError(`cannot write to ${folder}: ${messageOf(error)}`, 'choose another --out', error);
+    throw hostFailure(`cannot write to ${folder}`, error, 'choose another --out');
   }
 }
 

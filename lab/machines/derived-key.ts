@@ -7,7 +7,7 @@ const publicBytes = 32;
 
 /**
  * Returns the ed25519 key pair, in the format of OpenSSH, that is derived from a secret and a purpose. A cluster that is built twice from
- * one image then gets the same keys. Different keys would shift the clocks of its machines by a microsecond.
+ * one image then gets the same keys. The work of SSH depends on the key, so different keys would change runs in virtual time.
  */
 export function deriveKeyPair(secret: string, purpose: string): { privateKey: string; publicKey: string } {
   const seed = createHash('sha256').update(`${secret}\0${purpose}`).digest();

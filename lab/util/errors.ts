@@ -114,10 +114,15 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
+/** Returns a HostError whose message is `failure`, followed by the message of its cause. */
+export function hostFailure(failure: string, cause: unknown, hint?: string): HostError {
+  return new HostError(`${failure}: ${messageOf(cause)}`, hint, cause);
+}
+
 /** Turns a failed system call into a HostError whose message begins with `failure`. Other errors are rethrown unchanged. */
 export function explainSystemError<T>(failure: string, work: Promise<T>): Promise<T> {
   return work.catch((error: unknown) => {
     if (!(error instanceof Error && 'syscall' in error)) throw error;
-    throw new HostError(`${failure}: ${messageOf(error)}`, undefined, error);
+    throw hostFailure(failure, error);
   });
 }

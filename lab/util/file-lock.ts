@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { open, readFile, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { HostError, LabError, messageOf } from './errors.ts';
+import { HostError, LabError, hostFailure } from './errors.ts';
 import { placeInWords, samePlace, thisPlace, type ProcessPlace } from './process-place.ts';
 import { seeLife, showLife, type SignOfLife } from './sign-of-life.ts';
 import { hostClock } from './lab-clock.ts';
@@ -101,7 +101,7 @@ async function tryToHold(
   } catch (error) {
     await release().catch(() => undefined);
     if (error instanceof LabError) throw error;
-    throw new HostError(`cannot take the lock ${file}: ${messageOf(error)}`, undefined, error);
+    throw hostFailure(`cannot take the lock ${file}`, error);
   }
 }
 

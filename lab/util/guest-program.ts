@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { HostError, messageOf } from './errors.ts';
+import { hostFailure } from './errors.ts';
 import { shellQuote } from './shell-quote.ts';
 
 const texts = new Map<string, string>();
@@ -36,10 +36,7 @@ function read(file: URL): string {
   try {
     return readFileSync(file, 'utf8');
   } catch (error) {
-    throw new HostError(
-      `a program for the guests is missing from this copy of lab: ${messageOf(error)}`,
-      'get a complete copy of lab',
-      error,
-    );
+    const hint = 'get a complete copy of lab';
+    throw hostFailure('a program for the guests is missing from this copy of lab', error, hint);
   }
 }

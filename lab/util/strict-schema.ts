@@ -2,6 +2,9 @@ import { z } from 'zod';
 import { didYouMean } from './did-you-mean.ts';
 import { inQuotes, messageOf } from './errors.ts';
 
+/** `maxStall` of lab.yaml and nightly.yaml, in seconds. */
+export const MaxStall = z.number().positive().max(86_400).optional();
+
 /** A zod object that refuses unknown keys and suggests similar ones. */
 export function strictShape<Shape extends z.ZodRawShape>(shape: Shape) {
   const known = Object.keys(shape);

@@ -12,14 +12,8 @@ import { mailHostConf, mailRelayConf } from '../parts/guest/mail.ts';
 import { file, packages, run, startService, wait } from '../parts/guest/steps.ts';
 import { systemTitle } from '../parts/guest/system.ts';
 import { hasSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
-import {
-  authKeysStep,
-  haCfOf,
-  haResourcesStep,
-  seeEachOther,
-  startClusterSteps,
-} from '../parts/heartbeat/heartbeat-steps.ts';
-import { dopdFencing, dopdSteps } from '../parts/heartbeat/safeguards.ts';
+import { authKeysStep, haCfOf, haResourcesStep, formCluster } from '../parts/heartbeat/heartbeat-steps.ts';
+import { dopdSteps, drbdOverCable } from '../parts/heartbeat/safeguards.ts';
 import { section } from './article.ts';
 import { layout, serviceAddresses, topology } from './layout.ts';
 
@@ -52,13 +46,7 @@ export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
         title: 'DRBD resource',
         articleSection: section.drbdSetup,
         text: 'As in the article, DRBD uses the crossover cable and keeps its meta-data on the device.',
-        steps: [
-          drbdResourceStep(machines, settings, layout, {
-            network: 'crossover',
-            init: {},
-            ...dopdFencing(settings),
-          }),
-        ],
+        steps: [drbdResourceStep(machines, settings, layout, drbdOverCable(settings))],
       },
       {
         title: 'First start of DRBD',
@@ -195,8 +183,7 @@ function apache(): PlanSection {
         why: 'As in the article, DocumentRoot is on the replicated device. The writers upload with WebDAV.',
       }),
       run(servers, 'Enable the site', ['a2enmod -q dav_fs', 'a2dissite -q 000-default', 'a2ensite -q lab']),
-      ...startClusterSteps(servers),
-      ...seeEachOther(),
+      ...formCluster(),
       wait(
         [first],
         'the service to run',

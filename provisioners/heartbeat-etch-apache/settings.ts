@@ -1,11 +1,5 @@
 import type { Setting, Settings } from '../../lab/stack.ts';
-import {
-  writeIntervalSetting,
-  protocolSetting,
-  recommendedSetting,
-  resyncRateSetting,
-  sizeSetting,
-} from '../parts/cluster/cluster-settings.ts';
+import { writeIntervalSetting, recommendedSetting, drbdSettings } from '../parts/cluster/cluster-settings.ts';
 import { fileSystemOptions } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { mediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
@@ -21,9 +15,10 @@ export const settings: readonly Setting[] = [
     'Connections that heartbeat uses. eth: the crossover cable. eth+serial: the LAN and a serial line, as in the second ha.cf of ' +
       'the article. DRBD always uses the crossover cable.',
   ),
-  protocolSetting,
-  sizeSetting(2894, 'The period edition ignores it and replicates /dev/hda5.'),
-  resyncRateSetting(100),
+  ...drbdSettings(
+    { periodMib: 2894, resyncMib: 100 },
+    'The period edition ignores it and replicates /dev/hda5.',
+  ),
   {
     name: 'filesystem.options',
     description:

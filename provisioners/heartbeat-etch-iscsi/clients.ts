@@ -25,6 +25,7 @@ const enableHa: Advice = {
   source: 'the description of the setting',
 };
 
+/** A term of the stall budget that adds no time, and only shows this explanation. */
 const noFailoverTerm = {
   name: 'the LUNs',
   seconds: 0,

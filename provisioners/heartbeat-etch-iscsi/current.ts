@@ -33,7 +33,7 @@ const { clientMountPoint, nfsMountPoint, nic, resource } = layout;
 
 /** The article's architecture on a current system. */
 export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
-  const further = flagSetting(settings, 'iscsi.ha') ? ['iscsi-target'] : [];
+  const extraResources = flagSetting(settings, 'iscsi.ha') ? ['iscsi-target'] : [];
   return {
     title: `Highly available NFS and iSCSI on DRBD over LVM, with heartbeat and bonded cards, on ${systemTitle(settings)}`,
     introduction: [
@@ -62,9 +62,9 @@ export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
         title: 'heartbeat',
         articleSection: section.heartbeat,
         text: 'Both servers have the same files.',
-        steps: heartbeatSteps(machines, nic, settings, secrets, further),
+        steps: heartbeatSteps(machines, nic, settings, secrets, extraResources),
       },
-      checkSection(section.tests, nic, further),
+      checkSection(section.tests, nic, extraResources),
       initiator(settings),
       nfsClients,
     ],
@@ -185,7 +185,7 @@ function target(settings: Settings): PlanSection {
 function initiator(settings: Settings): PlanSection {
   const ha = flagSetting(settings, 'iscsi.ha');
   const at = portal(ha);
-  const [own = '', other = ''] = clients;
+  const [firstClient = '', secondClient = ''] = clients;
   const mountLun = (name: string): string[] => [
     ...fstabCommands(diskOf(name, ha), clientMountPoint, 'ext4'),
     `mount ${clientMountPoint}`,
@@ -193,7 +193,7 @@ function initiator(settings: Settings): PlanSection {
   return {
     title: 'iSCSI clients',
     articleSection: section.initiator,
-    text: `Every client sees all three LUNs, but only one machine may mount a file system: ${own} uses ${layout.lunNames[0]}, ${other} uses ${layout.lunNames[1]}, and ${layout.lunNames[2]} stays empty. The article tests this on a server.`,
+    text: `Every client sees all three LUNs, but only one machine may mount a file system: ${firstClient} uses ${layout.lunNames[0]}, ${secondClient} uses ${layout.lunNames[1]}, and ${layout.lunNames[2]} stays empty. The article tests this on a server.`,
     steps: [
       packages(clients, ['open-iscsi']),
       ...clients.map((name) =>

@@ -4,7 +4,7 @@ import { flagSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
 import { run } from '../parts/guest/steps.ts';
 import {
-  buildModuleStep,
+  drbdInstallSection,
   heartbeatSection,
   nfsStateSteps,
   nfsSteps,
@@ -49,7 +49,7 @@ export function periodPlan(settings: Settings): PlanContent {
         articleSection: section.nfs,
         steps: nfsSteps(servers, '192.168.178.0'),
       },
-      drbdInstall(settings),
+      drbdInstallSection(section.drbdInstall, drbdSources, drbdConfStep(servers, settings, drbdConf)),
       drbdSetup,
       heartbeatSection(servers, section.heartbeat, settings, {
         haCfEnd: ['bcast bond0', 'node MASTER SLAVE'],
@@ -111,22 +111,12 @@ const base: PlanSection = {
   ],
 };
 
-function drbdInstall(settings: Settings): PlanSection {
-  return {
-    title: 'Installing DRBD',
-    articleSection: section.drbdInstall,
-    steps: [
-      run(
-        servers,
-        'Install the sources',
-        ['apt-get install linux-headers-`uname -r` drbd0.7-module-source drbd0.7-utils'],
-        { why: 'Corrected: the article installs kernel-headers, which Etch calls linux-headers.' },
-      ),
-      buildModuleStep(servers),
-      drbdConfStep(servers, settings, drbdConf),
-    ],
-  };
-}
+const drbdSources = run(
+  servers,
+  'Install the sources',
+  ['apt-get install linux-headers-`uname -r` drbd0.7-module-source drbd0.7-utils'],
+  { why: 'Corrected: the article installs kernel-headers, which Etch calls linux-headers.' },
+);
 
 /** This article prints the file without its first empty line, without indentation, and with single spaces. */
 function drbdConf(protocol: string, rateMib: number): string {

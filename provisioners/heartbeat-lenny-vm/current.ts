@@ -9,13 +9,8 @@ import { clients, first, hostsStep, peerOf, second, servers } from '../parts/clu
 import { timeSection } from '../parts/guest/clock.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
 import { systemTitle } from '../parts/guest/system.ts';
-import {
-  haCfOf,
-  haResourcesStep,
-  seeEachOther,
-  startClusterSteps,
-} from '../parts/heartbeat/heartbeat-steps.ts';
-import { dopdFencing, dopdSteps } from '../parts/heartbeat/safeguards.ts';
+import { haCfOf, haResourcesStep, formCluster } from '../parts/heartbeat/heartbeat-steps.ts';
+import { dopdSteps, drbdOverCable } from '../parts/heartbeat/safeguards.ts';
 import {
   guestBoot,
   guestDisk,
@@ -59,11 +54,7 @@ export function currentPlan(settings: Settings): PlanContent {
         steps: [
           packages(servers, ['drbd-utils']),
           run(servers, 'Load the module', ['modprobe drbd']),
-          drbdResourceStep(machines, settings, layout, {
-            network: 'crossover',
-            init: {},
-            ...dopdFencing(settings),
-          }),
+          drbdResourceStep(machines, settings, layout, drbdOverCable(settings)),
           ...firstStart(resource),
         ],
       },
@@ -193,8 +184,7 @@ function checks(settings: Settings): PlanSection {
     articleSection: section.trouble,
     text: `${first} must run ${vm}, ${second} must hold nothing. If the crossover cable fails, both servers run ${vm} and their disks diverge, as the article warns.`,
     steps: [
-      ...startClusterSteps(servers),
-      ...seeEachOther(),
+      ...formCluster(),
       ...(flagSetting(settings, 'vm.autostart') ? [] : byHand),
       wait([first], `${vm} to run`, `tail -n 3 ${layout.haLog}; ${script} status && ${mounted}`, {
         timeoutMs: 300_000,

@@ -7,7 +7,7 @@ import {
   resyncRateSetting,
   sizeSetting,
 } from '../parts/cluster/cluster-settings.ts';
-import { both, flag, mebibytesBetween, wholeSecondsBetween } from '../parts/guest/setting-values.ts';
+import { both, flag, mebibytesBetween, wholeSeconds } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { addedMediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
 import { safeguardSettings } from '../parts/heartbeat/safeguards.ts';
@@ -45,9 +45,7 @@ export const settings: readonly Setting[] = [
   {
     name: 'vm.stopSeconds',
     description: 'How long the virtual machine may take to shut down before it is killed.',
-    unit: 's',
-    defaults: both(30),
-    schema: wholeSecondsBetween(1, 600),
+    ...wholeSeconds(both(30), { min: 1, max: 600 }),
   },
   protocolSetting,
   sizeSetting(20_480, 'The period edition ignores it and replicates /dev/sdb.'),

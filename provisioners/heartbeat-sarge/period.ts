@@ -5,7 +5,7 @@ import type { PlanContent } from '../model/plan.ts';
 import { packages, run } from '../parts/guest/steps.ts';
 import { defaultBaud, hasSerialLine, serialPort } from '../parts/heartbeat/heartbeat-media.ts';
 import {
-  buildModuleStep,
+  drbdInstallSection,
   heartbeatSection,
   nfsStateSteps,
   nfsSteps,
@@ -36,7 +36,7 @@ export function periodPlan(settings: Settings): PlanContent {
         articleSection: section.nfs,
         steps: nfsSteps(servers, '192.168.0.0'),
       },
-      drbdInstall(settings),
+      drbdInstallSection(section.drbdInstall, drbdSources, drbdConfStep(servers, settings, drbdConf)),
       drbdSetup,
       {
         title: 'Some further NFS configuration',
@@ -69,17 +69,11 @@ const base: PlanSection = {
   steps: [],
 };
 
-function drbdInstall(settings: Settings): PlanSection {
-  return {
-    title: 'Installing DRBD',
-    articleSection: section.drbdInstall,
-    steps: [
-      packages(servers, ['kernel-headers-2.6.8-2-386', 'drbd0.7-module-source', 'drbd0.7-utils']),
-      buildModuleStep(servers),
-      drbdConfStep(servers, settings, drbdConf),
-    ],
-  };
-}
+const drbdSources = packages(servers, [
+  'kernel-headers-2.6.8-2-386',
+  'drbd0.7-module-source',
+  'drbd0.7-utils',
+]);
 
 function drbdConf(protocol: string, rateMib: number): string {
   return howtoDrbdConf(protocol, rateMib, '/dev/sda8', [

@@ -1,12 +1,6 @@
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
-import {
-  writeIntervalSetting,
-  protocolSetting,
-  recommendedSetting,
-  resyncRateSetting,
-  sizeSetting,
-} from '../parts/cluster/cluster-settings.ts';
+import { writeIntervalSetting, recommendedSetting, drbdSettings } from '../parts/cluster/cluster-settings.ts';
 import { both, zeroOrMillisecondsBetween } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { mediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
@@ -28,9 +22,10 @@ export const settings: readonly Setting[] = [
       'LAN does not cause a split brain.',
   ),
   ...safeguardSettings,
-  protocolSetting,
-  sizeSetting(26_624, 'The period edition ignores it and replicates the 26 GB partition of the article.'),
-  resyncRateSetting(10),
+  ...drbdSettings(
+    { periodMib: 26_624, resyncMib: 10 },
+    'The period edition ignores it and replicates the 26 GB partition of the article.',
+  ),
   nfsVersionSetting(
     'NFS version that the clients mount with. The period edition uses the default of the client, as the article does.',
   ),

@@ -18,7 +18,8 @@ import { fencingDelaySeconds, hasNfsdcld, hasPortblock } from './settings.ts';
 export function cibOf(settings: Settings): string {
   const { resources, constraints } = inGroups(settings);
   const delay = fencingDelaySeconds(settings);
-  return nfsCib(settings, '100', {
+  return nfsCib(settings, {
+    firstServerScore: '100',
     properties: {
       ...(delay > 0 ? { 'priority-fencing-delay': `${delay}s` } : {}),
       'start-failure-is-fatal': 'false',

@@ -16,7 +16,7 @@ import {
   oneOf,
   scoreAbove0,
   wholeNumberBetween,
-  wholeSecondsBetween,
+  wholeSeconds,
 } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { mountOptionProblems } from '../parts/nfs/nfs-options.ts';
@@ -102,66 +102,50 @@ export const settings: readonly Setting[] = [
   {
     name: 'failureTimeout',
     description: 'Time after which failures of a resource are forgotten.',
-    unit: 's',
-    defaults: both(3600),
-    schema: wholeSecondsBetween(1, 86_400),
+    ...wholeSeconds(both(3600), { min: 1, max: 86_400 }),
   },
   {
     name: 'drbd.monitorInterval',
     description: 'Interval of the monitor action of DRBD. As in the article, only the standby is monitored.',
-    unit: 's',
-    defaults: both(20),
-    schema: wholeSecondsBetween(1, 3600),
+    ...wholeSeconds(both(20), { min: 1, max: 3600 }),
   },
   {
     name: 'drbd.monitorDelay',
     description:
       'Delay of the first monitor action of DRBD after a start. Until it has run, Pacemaker does not react to anything ' +
       'else.',
-    unit: 's',
-    defaults: both(60),
-    schema: wholeSecondsBetween(0, 299),
+    ...wholeSeconds(both(60), { min: 0, max: 299 }),
   },
   {
     name: 'monitorInterval',
     description: 'Interval of the monitor actions of file system, address, NFS server and export.',
-    unit: 's',
-    defaults: both(10),
-    schema: wholeSecondsBetween(1, 3600),
+    ...wholeSeconds(both(10), { min: 1, max: 3600 }),
   },
   {
     name: 'nfsserver.monitorDelay',
     description: 'Delay of the first monitor action of the NFS server after a start.',
-    unit: 's',
-    defaults: both(20),
-    schema: wholeSecondsBetween(0, 299),
+    ...wholeSeconds(both(20), { min: 0, max: 299 }),
   },
   {
     name: 'nfsserver.startTimeout',
     description:
       'Time limit for starting the NFS server. The article has 20 s, which can be too short without hardware ' +
       'virtualisation.',
-    unit: 's',
-    defaults: { period: 20, current: 90 },
-    schema: wholeSecondsBetween(5, 600),
+    ...wholeSeconds({ period: 20, current: 90 }, { min: 5, max: 600 }),
   },
   {
     name: 'nfsserver.stopTimeout',
     description:
       'Time limit for stopping the NFS server. Without fencing, a stop that takes longer blocks the service until an ' +
       'operator intervenes.',
-    unit: 's',
-    defaults: { period: 20, current: 90 },
-    schema: wholeSecondsBetween(5, 600),
+    ...wholeSeconds({ period: 20, current: 90 }, { min: 5, max: 600 }),
   },
   {
     name: 'nfsserver.monitorTimeout',
     description:
       'Time limit for the monitor action of the NFS server, which is restarted if it takes longer. The article has 10 ' +
       's, which can be too short without hardware virtualisation.',
-    unit: 's',
-    defaults: { period: 10, current: 60 },
-    schema: wholeSecondsBetween(2, 600),
+    ...wholeSeconds({ period: 10, current: 60 }, { min: 2, max: 600 }),
   },
   {
     name: 'loadThreshold',

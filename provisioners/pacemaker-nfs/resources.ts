@@ -19,7 +19,8 @@ const limitSeconds = 90;
 const clients = clientsOf(machines).map(({ name }) => addressOn(machines, name, 'cluster'));
 
 export function cibOf(settings: Settings): string {
-  return nfsCib(settings, 'INFINITY', {
+  return nfsCib(settings, {
+    firstServerScore: 'INFINITY',
     properties: {
       'priority-fencing-delay': `${numberSetting(settings, 'fencing.delay')}s`,
       // Emulated machines always exceed the default of 80 %, and Pacemaker would then run fewer actions at once.

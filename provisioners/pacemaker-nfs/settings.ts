@@ -1,11 +1,6 @@
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { textSetting } from '../../lab/stack/settings.ts';
-import {
-  writeIntervalSetting,
-  protocolSetting,
-  resyncRateSetting,
-  sizeSetting,
-} from '../parts/cluster/cluster-settings.ts';
+import { writeIntervalSetting, drbdSettings } from '../parts/cluster/cluster-settings.ts';
 import { fencingPolicies } from '../parts/cluster/drbd.ts';
 import { both, oneOf } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
@@ -36,9 +31,7 @@ export const settings: readonly Setting[] = [
     defaults: both('resource-and-stonith'),
     schema: oneOf(...fencingPolicies),
   },
-  protocolSetting,
-  sizeSetting(64),
-  resyncRateSetting(10),
+  ...drbdSettings({ periodMib: 64, resyncMib: 10 }),
   mountOptionsSetting(
     'Options with which the clients mount the export (nfs(5)), without the version.',
     'hard',

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { z } from 'zod';
 import type { Erratum } from '../../lab/stack/plans/plan.ts';
-import { HostError, messageOf } from '../../lab/util/errors.ts';
+import { hostFailure } from '../../lab/util/errors.ts';
 import { readYaml, yamlErrorOf } from '../../lab/util/yaml.ts';
 
 const text = z
@@ -43,10 +43,7 @@ function read(file: URL): string {
   try {
     return readFileSync(file, 'utf8');
   } catch (error) {
-    throw new HostError(
-      `cannot read the errata of a stack: ${messageOf(error)}`,
-      'create the file, or get a complete copy of lab',
-      error,
-    );
+    const hint = 'create the file, or get a complete copy of lab';
+    throw hostFailure('cannot read the errata of a stack', error, hint);
   }
 }

@@ -18,7 +18,7 @@ export function withGiven(cluster: OwnCluster, options: TwinOptions, standIn: In
     if (options.address !== undefined && resourcesOf(own, 'address').length === 0) {
       standIn(
         data.at,
-        `The files have no service address. ${options.address} of lab.yaml starts after the service.`,
+        `The files have no service address. The twin adds ${options.address} from lab.yaml, and starts it last.`,
       );
       addAddress(own, movingWith(own, data).at(-1) ?? data, options.address);
     }

@@ -1,3 +1,4 @@
+import { hostClassOf } from '../../lab/results/host-class.ts';
 import { summedByName } from '../../lab/results/phases.ts';
 import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { isSurprising } from '../run/explain/prediction.ts';
@@ -6,11 +7,9 @@ import { countVerdicts, shownVerdict, stillOpen } from '../run/verdict.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 
 /** Runs of one scenario on one stack with the same settings, as a distribution. */
-export interface RepeatSummary {
-  stack: string;
-  edition: string;
-  scenario: string;
+export interface RepeatSummary extends Pick<RunRecord, 'stack' | 'edition' | 'scenario'> {
   accelerator: string;
+  hostClass: string;
   settings: RunRecord['settings'];
   runs: string[];
   verdicts: Record<Verdict, number>;
@@ -25,7 +24,7 @@ export interface WindowSummary {
   name: string;
   /** The stalls of the runs with the verdict pass or fail; null if none had a stall. */
   stallSeconds: Distribution | null;
-  /** The number of stalls that had not ended by the end of the run. */
+  /** The number of stalls that had not ended by the end of their window. */
   open: number;
   /** The number of runs whose stall was outside the prediction. */
   surprising: number;
@@ -33,17 +32,22 @@ export interface WindowSummary {
 }
 
 /**
- * Summarises runs, with one summary for each stack, edition, scenario and settings. Runs with the verdict unknown are counted, but
- * the figures exclude them.
+ * Summarises runs, with one summary for each stack, edition, scenario, settings and kind of host. Runs with the verdict unknown are
+ * counted, but the figures exclude them.
  */
 export function summariseRepeats(records: readonly RunRecord[]): RepeatSummary[] {
   const groups = groupBy(records, ({ stack, edition, scenario, settings }) =>
     JSON.stringify([stack, edition, scenario, Object.entries(settings).sort(([a], [b]) => (a < b ? -1 : 1))]),
   );
-  return [...groups.values()].map(summaryOf);
+  return [...groups.values()].flatMap((group) => {
+    // The record of a broken run may not describe its host, so it joins the first complete run.
+    const complete = group.find(({ broken }) => broken === null) ?? group[0];
+    const byHost = groupBy(group, (each) => hostClassOf(each.broken === null ? each : complete));
+    return [...byHost].map(([hostClass, runs]) => summaryOf(runs, hostClass));
+  });
 }
 
-function summaryOf(records: readonly [RunRecord, ...RunRecord[]]): RepeatSummary {
+function summaryOf(records: readonly [RunRecord, ...RunRecord[]], hostClass: string): RepeatSummary {
   const first = records.find((record) => record.accelerator !== 'none') ?? records[0];
   const judged = records.filter((record) => shownVerdict(record) !== 'unknown');
   const windows = groupBy(
@@ -55,6 +59,7 @@ function summaryOf(records: readonly [RunRecord, ...RunRecord[]]): RepeatSummary
     edition: first.edition,
     scenario: first.scenario,
     accelerator: first.accelerator,
+    hostClass,
     settings: first.settings,
     runs: records.map((record) => record.id),
     verdicts: countVerdicts(records),
@@ -64,6 +69,7 @@ function summaryOf(records: readonly [RunRecord, ...RunRecord[]]): RepeatSummary
   };
 }
 
+/** Returns the seeds of the random delay before the fault, which records store as `blow`. */
 export function seedsOf(records: readonly RunRecord[]): number[] {
   return [...new Set(records.flatMap((record) => record.blow?.seed ?? []))];
 }

@@ -34,13 +34,15 @@ export function seriesTitle(
   return printable(`${series.scenario} on ${series.stack}, ${counted(runs, 'run')}${seeds}`);
 }
 
-/** The settings that distinguish this summary from others of the same scenario and stack. */
-function differing({ stack, scenario, settings }: RepeatSummary, all: readonly RepeatSummary[]): string {
+/** The settings and the kind of host that distinguish this summary from others of the same scenario and stack. */
+function differing(summary: RepeatSummary, all: readonly RepeatSummary[]): string {
+  const { stack, scenario, settings, hostClass } = summary;
   const similar = all.filter((each) => each.stack === stack && each.scenario === scenario);
   const own = withImplied(settings);
   return [...new Set(similar.flatMap((each) => Object.keys(each.settings)))]
     .filter((name) => similar.some((each) => withImplied(each.settings)[name] !== own[name]))
     .map((name) => `${name}=${String(own[name] ?? 'not set')}`)
+    .concat(similar.some((each) => each.hostClass !== hostClass) ? `on ${hostClass}` : [])
     .join(' ');
 }
 

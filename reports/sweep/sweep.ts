@@ -10,10 +10,7 @@ import { seedsOf } from '../repeats/repeats.ts';
 type Value = string | number | boolean;
 
 /** Runs of one scenario on one stack with different settings. */
-export interface Sweep {
-  stack: string;
-  edition: string;
-  scenario: string;
+export interface Sweep extends Pick<RunRecord, 'stack' | 'edition' | 'scenario'> {
   accelerators: string[];
   seeds: number[];
   /** Settings that differ between the runs, with their values in order. */

@@ -120,6 +120,19 @@ const cases: Record<string, [Files, ...string[]]> = {
     crm(/primitive share.*\n.*| share(?= address)/g, '', filesOf('quorum-device')),
     'not-checked crm.txt:8',
   ],
+  'a weighted check that only mentions stopping keepalived': [
+    {
+      ...edited(
+        filesOf('keepalived'),
+        'keepalived.conf',
+        /^\}/m,
+        'track_script {\n up\n}\n}\nvrrp_script up {\n script /etc/keepalived/up.sh\n weight -50\n}',
+      ),
+      'up.sh': '#!/bin/sh\n# Do not stop keepalived here.\nkillall -0 keepalived\n',
+    },
+    'no-takeover! keepalived.conf:20',
+    'no-fencing! start.sh:5',
+  ],
   'notify_stop instead of a shutdown script': [
     edited(filesOf('keepalived'), 'keepalived.conf', /^\}[^]*/m, 'notify_stop /etc/keepalived/stop.sh\n}\n'),
     'no-fencing! start.sh:5',
@@ -239,6 +252,11 @@ describe('the rules of the audit', () => {
     it(`find ${expected[0] ?? 'nothing'} for: ${name}`, async () => {
       expect(await verdictsOf(files)).to.deep.equal(expected);
     });
+
+  it('tell a disabled monitor from a missing one', async () => {
+    const found = await findingsOf(folderWith(crm('interval=20', '$& enabled=false')));
+    expect(found.find(({ id }) => id === 'unwatched')?.remedy).to.equal('Remove enabled=false.');
+  });
 
   const notes: [string, Files, Files][] = [
     ['one-link', edited(heartbeat, 'ha.cf', 'eth0 eth1', 'eth0'), heartbeat],

@@ -6,7 +6,7 @@ import type { Step } from '../../results/hunt-steps.ts';
 interface Opening {
   steps: Step[];
   /** The situation that the cluster is in when the last step runs. Default: `whole`, i.e. the first server is active and has a standby. */
-  meets?: Situation;
+  situation?: Situation;
 }
 
 const cut: Opening = { steps: [{ do: 'partition', on: 'active', with: { peer: 'standby' } }] };
@@ -28,7 +28,7 @@ const openingsByScenario: Readonly<Record<string, Opening>> = {
       { do: 'port-cut', on: 'standby' },
       { ...afterReplicationLost, ...crash },
     ],
-    meets: 'old-data',
+    situation: 'old-data',
   },
   'degraded-boot': {
     steps: [
@@ -36,7 +36,7 @@ const openingsByScenario: Readonly<Record<string, Opening>> = {
       { ...afterReplicationLost, ...crash },
       { do: 'heal', on: 'standby' },
     ],
-    meets: 'both-down',
+    situation: 'both-down',
   },
 };
 

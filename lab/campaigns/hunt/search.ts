@@ -7,6 +7,7 @@ import { openingsFor } from './openings.ts';
 const mostSteps = 4;
 /** One try in this many is chosen at random. */
 const randomEvery = 5;
+/** The cluster before any fault. `state` and `words` list the first and the second server. Stored hunts call this situation `whole`. */
 const healthy: Moment = {
   when: {},
   state: 'active | standby',
@@ -66,11 +67,12 @@ function nextTry(
   planned: readonly Planned[],
 ): Planned | undefined {
   const isInThisShard = (n: number): boolean => n % shard.of === shard.index - 1;
+  // A hunt opens with a fixed list of tries, beginning with the scenarios that the audit suggests (`suspects`).
   const openings = isRandom === true ? [] : openingsFor(suspects, allowed);
   const opening = openings.filter((_, n) => isInThisShard(n))[planned.length];
   if (opening !== undefined) {
-    const { steps, meets = 'whole' } = opening;
-    return { steps, state: healthy.state, servers: { ...healthy.servers, situations: [meets] } };
+    const { steps, situation = 'whole' } = opening;
+    return { steps, state: healthy.state, servers: { ...healthy.servers, situations: [situation] } };
   }
   // Identifies a try by the cluster's state and the last step, to avoid duplicates. A cluster that looks healthy may have a hidden fault,
   // such as a broken fence device, so in that state the key includes the previous step, too.
@@ -98,7 +100,8 @@ function nextTry(
         const isInOtherShard = steps.length === 0 && !isInThisShard(n);
         const all = [...steps, { ...moment.when, ...action }];
         if (isInOtherShard || !fits(action, steps, moment) || tried.has(keyOf(moment.state, all))) return [];
-        // The score of untried single faults rises with every try, so that long sequences do not crowd them out.
+        // `danger` scores from 1 to 8. Single faults are listed by priority, and score from 5.5 downwards. After 20 tries, the score of
+        // untried single faults rises, so that long sequences do not crowd them out.
         const score =
           steps.length === 0
             ? 5.5 - n / 4 + Math.max(0, planned.length - 20) / 3

@@ -5,6 +5,7 @@ import { UsageError } from '../../util/errors.ts';
 import { readYaml, yamlErrorOf, type LineOf, type YamlPath } from '../../util/yaml.ts';
 import { durationPattern } from '../../util/duration.ts';
 import { readConfigFile } from '../../util/config-file.ts';
+import { MaxStall } from '../../util/strict-schema.ts';
 
 export const nightlyFile = 'nightly.yaml';
 
@@ -57,12 +58,9 @@ const NightConfig = z.strictObject({
     .describe(
       'Seed for the timing of faults. Default: random, stored with the night; in virtual time the same every night',
     ),
-  maxStall: z
-    .number()
-    .positive()
-    .max(86_400)
-    .optional()
-    .describe('Longest stall in seconds that passes. Default: calculated from the settings of each stack'),
+  maxStall: MaxStall.describe(
+    'Longest stall in seconds that passes. Default: calculated from the settings of each stack',
+  ),
   provider: z.string().optional().describe('What runs the machines, see: lab list providers'),
   budget: z
     .string()

@@ -11,7 +11,7 @@ export function parseShard(text: string): Shard {
   const [, index = 0, of = 0] = (/^(\d{1,3})\/(\d{1,3})$/.exec(text) ?? []).map(Number);
   if (index >= 1 && index <= of && of <= mostShards) return { index, of };
   throw new UsageError(
-    `--shard: ${inQuotes(text)} is not of the form N/M`,
+    `--shard: ${inQuotes(text)} is not of the form N/M, with N from 1 to M`,
     `write e.g. 1/3 for the first of three parts; there can be up to ${mostShards}`,
   );
 }

@@ -3,7 +3,7 @@ import { constants, copyFile, link, readdir, rm } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { qemuProvider } from '../../providers/qemu.ts';
 import { labDirectory } from '../../run/lab-folder.ts';
-import { HostError, messageOf } from '../../util/errors.ts';
+import { hostFailure } from '../../util/errors.ts';
 import { holdLock, lockPurpose } from '../../util/file-lock.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 
@@ -61,11 +61,8 @@ export async function copyFrozen(name: string, fromHome: string, toHome: string)
       await link(source, target).catch(() => copyFile(source, target, constants.COPYFILE_FICLONE));
     }
   } catch (error) {
-    throw new HostError(
-      `cannot copy cluster ${name} for a worker: ${messageOf(error)}`,
-      'free some disk space, or use --jobs 1',
-      error,
-    );
+    const hint = 'free some disk space, or use --jobs 1';
+    throw hostFailure(`cannot copy cluster ${name} for a worker`, error, hint);
   }
 }
 

@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { findProgram } from '../../machines/host/programs.ts';
 import { folderOfServer, readServer, type ServerFile } from '../../own-cluster/input/read-server.ts';
 import { placeText } from '../../own-cluster/source.ts';
-import { HostError, UsageError, messageOf } from '../../util/errors.ts';
+import { HostError, UsageError, hostFailure } from '../../util/errors.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
@@ -74,10 +74,6 @@ async function write(folder: string, servers: ReadonlyMap<string, readonly Serve
     await rename(temporary, folder);
   } catch (error) {
     await rm(temporary, { recursive: true, force: true });
-    throw new HostError(
-      `cannot write ${folder}: ${messageOf(error)}`,
-      'name another folder with --out',
-      error,
-    );
+    throw hostFailure(`cannot write ${folder}`, error, 'name another folder with --out');
   }
 }

@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import { copyFile, rename, rm, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
-import { HostError, UsageError, inQuotes, messageOf } from '../../util/errors.ts';
+import { UsageError, inQuotes, hostFailure } from '../../util/errors.ts';
 import { cacheFolder } from '../../machines/host/folders.ts';
 import { ensureHostPackages } from '../../machines/host/install.ts';
 import { thisHost } from '../../machines/host/programs.ts';
@@ -119,6 +119,6 @@ async function copyTo(box: string, file: string): Promise<void> {
     await rename(temporary, file);
   } catch (error) {
     await rm(temporary, { force: true }).catch(() => undefined);
-    throw new HostError(`cannot write ${file}: ${messageOf(error)}`, 'choose another --out', error);
+    throw hostFailure(`cannot write ${file}`, error, 'choose another --out');
   }
 }

@@ -35,8 +35,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const options = command.optsWithGlobals();
       const wanted = faultNamed(name);
       const holdMs = options.for === undefined ? undefined : secondsOf('--for', options.for);
-      // A fault that `needsCompany`, such as `flap`, is driven by this process and cannot outlive it.
-      if (wanted.needsCompany === true && holdMs === undefined)
+      // A fault such as `flap` is driven by this process and cannot outlive it.
+      if (wanted.endsWithProcess === true && holdMs === undefined)
         throw new UsageError(`${name} needs --for, because it ends with this command`, 'e.g. --for 30');
       const spec = await specOf(await existingLab(context, options), context);
       checkedNode(spec, node);

@@ -13,7 +13,6 @@ import { choiceOf, outOption } from '../options.ts';
 import { printResult, table, tell } from '../output.ts';
 import { providers, scenarios, stacks } from '../registry.ts';
 import { isPath } from '../load/own-file.ts';
-import { describeRuns, stackRuns, type StackRuns } from '../results/stack-runs.ts';
 import { worstOf } from '../../results/record.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 
@@ -241,4 +240,42 @@ function cell(value: unknown): string {
   if (Array.isArray(value)) return value.join(', ');
   if (typeof value === 'boolean') return value ? 'yes' : 'no';
   return typeof value === 'string' || typeof value === 'number' ? String(value) : '';
+}
+
+type RunOfStack = Pick<
+  RunSummary,
+  'id' | 'stack' | 'edition' | 'scenario' | 'provider' | 'verdict' | 'startedAt'
+>;
+
+export type StackRuns = ReturnType<typeof stackRuns>;
+
+/**
+ * Returns the latest results of each edition. Runs with the verdict `unknown` do not count.
+ * @param runs oldest first
+ */
+export function stackRuns(stack: Stack, runs: readonly RunOfStack[]) {
+  const { name, title, article = null } = stack;
+  const editions = stack.editions.map((edition) => {
+    const own = runs.filter((run) => run.stack === name && run.edition === edition);
+    const [newestPass, newestFail] = [newest(own, 'pass'), newest(own, 'fail')];
+    const ran = newestPass !== null || newestFail !== null;
+    return { edition, platform: stack.platform(edition).name, ran, newestPass, newestFail };
+  });
+  return { name, title, article, editions };
+}
+
+function newest(runs: readonly RunOfStack[], verdict: RunSummary['verdict']) {
+  const latest = runs.findLast((run) => run.verdict === verdict);
+  if (latest === undefined) return null;
+  const { id, scenario, provider, startedAt } = latest;
+  return { run: id, scenario, provider, startedAt };
+}
+
+/** `hard-halt passed 2026-11-21; link-flap failed 2026-11-20` */
+export function describeRuns(runs: StackRuns['editions'][number]): string {
+  const { edition, ran, newestPass, newestFail } = runs;
+  if (!ran) return edition === 'period' ? 'none; for lab plan only' : 'none yet';
+  const describe = (run: ReturnType<typeof newest>, how: string): string[] =>
+    run === null ? [] : [`${run.scenario} ${how} ${run.startedAt.slice(0, 10)}`];
+  return [...describe(newestPass, 'passed'), ...describe(newestFail, 'failed')].join('; ');
 }

@@ -18,16 +18,7 @@ import { listLabs } from '../labs/known-labs.ts';
 import { listFormats, printPlan } from '../nights/night-list.ts';
 import { nightProvider, nightRequest, withOwnParts, type NightRequest } from '../nights/night-request.ts';
 import { nightView } from '../nights/night-view.ts';
-import {
-  configuredOutOption,
-  clientOption,
-  jobsOption,
-  loadOption,
-  maxStallOption,
-  notifyOption,
-  repeatOption,
-  setOption,
-} from '../options.ts';
+import { configuredOutOption, maxStallOption, notifyOption, setOption, withRunOptions } from '../options.ts';
 import { print, printResult, tell } from '../output.ts';
 import { finishNight } from '../nights/print-night.ts';
 import { withRunner } from '../workers/runner.ts';
@@ -46,7 +37,7 @@ export const examples: Examples = [
 export type NightOptions = GlobalOptions & Partial<ReturnType<ReturnType<typeof nightlyCommand>['opts']>>;
 
 function nightlyCommand(subcommand: Subcommand) {
-  return subcommand
+  const base = subcommand
     .description(
       'Run all scenarios on all stacks, compare the results with earlier nights, and report regressions.',
     )
@@ -56,11 +47,8 @@ function nightlyCommand(subcommand: Subcommand) {
       'only these stacks, files, or variants from nightly.yaml, e.g. heartbeat-sarge+slow',
     )
     .option('--scenarios <a,b>', 'only these scenarios or files')
-    .addOption(setOption)
-    .addOption(clientOption)
-    .addOption(loadOption)
-    .addOption(repeatOption)
-    .addOption(jobsOption)
+    .addOption(setOption);
+  return withRunOptions(base)
     .option(
       '--seed <n>',
       'seed for the timing of the faults (default: random; in virtual time the same every night)',

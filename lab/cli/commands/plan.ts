@@ -1,12 +1,14 @@
 import { join, resolve } from 'node:path';
+import { z } from 'zod';
 import type { Plan } from '../../stack/plans/plan.ts';
 import { renderMarkdown } from '../../stack/plans/markdown.ts';
 import { renderShell } from '../../stack/plans/shell.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
-import { choiceOf, editionOption, oneStack, sameStackOption, setOption, stackArgument } from '../options.ts';
+import { choiceOf, oneStack, withStackArgument } from '../options.ts';
 import { print, printJson } from '../output.ts';
 import { planRequest } from '../labs/request.ts';
 import { writeOut, type OutFile } from '../write-out.ts';
+import { validJson } from '../../util/strict-schema.ts';
 
 const formats = ['md', 'sh', 'json'] as const;
 type Format = (typeof formats)[number];
@@ -19,12 +21,8 @@ export const examples: Examples = [
 ];
 
 export function define(subcommand: Subcommand, context: CliContext): void {
-  subcommand
+  withStackArgument(subcommand)
     .description('Print the provisioning steps of a cluster as a runbook, as shell scripts or as JSON.')
-    .addArgument(stackArgument)
-    .addOption(sameStackOption)
-    .addOption(editionOption)
-    .addOption(setOption)
     .option('--format <format>', 'md (runbook), sh (one script per node) or json', 'md')
     .option('--out <dir>', 'write the files to this folder instead: runbook.md, <node>.sh or plan.json')
     .option('--force', 'with --out: overwrite files that lab did not write')
@@ -61,10 +59,6 @@ function filesOf(plan: Plan, format: Format): OutFile[] {
 function isPlan(text: string): boolean {
   if (/^(# )?Stack `?[a-z0-9-]+`?, edition `?(current|period)`?\.\r?$/m.test(text.slice(0, 2000)))
     return true;
-  try {
-    const plan: unknown = JSON.parse(text);
-    return typeof plan === 'object' && plan !== null && 'stack' in plan && 'sections' in plan;
-  } catch {
-    return false;
-  }
+  const plan = validJson(z.looseObject({}), text);
+  return plan !== undefined && 'stack' in plan && 'sections' in plan;
 }

@@ -4,20 +4,17 @@ import type { RunRecord } from '../../results/record.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import {
   editionOption,
-  clientOption,
-  jobsOption,
-  loadOption,
   keepFailedOption,
   maxStallOption,
   oneStack,
   outOption,
   repeatOf,
-  repeatOption,
   reportsOption,
   seedOf,
   seedOption,
   setOption,
   stackOption,
+  withRunOptions,
 } from '../options.ts';
 import { print, tell } from '../output.ts';
 import { askedScenarios, ensureSuited, type AskedScenarios } from '../load/own-scenario.ts';
@@ -45,16 +42,13 @@ export const examples: Examples = [
 ];
 
 export function define(subcommand: Subcommand, context: CliContext): void {
-  subcommand
+  const base = subcommand
     .description('Run failure scenarios. Each one starts from a healthy cluster and ends with a verdict.')
     .argument('[scenario...]', 'names (see: lab list scenarios), patterns, or files with your own scenarios')
     .addOption(stackOption)
     .addOption(editionOption)
-    .addOption(setOption)
-    .addOption(clientOption)
-    .addOption(loadOption)
-    .addOption(repeatOption)
-    .addOption(jobsOption)
+    .addOption(setOption);
+  withRunOptions(base)
     .addOption(seedOption)
     .addOption(maxStallOption)
     .option('--failed', 'repeat the newest runs that did not pass, with the same settings and timing')

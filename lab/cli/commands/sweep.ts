@@ -18,18 +18,15 @@ import { listLabs } from '../labs/known-labs.ts';
 import {
   collect,
   editionOption,
-  clientOption,
-  jobsOption,
-  loadOption,
   keepFailedOption,
   maxStallOption,
   oneStack,
   outOption,
   repeatOf,
-  repeatOption,
   seedOf,
   seedOption,
   stackOption,
+  withRunOptions,
 } from '../options.ts';
 import { printResult, tell } from '../output.ts';
 import { exitCodeOf } from '../results/print-run.ts';
@@ -53,7 +50,7 @@ export const examples: Examples = [
 ];
 
 export function define(subcommand: Subcommand, context: CliContext): void {
-  subcommand
+  const base = subcommand
     .description(
       'Run a scenario with different settings and plot the stall. Each combination of settings gets a cluster of its own.',
     )
@@ -61,11 +58,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .argument('[stack]', 'same as --stack')
     .addOption(stackOption)
     .addOption(editionOption)
-    .option('--set <name=a,b,c>', 'a setting and the values to try; repeatable', collect)
-    .addOption(clientOption)
-    .addOption(loadOption)
-    .addOption(repeatOption)
-    .addOption(jobsOption)
+    .option('--set <name=a,b,c>', 'a setting and the values to try; repeatable', collect);
+  withRunOptions(base)
     .addOption(seedOption)
     .addOption(maxStallOption)
     .addOption(keepFailedOption)

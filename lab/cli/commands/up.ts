@@ -1,6 +1,6 @@
 import { up } from '../../run/run.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
-import { editionOption, oneStack, sameStackOption, setOption, stackArgument } from '../options.ts';
+import { oneStack, withStackArgument } from '../options.ts';
 import { healthLines, tell, printResult } from '../output.ts';
 import { prepareHost } from '../labs/ready-host.ts';
 import { labRequest } from '../labs/request.ts';
@@ -22,14 +22,10 @@ export const examples: Examples = [
 ];
 
 export function define(subcommand: Subcommand, context: CliContext): void {
-  subcommand
+  withStackArgument(subcommand)
     .description(
       'Start a cluster. The first start builds it, which takes minutes; later ones restore a snapshot in seconds.',
     )
-    .addArgument(stackArgument)
-    .addOption(sameStackOption)
-    .addOption(editionOption)
-    .addOption(setOption)
     .option('--check', 'check the file with your own stack, and start nothing')
     .option('--fresh', 'build the cluster again instead of restoring its snapshot')
     .action(async (stackName, _options, command) => {

@@ -10,7 +10,7 @@ import { providerCapabilities } from '../../providers/capabilities.ts';
 import type { VagrantProvider, VagrantfileRequest } from '../../providers/vagrantfile/request.ts';
 import { configFile, readConfig } from '../labs/config.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
-import { editionOption, oneStack, sameStackOption, setOption, stackArgument } from '../options.ts';
+import { oneStack, withStackArgument } from '../options.ts';
 import { printResult } from '../output.ts';
 import { checkedName, planRequest, type PlanRequest } from '../labs/request.ts';
 import { standaloneFolder, type StandaloneCluster } from '../../providers/vagrantfile/standalone.ts';
@@ -29,12 +29,8 @@ export const examples: Examples = [
 ];
 
 export function define(subcommand: Subcommand, context: CliContext): void {
-  subcommand
+  withStackArgument(subcommand)
     .description('Write a Vagrantfile for a cluster, for VirtualBox or libvirt.')
-    .addArgument(stackArgument)
-    .addOption(sameStackOption)
-    .addOption(editionOption)
-    .addOption(setOption)
     .option('--box <name>', "Vagrant box (default: from lab.yaml, then one made from Debian's cloud image)")
     .option('--box-version <version>', 'version of the box, e.g. 12.20240905.1 or "~> 12.0"')
     .option('--box-url <url>', 'address from which Vagrant downloads the box')

@@ -14,6 +14,7 @@ import { TwinOptions } from '../../own-cluster/twin-options.ts';
 import { Acceptance } from '../../own-cluster/audit/accept.ts';
 import type { ProviderChoice } from '../../machines/host/candidates.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
+import { MaxStall } from '../../util/strict-schema.ts';
 
 export const configFile = 'lab.yaml';
 
@@ -27,12 +28,7 @@ const Config = z.strictObject({
     .describe(
       'Settings of the stack, see: lab list settings. nfs.version: 4.1 and nfs: { version: 4.1 } mean the same',
     ),
-  maxStall: z
-    .number()
-    .positive()
-    .max(86_400)
-    .optional()
-    .describe('Longest stall in seconds that passes. Default: calculated from the settings'),
+  maxStall: MaxStall.describe('Longest stall in seconds that passes. Default: calculated from the settings'),
   /** Vagrant boxes that replace the default boxes, by platform name. */
   boxes: z.record(z.string(), z.unknown()).optional(),
   image: PackageSource.optional().describe("Where Debian's packages and cloud images come from"),

@@ -3,7 +3,7 @@ import type { z } from 'zod';
 import { UsageError } from '../../util/errors.ts';
 import { complaints } from '../../util/strict-schema.ts';
 import { importOwnModule } from './own-module.ts';
-import { scenarios } from '../registry.ts';
+import { scenarios, stacks } from '../registry.ts';
 
 const exampleHint = 'docs/own-scenarios.md has a complete example';
 
@@ -34,13 +34,13 @@ export async function ownExports(file: string): Promise<Record<string, unknown>>
 
 /**
  * Validates one export of a user's file at run time, because the file was not type-checked.
- * @throws UsageError that lists all problems
+ * @throws UsageError that lists all problems, or if the name is that of something built in
  */
 export function checkedExport(
   file: string,
   kind: 'scenario' | 'stack',
   exported: Readonly<Record<string, unknown>>,
-  schema: z.ZodType,
+  schema: z.ZodType<{ name: string }>,
 ): unknown {
   const value = exported[kind];
   if (value === undefined)
@@ -49,9 +49,12 @@ export function checkedExport(
       kind === 'scenario' && 'stack' in exported ? `to use the stack, add --stack ${file}` : exampleHint,
     );
   const parsed = schema.safeParse(value);
+  if (!parsed.success) throw invalidFile(file, `not a valid ${kind}`, complaints(parsed.error));
+  const { name } = parsed.data;
+  if ((kind === 'stack' ? stacks : scenarios).some((each) => each.name === name))
+    throw new UsageError(`${file}: there is a built-in ${kind} called ${name}`, 'choose another name');
   // The original is returned instead of parsed.data, because its methods may use `this`.
-  if (parsed.success) return value;
-  throw invalidFile(file, `not a valid ${kind}`, complaints(parsed.error));
+  return value;
 }
 
 export function invalidFile(file: string, summary: string, problems: readonly string[]): UsageError {

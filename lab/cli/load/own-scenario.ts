@@ -85,11 +85,6 @@ export async function loadScenario(
 ): Promise<Scenario> {
   exported ??= await ownExports(file);
   const scenario = checkedExport(file, 'scenario', exported, OwnScenario) as Scenario;
-  if (scenarios.some(({ name }) => name === scenario.name))
-    throw new UsageError(
-      `${file}: there is a built-in scenario called ${scenario.name}`,
-      'choose another name',
-    );
   scenarioFiles.set(scenario, { path: file, changedMs: statSync(file).mtimeMs });
   return scenario;
 }

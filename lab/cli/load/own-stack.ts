@@ -8,7 +8,7 @@ import type { OwnStack } from '../../run/lab-folder.ts';
 import type { Setting, Stack } from '../../stack.ts';
 import { rememberFile } from '../../stack/settings-command.ts';
 import { resolveSettings } from '../../stack/settings.ts';
-import { LabError, UsageError, messageOf } from '../../util/errors.ts';
+import { LabError, messageOf } from '../../util/errors.ts';
 import { complaints, oneOf, strictShape } from '../../util/strict-schema.ts';
 import { stackNamed, stacks } from '../registry.ts';
 import { checkedExport, isPath, ownExports, invalidFile } from './own-file.ts';
@@ -116,8 +116,6 @@ export async function stackAt(path: string, context: CliContext): Promise<Stack>
  */
 export async function loadStack(file: string, exported?: Readonly<Record<string, unknown>>): Promise<Stack> {
   const stack = checkedExport(file, 'stack', exported ?? (await ownExports(file)), StackShape) as Stack;
-  if (stacks.some(({ name }) => name === stack.name))
-    throw new UsageError(`${file}: there is a built-in stack called ${stack.name}`, 'choose another name');
   rememberFile(stack.name, file);
   for (const each of stack.editions) {
     const problems = problemsOf(file, stack, each);

@@ -59,7 +59,7 @@ const unitName = z
 export const namedFaults: readonly NamedFault[] = [
   faultOf(
     'halt',
-    'stop the kernel at once (halt -f); the machine stays on',
+    'sync, then stop the kernel (halt -f); the machine stays on',
     'console output; no frame for 3 s',
     {},
     () => halt,
@@ -93,7 +93,7 @@ export const namedFaults: readonly NamedFault[] = [
       },
       (values, place) => flap(nicOf(values, place), { outMs: values.out * 1000, inMs: values.in * 1000 }),
     ),
-    needsCompany: true,
+    endsWithProcess: true,
   },
   faultOf(
     'partition',
@@ -238,7 +238,7 @@ export const namedFaults: readonly NamedFault[] = [
   ),
   faultOf(
     'fence-device',
-    'make the fence device fail or respond slowly when this node uses it',
+    'make the fence device fail when this node uses it; with act or answer, it is only slow',
     'the fence agent reports it',
     {
       act: amount(0.1, 3600).optional().describe('seconds until it cuts the power'),

@@ -15,7 +15,7 @@ export interface NamedFault {
   /** Names of the options, with a description. */
   readonly options: Readonly<Record<string, string>>;
   /** True if the `lab` process must keep running to switch the fault on and off. Such a fault ends when the command exits. */
-  readonly needsCompany?: true;
+  readonly endsWithProcess?: true;
   /** @throws UsageError for an unknown option or a wrong value */
   readonly make: (given: Readonly<Record<string, string>>, site: FaultSite, limits: FaultTimeLimits) => Fault;
 }

@@ -7,7 +7,7 @@ import { addTap, type Segment, type Tap } from './port.ts';
 /** A pcap file that is being written. */
 export interface Capture {
   readonly file: string;
-  /** Flushes and closes the file. @throws HostError when it could not be written; calling it again does nothing */
+  /** Flushes and closes the file. @throws HostError when it could not be written */
   stop(): Promise<{ file: string; frames: number; missed: number }>;
 }
 

@@ -5,7 +5,7 @@ import { lineSplitter } from '../../util/line-splitter.ts';
 import type { NetworkEvent } from './network-event.ts';
 import { startCapture, type Capture } from './capture.ts';
 import type { FabricConfig } from './config.ts';
-import type { FenceRoom } from './fence-channel.ts';
+import type { FenceQueue } from './fence-channel.ts';
 import { frameWatch } from './frame-watch.ts';
 import { watchPace } from './pace.ts';
 import { maxMessageLength, parseRequest, type Message, type Request } from './protocol.ts';
@@ -23,7 +23,7 @@ const maxReplyBytes = 8 * 1024 * 1024;
 /** The state that all control clients of a fabric share. */
 export interface ControlRoom {
   readonly fabric: Switch;
-  readonly fencing: FenceRoom;
+  readonly fencing: FenceQueue;
   readonly config: FabricConfig;
   readonly captures: Map<string, Capture>;
   /** The number in the id of the newest capture, e.g. 3 for `c3`. */

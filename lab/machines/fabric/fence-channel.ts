@@ -15,12 +15,12 @@ export type PressPower = (
 type FenceNetworkEvent = Extract<NetworkEvent, { kind: 'fencing' }>;
 
 /** Serves the fencing requests of a lab's servers. */
-export interface FenceRoom {
+export interface FenceQueue {
   /** Serves the channel of a server until it is closed. Each server has its own channel, so the channel identifies the sender (`asker`). */
   serve(asker: string, socket: Duplex): void;
   /** Returns the last fencing of each server. */
   fencings(): Fencing[];
-  /** Reports each fencing request and its outcome. Returns a function that stops the reports. */
+  /** Reports each request that is served, and its outcome. Returns a function that stops the reports. */
   watch(report: (networkEvent: FenceNetworkEvent) => void): () => void;
 }
 
@@ -31,11 +31,11 @@ const maxWaiting = 8;
  * Requests are served one after the other. A waiting request is dropped if its sender has been powered off or has disconnected
  * meanwhile. So if two servers fence each other, one of them survives.
  */
-export function createFenceRoom(
+export function createFenceQueue(
   servers: readonly string[],
   log: (line: string) => void,
   press: PressPower,
-): FenceRoom {
+): FenceQueue {
   const last = new Map<string, Fencing>();
   const watchers = new Set<(networkEvent: FenceNetworkEvent) => void>();
   let turn = Promise.resolve();

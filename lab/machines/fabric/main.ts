@@ -7,7 +7,7 @@ import { createCommandRelay } from '../commands/relay.ts';
 import { HostError, UsageError, messageOf } from '../../util/errors.ts';
 import { clockFile, logFile, pidFile, readFabricConfig, socketsOf, type FabricConfig } from './config.ts';
 import { serveControl, type ControlRoom } from './control.ts';
-import { createFenceRoom } from './fence-channel.ts';
+import { createFenceQueue } from './fence-channel.ts';
 import { identify, identityText, runningFabric } from './identity.ts';
 import { attachPort, listen } from './listen.ts';
 import { pressPower } from './power-switch.ts';
@@ -33,7 +33,7 @@ async function main(configPath: string | undefined): Promise<void> {
   const time = config.gates === undefined ? undefined : startVirtualTime(config, config.gates, log);
   const fabric = createSwitch(config, log, time === undefined ? Math.random : repeatable());
   const monitors = new Map(config.powerSwitch.map(({ node, monitor }) => [node, join(directory, monitor)]));
-  const fencing = createFenceRoom([...monitors.keys()], log, (node, action) =>
+  const fencing = createFenceQueue([...monitors.keys()], log, (node, action) =>
     (time?.pressPower ?? pressPower)(monitors.get(node) ?? '', node, action),
   );
   const room: ControlRoom = { fabric, fencing, config, captures: new Map(), lastCapture: 0, time };

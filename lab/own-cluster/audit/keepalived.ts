@@ -19,7 +19,9 @@ export const weightWithoutPreemption: Rule = ({ keepalived }) =>
   (keepalived?.instances ?? [])
     .filter(({ options }) => optionOf(options, 'nopreempt') && valueOf(options, 'state') !== 'MASTER')
     .flatMap(({ options }) => weightedChecks(keepalived, options))
-    .filter(({ text }) => !/(?:stop|kill).*keepalived|keepalived +stop/.test(text))
+    .filter(
+      ({ text }) => !/^[^#\n]*(?:(?:stop|kill(?!\w* +-0\b))[^#\n]*keepalived|keepalived +stop)/m.test(text),
+    )
     .map(({ name, isMissing, at }) =>
       finding('no-takeover', isMissing ? 'warning' : 'serious', at, {
         message: `The check ${name} has a weight, so it only changes the priority, and nopreempt ignores that.`,

@@ -85,7 +85,7 @@ export const ignoredFile: Rule = ({ haCf, haresources, cib, drbd, sources }) => 
       finding('ignored-file', cib === undefined ? 'serious' : 'warning', at, {
         message: `haresources is ignored, because Pacemaker manages the resources (${why ?? ''}).`,
         consequence: 'Nothing in this file is started.',
-        remedy: 'Move its resources to Pacemaker and delete it, or turn crm off in ha.cf.',
+        remedy: `Move its resources to Pacemaker and delete it${crm === undefined ? '' : ', or turn crm off in ha.cf'}.`,
       }),
     ),
     ...sources

@@ -26,22 +26,26 @@ export const twoPrimaries: Rule = (configuration) =>
     if (allowed === undefined || !isOn(allowed.value)) return [];
     const name = configuration.drbd?.resources[n]?.name;
     const needs = storageNeedsOf(configuration);
-    const under = (each: Resource): Resource[] => (needs.get(each) ?? []).flatMap(({ anyOf }) => anyOf);
+    const needsOf = (each: Resource): Resource[] => (needs.get(each) ?? []).flatMap(({ anyOf }) => anyOf);
     const isOnThisResource = (mount: Resource): boolean => {
       if (minorOf(configuration, deviceOf(mount)) !== undefined)
         return name === undefined || replicatedName(configuration, deviceOf(mount)) === name;
-      const below = under(mount).flatMap((one) => (kindOf(one) === 'volumes' ? [one, ...under(one)] : one));
-      return below.some(({ params }) => valueOf(params, 'drbd_resource') === name);
+      const layers = needsOf(mount).flatMap((one) =>
+        kindOf(one) === 'volumes' ? [one, ...needsOf(one)] : one,
+      );
+      return layers.some(({ params }) => valueOf(params, 'drbd_resource') === name);
     };
     const mounts = resourcesOf(configuration, 'filesystem').filter(isOnThisResource);
-    const single = mounts.find(({ params }) => !clusterFileSystems.includes(valueOf(params, 'fstype') ?? ''));
-    if (single === undefined && mounts.length > 0) return [];
-    return finding('two-primaries', single === undefined ? 'warning' : 'serious', allowed.at, {
+    const exclusive = mounts.find(
+      ({ params }) => !clusterFileSystems.includes(valueOf(params, 'fstype') ?? ''),
+    );
+    if (exclusive === undefined && mounts.length > 0) return [];
+    return finding('two-primaries', exclusive === undefined ? 'warning' : 'serious', allowed.at, {
       message:
-        single === undefined
+        exclusive === undefined
           ? 'DRBD allows two primaries, and these files do not say what is on the device.'
-          : `DRBD allows two primaries, but only one machine may mount ${valueOf(single.params, 'fstype') ?? 'its file system'} (${placeText(single.at)}).`,
-      consequence: `DRBD no longer prevents a mount on both servers, which destroys ${single === undefined ? 'a file system unless it is made for that' : 'ext4 or XFS'}.`,
+          : `DRBD allows two primaries, but only one machine may mount ${valueOf(exclusive.params, 'fstype') ?? 'its file system'} (${placeText(exclusive.at)}).`,
+      consequence: `DRBD no longer prevents a mount on both servers, which destroys ${exclusive === undefined ? 'a file system unless it is made for that' : 'ext4 or XFS'}.`,
       remedy:
         "Remove allow-two-primaries and 'become-primary-on both', unless you use GFS2, OCFS2 or live migration.",
     });
@@ -74,7 +78,7 @@ export function neverPromoted(configuration: Configuration): AuditFinding[] {
         message: `Nothing promotes ${deviceOf(each) ?? ''} before ${each.id} uses it.`,
         consequence: 'Unless DRBD has version 9, which promotes itself, the start fails.',
         remedy:
-          'Let the cluster manager promote DRBD, or add /proc/drbd to these files if it shows version 9.',
+          'Let the cluster manager promote DRBD. If you run DRBD 9, copy /proc/drbd into the audited folder.',
       }),
     ),
   ];

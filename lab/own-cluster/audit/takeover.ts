@@ -254,13 +254,16 @@ export const unwatched: Rule = (configuration) => {
   return [
     ...services
       .filter((each) => monitorsOf(each).length === 0)
-      .map(({ id, at }) =>
+      .map(({ id, at, operations }) =>
         finding('unwatched', 'warning', at, {
           message: `${id} has no monitor.`,
           consequence,
           remedy: 'Add: op monitor interval=20s.',
           about: [id],
           set: [`${id}.monitor.interval=20s`],
+          ...(operations.some(
+            (each) => valueOf(each, 'name') === 'monitor' && isOff(valueOf(each, 'enabled')),
+          ) && { message: `The monitor of ${id} is disabled.`, remedy: 'Remove enabled=false.', set: [] }),
         }),
       ),
     ...resourcesOf(configuration, 'drbd')

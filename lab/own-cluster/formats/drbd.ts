@@ -130,6 +130,7 @@ async function askDrbdadm(lines: readonly Line[], tools: Tools): Promise<Record<
     const text = error
       .replaceAll(/\/tmp\/drbd\.conf:\d+:?|.*(?:__DRBD_NODE__|PRETENDING).*/g, '')
       .replaceAll(/\s+/g, ' ')
+      // drbdadm lists every keyword that it expected.
       .replace(/'[^']{100,}'/, 'an option')
       .trim();
     return { config, refusal: { text, at: lines[number - 1]?.at ?? { file: '', line: 1 } } };

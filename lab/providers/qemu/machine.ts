@@ -70,7 +70,7 @@ export async function continueLoaded(qmp: Qmp): Promise<void> {
 
 const Migration = z.looseObject({ status: z.string().optional(), 'error-desc': z.string().optional() });
 
-/** Writes memory and device state of a stopped machine to its `outgoing` file. The process can only be ended afterwards. */
+/** Writes memory and device state of a stopped machine to its `outgoing` file. The machine cannot resume afterwards. */
 export async function saveState(qmp: Qmp, name: string): Promise<void> {
   await qmp.command('migrate-set-parameters', { 'max-bandwidth': 1e12 });
   await qmp.command('migrate', { uri: savedState.saveTo });

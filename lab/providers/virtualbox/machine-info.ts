@@ -97,10 +97,7 @@ function snapshotsOf(values: ReadonlyMap<string, string>): SnapshotInfo[] {
 
 export type SettledState = 'running' | 'paused' | 'off' | 'saved';
 
-/**
- * VirtualBox's names of lasting states (machineStateToName in VBoxManageInfo.cpp), including those during an operation. All
- * other states are transitional.
- */
+/** What VirtualBox's states (machineStateToName in VBoxManageInfo.cpp) count as. States such as `starting` are left out. */
 const settled: ReadonlyMap<string, SettledState> = new Map([
   ['running', 'running'],
   ['livesnapshotting', 'running'],

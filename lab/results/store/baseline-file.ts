@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { Baseline } from '../baseline.ts';
-import { HostError, messageOf } from '../../util/errors.ts';
+import { HostError, messageOf, hostFailure } from '../../util/errors.ts';
 import { withIndexLock } from './open-store.ts';
 import { readIfExists, replaceFile } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
@@ -40,11 +40,8 @@ export async function changeBaseline(
     try {
       await replaceFile(file, `${JSON.stringify(changed, null, 2)}\n`);
     } catch (error) {
-      throw new HostError(
-        `cannot write ${file}: ${messageOf(error)}`,
-        'free some disk space and try again; nothing has changed',
-        error,
-      );
+      const hint = 'free some disk space and try again; nothing has changed';
+      throw hostFailure(`cannot write ${file}`, error, hint);
     }
     return changed;
   });

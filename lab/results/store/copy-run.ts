@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdir, open, readFile, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { HostError, UsageError, messageOf } from '../../util/errors.ts';
+import { UsageError, hostFailure } from '../../util/errors.ts';
 import { renameWhenFree, ifExists } from '../../util/files.ts';
 import { recordFile, samplesFile } from './record-files.ts';
 import { keepingPrefix, summaryFile } from './run-folder.ts';
@@ -68,11 +68,9 @@ export async function copyRun(
     await renameWhenFree(tempFolder, join(into, run));
   } catch (error) {
     await rm(tempFolder, { recursive: true, force: true }).catch(() => undefined);
-    throw new HostError(
-      `cannot copy run ${run} to ${into}: ${messageOf(error)}`,
-      'run the same command again when the problem is solved; runs that are already copied are skipped',
-      error,
-    );
+    const hint =
+      'run the same command again when the problem is solved; runs that are already copied are skipped';
+    throw hostFailure(`cannot copy run ${run} to ${into}`, error, hint);
   }
 }
 

@@ -2,7 +2,7 @@ import { open, rename, truncate, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { z } from 'zod';
-import { HostError, messageOf } from '../../util/errors.ts';
+import { hostFailure } from '../../util/errors.ts';
 import { RunSummary } from '../run-summary.ts';
 import { readIfExists, replaceFile } from '../../util/files.ts';
 import { validJson } from '../../util/strict-schema.ts';
@@ -30,7 +30,7 @@ export function summaryFrom({ sequence: _sequence, ...summary }: IndexEntry): Ru
 export async function readIndex(folder: string): Promise<IndexText> {
   const file = join(folder, indexFile);
   const text = await readIfExists(file).catch((error: unknown) => {
-    throw new HostError(`cannot read the index ${file}: ${messageOf(error)}`, undefined, error);
+    throw hostFailure(`cannot read the index ${file}`, error);
   });
   if (text === undefined) return { entries: new Map(), damaged: true };
   const lines = text.split('\n');

@@ -64,9 +64,8 @@ export async function mergeFolders(into: string, folders: readonly string[]): Pr
   // The target's own runs must come first, even if its index has to be rebuilt.
   await store.read();
   for (const night of allNights) await keepNight(into, night);
-  const merged: Merged = { copied: [], present: [], joined, nights, setAside: [] };
-  for (const { folder, setAside } of sources)
-    merged.setAside.push(...setAside.map((each) => ({ ...each, folder })));
+  const setAside = sources.flatMap(({ folder, setAside: own }) => own.map((each) => ({ ...each, folder })));
+  const merged: Merged = { copied: [], present: [], joined, nights, setAside };
   for (const [i, { id, from, files, summary, present }] of inOrderOfNights(runs, allNights).entries()) {
     if (!present) {
       const entry = summary && { sequence: i + 1, ...summary, night: nightOf.get(id) ?? summary.night };
@@ -186,15 +185,9 @@ async function distinctRuns(into: string, sources: readonly Source[]): Promise<R
 function inOrderOfNights(runs: readonly Run[], nights: readonly Night[]): Run[] {
   const byId = new Map(runs.map((run) => [run.id, run]));
   const attemptsOf = new Map(nights.flatMap(({ attempts }) => attempts.map(({ run }) => [run, attempts])));
-  const ordered = new Set<Run>();
-  for (const run of runs) {
-    for (const attempt of attemptsOf.get(run.id) ?? []) {
-      const sibling = byId.get(attempt.run);
-      if (sibling !== undefined) ordered.add(sibling);
-    }
-    ordered.add(run);
-  }
-  return [...ordered];
+  const siblingsOf = ({ id }: Run): Run[] =>
+    (attemptsOf.get(id) ?? []).flatMap(({ run }) => byId.get(run) ?? []);
+  return [...new Set(runs.flatMap((run) => [...siblingsOf(run), run]))];
 }
 
 /** Updates the night of each run in the index. */

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { didYouMean } from '../../util/did-you-mean.ts';
-import { HostError, UsageError, inQuotes, messageOf } from '../../util/errors.ts';
+import { UsageError, inQuotes, hostFailure } from '../../util/errors.ts';
 import { Night } from '../night.ts';
 import { reasonOf } from '../../util/strict-schema.ts';
 import { replaceFile, foldersIn } from '../../util/files.ts';
@@ -21,11 +21,9 @@ export async function keepNight(folder: string, night: Night): Promise<void> {
     await makeFolder(directory);
     await replaceFile(join(directory, nightFile), `${JSON.stringify(night, null, 2)}\n`);
   } catch (error) {
-    throw new HostError(
-      `cannot write ${join(directory, nightFile)}: ${messageOf(error)}`,
-      "free some disk space, then continue with 'lab nightly --resume'; all finished runs are saved",
-      error,
-    );
+    const hint =
+      "free some disk space, then continue with 'lab nightly --resume'; all finished runs are saved";
+    throw hostFailure(`cannot write ${join(directory, nightFile)}`, error, hint);
   }
 }
 

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
+import { access, constants, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
-import { HostError, messageOf, explainSystemError } from '../../util/errors.ts';
+import { HostError, messageOf, explainSystemError, hostFailure } from '../../util/errors.ts';
 import { holdLock } from '../../util/file-lock.ts';
 import type { RunRecord } from '../record.ts';
 import type { RunExtras, Store, StoreContents } from '../store.ts';
@@ -8,14 +9,16 @@ import { summaryOf } from '../summarise.ts';
 import { appendToIndex, readIndex, summaryFrom, writeIndex } from './index-file.ts';
 import { linkLatest } from './latest-link.ts';
 import { pruneRuns } from './prune.ts';
-import { makeReady } from './ready.ts';
 import { readRecordFile, recordFile } from './record-files.ts';
-import { reconcile, type Looks, type Reconciled } from './reconcile.ts';
+import { reconcile, type Inspections, type Reconciled } from './reconcile.ts';
 import { writeBesideRecord, writeRun } from './run-folder.ts';
+import { makeFolder } from '../../util/make-folder.ts';
 
 const lockFile = 'index.lock';
 /** Longer than it takes to restore a large index. */
 const lockWaitMs = 60_000;
+/** Enough for the records and logs of a few runs. */
+const leastFreeBytes = 64 * 1024 * 1024;
 
 /** Opens a results folder, which does not have to exist. Keeps no file open. */
 export function openStore(folder: string): Store {
@@ -54,22 +57,22 @@ export async function withIndexLock<T>(folder: string, purpose: string, work: ()
 /** Reads the index and adds runs that it lacks. */
 async function read(folder: string): Promise<StoreContents> {
   const { entries, damaged } = await readIndex(folder);
-  const inspected: Looks = new Map();
-  const found = await reconcile(folder, entries, { trusted: true, looks: inspected });
+  const inspected: Inspections = new Map();
+  const found = await reconcile(folder, entries, { trusted: true, inspections: inspected });
   const stale = found.fresh.length > 0 || (damaged && found.entries.length > 0);
-  return stale ? await bringUpToDate(folder, { trusted: true, looks: inspected }) : contentsOf(found);
+  return stale ? await bringUpToDate(folder, { trusted: true, inspections: inspected }) : contentsOf(found);
 }
 
 /** Reads every folder again. The order of the runs is preserved. */
 async function rebuild(folder: string): Promise<StoreContents> {
   if (!existsSync(folder)) return { runs: [], setAside: [], notes: [] };
-  return await bringUpToDate(folder, { trusted: false, looks: new Map() });
+  return await bringUpToDate(folder, { trusted: false, inspections: new Map() });
 }
 
 /** Updates the index. If it cannot be written or locked, the runs are still returned, with a note. */
 async function bringUpToDate(
   folder: string,
-  options: { trusted: boolean; looks: Looks },
+  options: { trusted: boolean; inspections: Inspections },
 ): Promise<StoreContents> {
   try {
     return await withIndexLock(folder, 'bringing the index up to date', async () => {
@@ -127,4 +130,23 @@ async function add(folder: string, record: RunRecord, night: string | null): Pro
     await writeBesideRecord(folder, entry);
     if (found === undefined || found.night !== night) await appendToIndex(folder, [entry]);
   });
+}
+
+/** Creates the results folder if necessary. @throws HostError if runs could not be saved there */
+export async function makeReady(folder: string, leastBytes = leastFreeBytes): Promise<void> {
+  let freeBytes: number;
+  try {
+    await makeFolder(folder);
+    await access(folder, constants.W_OK);
+    const { bavail, bsize } = await statfs(folder);
+    freeBytes = bavail * bsize;
+  } catch (error) {
+    throw hostFailure(`cannot save runs in ${folder}`, error, 'name another directory with --out');
+  }
+  if (freeBytes >= leastBytes) return;
+  const mib = (bytes: number): string => `${(bytes / 1_048_576).toFixed(0)} MiB`;
+  throw new HostError(
+    `cannot save runs in ${folder}: only ${mib(freeBytes)} are free; lab needs ${mib(leastBytes)}`,
+    "delete old runs with 'lab prune', or name another directory with --out",
+  );
 }

@@ -1,6 +1,6 @@
 import { readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { HostError, messageOf } from '../../util/errors.ts';
+import { hostFailure } from '../../util/errors.ts';
 import type { Pruning, Retention } from '../store.ts';
 import { readIndex, summaryFrom, writeIndex } from './index-file.ts';
 import { linkLatest } from './latest-link.ts';
@@ -32,7 +32,10 @@ export async function pruneRuns(
   const sized = await Promise.all(
     chosen.remove.map(async (each) => ({ ...each, bytes: await sizeOf(join(folder, each.run)) })),
   );
-  const emptied = emptiedNights(nightsByRun, toDelete, new Set(runs.map(({ id }) => id)));
+  const staying = entries.filter(({ id }) => !toDelete.has(id));
+  // A night goes with its last run. A night without any run stays, because its runs may be in another folder.
+  const emptied = new Set(chosen.remove.map(({ run }) => nightsByRun.get(run)));
+  for (const { id } of staying) emptied.delete(nightsByRun.get(id));
   const pruning: Pruning = {
     remove: sized,
     protected: chosen.protected,
@@ -45,7 +48,6 @@ export async function pruneRuns(
   for (const { run } of sized) await removeAtomically(folder, folder, run);
   for (const night of pruning.nights) await removeAtomically(folder, join(folder, 'nights'), night);
   for (const name of pruning.leftovers) await rm(join(folder, name), { recursive: true, force: true });
-  const staying = entries.filter(({ id }) => !toDelete.has(id));
   await writeIndex(folder, staying);
   if (toDelete.size > 0) await linkLatest(folder, staying.at(-1)?.id);
   return pruning;
@@ -66,26 +68,9 @@ async function acceptedRuns(folder: string, runs: ReadonlySet<string>): Promise<
     });
     return named;
   } catch (error) {
-    throw new HostError(
-      `cannot read the accepted runs from ${file}: ${messageOf(error)}`,
-      'nothing was deleted; repair the file, or move it away',
-      error,
-    );
+    const hint = 'nothing was deleted; repair the file, or move it away';
+    throw hostFailure(`cannot read the accepted runs from ${file}`, error, hint);
   }
-}
-
-/** Nights that lose their last run. A night without any run stays, because its runs may be in another folder. */
-function emptiedNights(
-  nightOf: ReadonlyMap<string, string>,
-  toDelete: ReadonlySet<string>,
-  present: ReadonlySet<string>,
-): ReadonlySet<string> {
-  const losing = new Set<string>();
-  const staying = new Set<string>();
-  for (const [run, night] of nightOf)
-    if (toDelete.has(run)) losing.add(night);
-    else if (present.has(run)) staying.add(night);
-  return new Set([...losing].filter((night) => !staying.has(night)));
 }
 
 async function leftovers(folder: string, now: Date): Promise<string[]> {
@@ -108,7 +93,7 @@ async function removeAtomically(folder: string, parent: string, name: string): P
     await ifExists(rename(join(parent, name), tempName));
     await rm(tempName, { recursive: true, force: true });
   } catch (error) {
-    throw new HostError(`cannot delete ${join(parent, name)}: ${messageOf(error)}`, undefined, error);
+    throw hostFailure(`cannot delete ${join(parent, name)}`, error);
   }
 }
 

@@ -27,12 +27,12 @@ export interface Reconciled {
 interface Found {
   summary: RunSummary;
   /** The sequence in summary.json. */
-  own: number | undefined;
+  storedSequence: number | undefined;
   hasValidFile: boolean;
 }
 
 /** A cache of what each run folder contained: a run, the reason why its record cannot be read, or undefined if it has no record. */
-export type Looks = Map<string, Found | string | undefined>;
+export type Inspections = Map<string, Found | string | undefined>;
 
 /**
  * Compares the index with the folders of runs. Runs that the index lacks are added at the end: first those without a sequence in
@@ -40,12 +40,16 @@ export type Looks = Map<string, Found | string | undefined>;
  * @param known entries of the index, by run
  * @param trusted if true, skip the folders of runs that the index has
  * @param except a run to ignore
- * @param looks results of an earlier call, which are used again
+ * @param inspections results of an earlier call, which are used again
  */
 export async function reconcile(
   folder: string,
   known: ReadonlyMap<string, IndexEntry>,
-  { trusted, except, looks = new Map() }: { trusted: boolean; except?: string; looks?: Looks },
+  {
+    trusted,
+    except,
+    inspections = new Map(),
+  }: { trusted: boolean; except?: string; inspections?: Inspections },
 ): Promise<Reconciled> {
   const entries: IndexEntry[] = [];
   const needSummaryFile: IndexEntry[] = [];
@@ -61,31 +65,33 @@ export async function reconcile(
       entries.push(entry);
       continue;
     }
-    if (!looks.has(run)) {
+    if (!inspections.has(run)) {
       if (++inspectedCount % foldersPerTurn === 0) await setImmediate();
       const night = async (): Promise<string | null> =>
         (nights ??= await nightsOfRuns(folder)).get(run) ?? entry?.night ?? null;
-      looks.set(run, await inspectFolder(folder, run, night));
+      inspections.set(run, await inspectFolder(folder, run, night));
     }
-    const found = looks.get(run);
+    const found = inspections.get(run);
     if (found === undefined) continue;
     if (typeof found === 'string') setAside.push({ run, problem: found });
     else if (entry === undefined) unknown.push(found);
     else {
-      const now = { ...found.summary, sequence: entry.sequence };
-      entries.push(now);
-      if (!found.hasValidFile || found.own !== entry.sequence) needSummaryFile.push(now);
+      const updated = { ...found.summary, sequence: entry.sequence };
+      entries.push(updated);
+      if (!found.hasValidFile || found.storedSequence !== entry.sequence) needSummaryFile.push(updated);
     }
   }
   entries.sort((a, b) => a.sequence - b.sequence);
-  unknown.sort((a, b) => (a.own ?? 0) - (b.own ?? 0) || (a.summary.id < b.summary.id ? -1 : 1));
+  unknown.sort(
+    (a, b) => (a.storedSequence ?? 0) - (b.storedSequence ?? 0) || (a.summary.id < b.summary.id ? -1 : 1),
+  );
   let last = entries.at(-1)?.sequence ?? 0;
-  for (const { summary, own, hasValidFile } of unknown) {
-    last = Math.max(last + 1, own ?? 0);
+  for (const { summary, storedSequence, hasValidFile } of unknown) {
+    last = Math.max(last + 1, storedSequence ?? 0);
     const entry = { sequence: last, ...summary };
     entries.push(entry);
     fresh.push(entry);
-    if (!hasValidFile || own !== last) needSummaryFile.push(entry);
+    if (!hasValidFile || storedSequence !== last) needSummaryFile.push(entry);
   }
   return { entries, needSummaryFile, fresh, setAside };
 }
@@ -97,13 +103,13 @@ async function inspectFolder(
 ): Promise<Found | string | undefined> {
   const bytes = recordBytes(folder, run);
   if (bytes === undefined) return undefined;
-  const { sequence: own, summary } = readBesideRecord(folder, run, bytes);
-  if (summary !== undefined) return { summary, own, hasValidFile: true };
+  const { sequence: storedSequence, summary } = readBesideRecord(folder, run, bytes);
+  if (summary !== undefined) return { summary, storedSequence, hasValidFile: true };
   try {
     const record = await readRecordFile(join(folder, run, recordFile));
     if (record.id !== run)
       return `it contains the record of ${record.id}, which does not match the name of the folder`;
-    return { summary: summaryOf(record, await nightOf()), own, hasValidFile: false };
+    return { summary: summaryOf(record, await nightOf()), storedSequence, hasValidFile: false };
   } catch (error) {
     return messageOf(error).split('\n')[0] ?? '';
   }

@@ -27,7 +27,8 @@ export function chooseRuns(
 ): Chosen {
   const chosen: Chosen = { remove: [], protected: [] };
   if (olderThanDays === undefined && keep === undefined) return chosen;
-  const recent = newestNights(runs, nightOf, keepNights);
+  const nightsNewestFirst = new Set(runs.toReversed().flatMap(({ id }) => nightOf.get(id) ?? []));
+  const recent = new Set([...nightsNewestFirst].slice(0, keepNights));
   let newestMs = -Infinity;
   for (const [i, { id, startedAt }] of runs.entries()) {
     const startedMs = Date.parse(startedAt);
@@ -50,17 +51,4 @@ export function chooseRuns(
     else chosen.remove.push({ run: id, why: reasons.join(', ') });
   }
   return chosen;
-}
-
-function newestNights(
-  runs: readonly RunSummary[],
-  nightOf: ReadonlyMap<string, string>,
-  count: number,
-): ReadonlySet<string> {
-  const nights = new Set<string>();
-  for (const { id } of [...runs].reverse()) {
-    const night = nightOf.get(id);
-    if (nights.size < count && night !== undefined) nights.add(night);
-  }
-  return nights;
 }

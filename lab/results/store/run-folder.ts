@@ -2,7 +2,7 @@ import { statSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
-import { HostError, messageOf } from '../../util/errors.ts';
+import { hostFailure } from '../../util/errors.ts';
 import { worstOf, type RunRecord } from '../record.ts';
 import { RunSummary } from '../run-summary.ts';
 import type { IndexEntry } from './index-file.ts';
@@ -54,11 +54,8 @@ export async function writeRun(
     return directory;
   } catch (error) {
     if (made) await rm(tempFolder, { recursive: true, force: true }).catch(() => undefined);
-    throw new HostError(
-      `cannot save run ${record.id} (${resultOf(record)}) in ${folder}: ${messageOf(error)}`,
-      'free some disk space, or name another directory with --out',
-      error,
-    );
+    const hint = 'free some disk space, or name another directory with --out';
+    throw hostFailure(`cannot save run ${record.id} (${resultOf(record)}) in ${folder}`, error, hint);
   }
 }
 

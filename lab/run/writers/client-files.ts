@@ -31,8 +31,9 @@ export async function readClientFiles(settings: Settings, cwd: string): Promise<
     if (found.isDirectory())
       for (const name of (await readdir(from).catch(refuse)).sort())
         await read(join(from, name), `${path}/${name}`);
-    else if (!found.isFile() || files.some((each) => each.path === path))
-      throw new UsageError(`client.files: ${inQuotes(from)} is no file, or another one has its name`);
+    else if (!found.isFile()) throw new UsageError(`client.files: ${inQuotes(from)} is not a regular file`);
+    else if (files.some((each) => each.path === path))
+      throw new UsageError(`client.files: two files would be copied to ${inQuotes(path)}`, 'rename one');
     else files.push({ path, content: runnable(path, await readFile(from).catch(refuse)) });
   };
   for (const given of settings['client.files']?.toString().split(',') ?? [])

@@ -107,7 +107,7 @@ function outcomeOf(facts: LockFacts, stolen: LockTry | undefined): Pick<NfsLock,
   if (lastTry === null) return unknown(`${contender} had no answer to its last try`);
   if (lastTry.result !== 'refused')
     return unknown(`the last try of ${contender} ended with ${lastTry.result}`);
-  if (released === null) return unknown(`${holder} did not answer when it was to give it back`);
+  if (released === null) return unknown(`${holder} did not answer the request to release it`);
   if (released.error !== null)
     return { outcome: 'lost', reason: `${holder} could not give it back: ${released.error}` };
   if (tryAfterRelease?.result !== 'granted')

@@ -118,6 +118,7 @@ export async function startWriterProgram(
     get ended() {
       return ended && !mayEnd;
     },
+    // `leave` announces a fault on the client. An exit of the program is then expected, and is reported as `away`, not `ended`.
     get away() {
       return ended && mayEnd;
     },

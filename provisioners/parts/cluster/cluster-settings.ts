@@ -38,6 +38,10 @@ export function resyncRateSetting(mibPerSecond: number): Setting {
   };
 }
 
+export function drbdSettings(defaults: { periodMib: number; resyncMib: number }, sizeNote = ''): Setting[] {
+  return [protocolSetting, sizeSetting(defaults.periodMib, sizeNote), resyncRateSetting(defaults.resyncMib)];
+}
+
 export const writeIntervalSetting: Setting = {
   name: 'probe.intervalMs',
   description: 'Time between two writes of each client during a scenario.',

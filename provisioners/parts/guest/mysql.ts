@@ -40,9 +40,7 @@ export function mysqlSteps(nodes: readonly string[], options: MysqlOptions): Pla
 export const mysqlQuery =
   "mysql -N -B -e 'select @@global.tx_isolation, @@global.bind_address'; ss -H -l -t -n 'sport = :3306'";
 
-export interface MysqlState {
-  isolation: string;
-  bindAddress: string;
+export interface MysqlState extends MysqlOptions {
   /** The addresses on which the server listens, without the port number. */
   listens: readonly string[];
 }

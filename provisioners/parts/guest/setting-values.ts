@@ -21,6 +21,11 @@ export function wholeSecondsBetween(min: number, max: number): z.ZodType<number>
   return quantity(rule, min, max, { '': 1, s: 1 }).refine(Number.isInteger, rule);
 }
 
+/** The unit, defaults and schema of a setting in whole seconds. */
+export function wholeSeconds(defaults: Setting['defaults'], { min, max }: { min: number; max: number }) {
+  return { unit: 's', defaults, schema: wholeSecondsBetween(min, max) } as const;
+}
+
 export function millisecondsBetween(min: number, max: number): z.ZodType<number> {
   const rule = `whole milliseconds from ${min} to ${max}`;
   return quantity(rule, min, max, { '': 1, ms: 1, s: 1000 }).refine(Number.isInteger, rule);
@@ -51,12 +56,11 @@ export function mebibytesBetween(min: number, max: number): z.ZodType<number> {
   return quantity(rule, min, max, { '': 1, M: 1, MiB: 1, G: 1024, GiB: 1024 }).refine(Number.isInteger, rule);
 }
 
-/** Accepts one of these words. Numbers are compared as text, because YAML reads 4.1 as a number. */
+/** Accepts one of these words. A number matches by its value, because YAML reads 4.0 as the number 4. */
 export function oneOf(...words: readonly string[]): z.ZodType<string> {
-  return schemaOf(`one of ${words.join(', ')}`, (value) => {
-    const text = typeof value === 'number' ? String(value) : value;
-    return words.find((word) => word === text);
-  });
+  return schemaOf(`one of ${words.join(', ')}`, (value) =>
+    words.find((word) => word === value || Number(word) === value),
+  );
 }
 
 export const flag = schemaOf('on or off', (value) => {

@@ -102,3 +102,6 @@ export function seeEachOther(): PlanStep[] {
     ),
   );
 }
+
+/** Starts heartbeat, and waits until the servers see each other. */
+export const formCluster = (): PlanStep[] => [...startClusterSteps(servers), ...seeEachOther()];

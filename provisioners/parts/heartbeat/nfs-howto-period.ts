@@ -29,6 +29,11 @@ export function nfsSteps(servers: readonly string[], network: string): PlanStep[
   ];
 }
 
+/** Installs the sources of DRBD, builds the module on the same servers, and writes drbd.conf. */
+export function drbdInstallSection(articleSection: string, sources: PlanStep, conf: PlanStep): PlanSection {
+  return { title: 'Installing DRBD', articleSection, steps: [sources, buildModuleStep(sources.nodes), conf] };
+}
+
 export function buildModuleStep(servers: readonly string[]): PlanStep {
   return run(servers, 'Build the module', [
     'cd /usr/src/',

@@ -79,3 +79,8 @@ export function dopdSteps(servers: readonly string[], settings: Settings): PlanS
   );
   return [run(servers, 'Let heartbeat mark a replica as outdated', commands)];
 }
+
+/** DRBD on the crossover cable, started by its init script. */
+export function drbdOverCable(settings: Settings): DrbdOptions {
+  return { network: 'crossover', init: {}, ...dopdFencing(settings) };
+}

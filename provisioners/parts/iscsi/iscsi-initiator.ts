@@ -7,7 +7,7 @@ import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Clients } from '../../model/cluster-model.ts';
 import { clientKernelLog } from '../cluster/clients.ts';
 import { followLogs } from '../guest/logging.ts';
-import { both, wholeSecondsBetween } from '../guest/setting-values.ts';
+import { both, wholeSeconds } from '../guest/setting-values.ts';
 
 /** Times of open-iscsi, in seconds, as its documentation names them (iscsid.conf). */
 export interface InitiatorTimes {
@@ -36,9 +36,7 @@ function time(name: keyof InitiatorTimes, meaning: string, seconds: number, min:
   return {
     name: `iscsi.${name}`,
     description: `${meaning} The default is that of open-iscsi.`,
-    unit: 's',
-    defaults: both(seconds),
-    schema: wholeSecondsBetween(min, max),
+    ...wholeSeconds(both(seconds), { min, max }),
   };
 }
 

@@ -1,7 +1,7 @@
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
-import { both, wholeSecondsBetween, oneOf, optionWords } from '../guest/setting-values.ts';
+import { both, oneOf, optionWords, wholeSeconds } from '../guest/setting-values.ts';
 
 const timeDescriptions = {
   'nfs.leaseTime': 'How long the server keeps the state of an NFSv4 client that is silent.',
@@ -15,9 +15,7 @@ export const nfsTimeSettings = (note = ''): Setting[] =>
   Object.entries(timeDescriptions).map(([name, description]) => ({
     name,
     description: `${description} The default is that of the kernel${note}.`,
-    unit: 's',
-    defaults: both(90),
-    schema: wholeSecondsBetween(10, 3600),
+    ...wholeSeconds(both(90), { min: 10, max: 3600 }),
   }));
 
 export function nfsTimerProblems(values: Settings): string[] {

@@ -5,7 +5,7 @@ import { textSetting } from '../../../lab/stack/settings.ts';
 import { guestProgram } from '../../../lab/util/guest-program.ts';
 import { element, type Element } from '../../../lab/own-cluster/tools/element.ts';
 import { fencingPolicies, type DrbdFencing } from '../cluster/drbd.ts';
-import { both, wholeSecondsBetween } from '../guest/setting-values.ts';
+import { both, wholeSeconds } from '../guest/setting-values.ts';
 import { file, run } from '../guest/steps.ts';
 import { primitive, timeouts } from './pacemaker-cib.ts';
 
@@ -72,8 +72,6 @@ export function fencingDelaySetting(seconds: number): Setting {
     description:
       'How long the standby waits before it fences the active server. If the servers lose each other, the active one is ' +
       'then faster and survives. The failover after a crash of the active server takes this much longer.',
-    unit: 's',
-    defaults: both(seconds),
-    schema: wholeSecondsBetween(0, 60),
+    ...wholeSeconds(both(seconds), { min: 0, max: 60 }),
   };
 }

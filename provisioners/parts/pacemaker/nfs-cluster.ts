@@ -84,9 +84,11 @@ export function corosyncSteps(
 /**
  * Returns the CIB for a configuration that has the resources drbd-master and group-nfs. It adds fencing, ties the group to the promoted
  * replica, and chooses the first server.
- * @param score how strongly the first server is preferred
  */
-export function nfsCib(settings: Settings, score: string, own: Omit<ClusterConfiguration, 'nodes'>): string {
+export function nfsCib(
+  settings: Settings,
+  { firstServerScore: score, ...own }: Omit<ClusterConfiguration, 'nodes'> & { firstServerScore: string },
+): string {
   const fenced = fences(settings);
   const victims = fenced ? servers : [];
   const isFirst = { id: `${firstPlace}-node`, attribute: '#uname', operation: 'eq', value: first };

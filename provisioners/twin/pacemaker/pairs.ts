@@ -9,8 +9,10 @@ export function setPairs(
   const id = `lab-${attribute(owner, 'id') || owner.tag}-${tag}`;
   for (const [name, value] of Object.entries(values)) {
     removePairs(owner, (each) => each === name, tag);
-    if (childrenOf(owner, tag).length === 0) owner.children.push(element(tag, { id }));
-    childrenOf(owner, tag)[0]?.children.push(element('nvpair', { id: `${id}-${name}`, name, value }));
+    // A set with a rule applies only at some times or on some nodes.
+    const set = childrenOf(owner, tag).find((each) => !childrenOf(each, 'rule')[0]) ?? element(tag, { id });
+    if (!owner.children.includes(set)) owner.children.push(set);
+    set.children.push(element('nvpair', { id: `${id}-${name}`, name, value }));
   }
   return owner;
 }

@@ -2,7 +2,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { stacks } from '../../../lab/cli/registry.ts';
-import { describeRuns, stackRuns, type StackRuns } from '../../../lab/cli/results/stack-runs.ts';
+import { describeRuns, stackRuns, type StackRuns } from '../../../lab/cli/commands/list.ts';
 import type { RunRecord } from '../../../lab/results/record.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 import { exampleRecord } from '../../fixtures/record.ts';

@@ -8,6 +8,7 @@ import { openStore } from '../../../results/store/open-store.ts';
 import { UsageError } from '../../../util/errors.ts';
 import { judgeNight } from './judge-night.ts';
 import { nightsInOrder, readJudgement } from './read-nights.ts';
+import type { NightReport } from '../../../results/night-report.ts';
 
 /**
  * The anchor is a fixed set of old runs, which reveals a stall that grows slowly. Accepting a night by hand replaces it with that night's
@@ -23,11 +24,8 @@ export interface Acceptance {
   left: { cell: string; why: string }[];
 }
 
-interface NightToAccept {
+interface NightToAccept extends Pick<NightReport, 'night' | 'runs' | 'judgement'> {
   baseline: Baseline;
-  night: Night;
-  runs: readonly RunSummary[];
-  judgement: Judgement;
   by: AcceptedRuns['last']['by'];
 }
 

@@ -20,14 +20,10 @@ export function rankTest(first: readonly number[], second: readonly number[]): R
   const doubledRanks = midranks([...first, ...second]).map((rank) => Math.round(2 * rank));
   const sum = Math.round(2 * wilcoxonRankSum([...first], [...second]));
   const counts = subsetSums(doubledRanks, first.length);
-  let below = 0;
-  let above = 0;
-  let all = 0;
-  for (const [each, count] of counts.entries()) {
-    all += count;
-    if (each <= sum) below += count;
-    if (each >= sum) above += count;
-  }
+  const total = (some: Float64Array): number => some.reduce((a, b) => a + b, 0);
+  const below = total(counts.subarray(0, sum + 1));
+  const above = total(counts.subarray(sum));
+  const all = total(counts);
   return { higher: above / all, lower: below / all, least: 1 / all };
 }
 

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import type { Duplex } from 'node:stream';
-import { createFenceRoom, type PressPower } from '../../../machines/fabric/fence-channel.ts';
+import { createFenceQueue, type PressPower } from '../../../machines/fabric/fence-channel.ts';
 import { fenceDevice } from '../../../machines/fabric/fencing.ts';
 import { InfrastructureError, messageOf } from '../../../util/errors.ts';
 import { hostClock } from '../../../util/lab-clock.ts';
@@ -72,13 +72,13 @@ export async function serveFencing(server: FenceServer): Promise<void> {
     switchedOff.delete(node);
     return { state: 'on', atMs };
   };
-  const room = createFenceRoom(
+  const queue = createFenceQueue(
     config.servers.map(({ node }) => node),
     log,
     press,
   );
-  room.watch((networkEvent) => {
-    const result = room.fencings().find(({ node }) => node === networkEvent.target);
+  queue.watch((networkEvent) => {
+    const result = queue.fencings().find(({ node }) => node === networkEvent.target);
     record({ sighting: networkEvent, ...(networkEvent.outcome === 'done' && { result }) });
   });
 
@@ -86,7 +86,7 @@ export async function serveFencing(server: FenceServer): Promise<void> {
     const terminal = await login(each);
     terminals.set(each.node, terminal);
     switchedOff.delete(each.node);
-    room.serve(each.node, terminal);
+    queue.serve(each.node, terminal);
     log(`${each.node} is connected`);
     await new Promise((resolve) => terminal.once('close', resolve));
     terminals.delete(each.node);

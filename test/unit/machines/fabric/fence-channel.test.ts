@@ -7,8 +7,8 @@ import { hostClock } from '../../../../lab/util/lab-clock.ts';
 import { InfrastructureError } from '../../../../lab/util/errors.ts';
 import type { NetworkEvent } from '../../../../lab/machines/fabric/network-event.ts';
 import {
-  createFenceRoom,
-  type FenceRoom,
+  createFenceQueue,
+  type FenceQueue,
   type PressPower,
 } from '../../../../lab/machines/fabric/fence-channel.ts';
 import { dial, eventually, temporaryFolder } from './rig.ts';
@@ -29,7 +29,7 @@ describe('the fence channel', () => {
   let served: Map<string, Socket>;
   /** What pressing does; it settles when the test says so. */
   let press: PressPower;
-  let room: FenceRoom;
+  let room: FenceQueue;
 
   beforeEach(async () => {
     directory = await temporaryFolder();
@@ -37,7 +37,7 @@ describe('the fence channel', () => {
     [log, pressed, told, servers, dialled] = [[], [], [], [], []];
     press = (_node, action) =>
       Promise.resolve({ state: action === 'off' ? 'off' : 'on', atMs: hostClock.nowMs() });
-    room = createFenceRoom(
+    room = createFenceQueue(
       powerSwitch.map(({ node }) => node),
       (line) => void log.push(line),
       (node, action) => {

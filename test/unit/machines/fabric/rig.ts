@@ -10,7 +10,7 @@ import type { FabricConnection } from '../../../../lab/machines/fabric/client.ts
 import { configFile, parseFabricConfig } from '../../../../lab/machines/fabric/config.ts';
 import type { FabricConfig } from '../../../../lab/machines/fabric/config.ts';
 import { serveControl } from '../../../../lab/machines/fabric/control.ts';
-import { createFenceRoom } from '../../../../lab/machines/fabric/fence-channel.ts';
+import { createFenceQueue } from '../../../../lab/machines/fabric/fence-channel.ts';
 import { attachPort, listen } from '../../../../lab/machines/fabric/listen.ts';
 import { closeSwitch, createSwitch } from '../../../../lab/machines/fabric/switch.ts';
 import type { Switch } from '../../../../lab/machines/fabric/switch.ts';
@@ -115,7 +115,7 @@ export async function startRig(random?: () => number): Promise<Rig> {
   await writeFile(join(directory, configFile), JSON.stringify(config));
   const log: string[] = [];
   const fabric = createSwitch(config, (line) => void log.push(line), random);
-  const fencing = createFenceRoom(
+  const fencing = createFenceQueue(
     config.powerSwitch.map(({ node }) => node),
     (line) => void log.push(line),
     (_node, action) => Promise.resolve({ state: action === 'off' ? 'off' : 'on', atMs: hostClock.nowMs() }),

@@ -32,6 +32,12 @@ function predicted(id: string, stallSeconds: number): RunRecord {
 }
 
 describe('repeated runs', () => {
+  it('are kept apart if they ran in different kinds of time', () => {
+    const summaries = summariseRepeats([run('a', 20), run('b', 9, { accelerator: 'virtual' }), run('c', 30)]);
+    expect(summaries.map(({ runs }) => runs)).to.deep.equal([['a', 'c'], ['b']]);
+    expect(renderRepeats(summaries, { colour: false, width: 100 })).to.contain('\non virtual\n');
+  });
+
   it('are a distribution of each stall and of each of its phases', () => {
     const [summary] = summariseRepeats([run('a', 20), run('b', 30), run('c', 60)]);
     const failover = summary?.windows.find((window) => window.name === 'failover');

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HostError } from '../../../../lab/util/errors.ts';
-import { makeReady } from '../../../../lab/results/store/ready.ts';
+import { makeReady } from '../../../../lab/results/store/open-store.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 
 describe('a results folder that is made ready', () => {

@@ -71,7 +71,7 @@ describe('a lock', () => {
       { lastTry: { startMs: 1, endMs: 2, result: 'disputed' } },
       'the last try of sv02 ended with disputed',
     ],
-    ['the holder is mute', { released: null }, 'sv01 did not answer when it was to give it back'],
+    ['the holder is mute', { released: null }, 'sv01 did not answer the request to release it'],
     [
       'nobody got it afterwards',
       { tryAfterRelease: null },

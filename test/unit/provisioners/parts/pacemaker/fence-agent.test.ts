@@ -7,7 +7,7 @@ import { expect } from 'chai';
 import { execa } from 'execa';
 import { XMLParser } from 'fast-xml-parser';
 import { hostClock } from '../../../../../lab/util/lab-clock.ts';
-import { createFenceRoom } from '../../../../../lab/machines/fabric/fence-channel.ts';
+import { createFenceQueue } from '../../../../../lab/machines/fabric/fence-channel.ts';
 import { parseFenceRequest } from '../../../../../lab/machines/fabric/fence-request.ts';
 import { lineSplitter } from '../../../../../lab/util/line-splitter.ts';
 import { fenceAgent } from '../../../../../provisioners/parts/pacemaker/fencing.ts';
@@ -190,7 +190,7 @@ describe('fence_lab', () => {
 
   it('understands the host as it is', async () => {
     const pressed: string[] = [];
-    const room = createFenceRoom(
+    const room = createFenceQueue(
       ['nfs01', 'nfs02'],
       () => undefined,
       (node, action) => {
