@@ -42,7 +42,11 @@ export const busyMountScenario: Scenario = {
       async () => {
         await stage.redundant();
         if (moves.forget !== undefined) await stage.runCommand(moves.forget(server));
-        await stage.settled();
+        // heartbeat does not fail back after an operator's move.
+        if ((await stage.settled()) !== server && stage.failsBack) {
+          await stage.runCommand(moves.takeover(server, stage.peerOf(server)));
+          await stage.serviceOn(server);
+        }
         await writersRecover(stage);
       },
     );

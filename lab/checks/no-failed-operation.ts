@@ -30,6 +30,14 @@ export const noFailedOperation: Check = {
   },
 };
 
+const meanings = {
+  EROFS: 'the export or its file system is read-only',
+  EPROTONOSUPPORT: 'the server does not offer the NFS version of the mount',
+  ESTALE:
+    'the server did not know the file handle; the export must exist, with the same fsid on both servers',
+  EACCES: 'the NFS server answered before the directory was exported, or the export forbids the write',
+};
+
 function causesOf(errors: ReadonlySet<string>, { settings }: RunRecord): string[] {
   const options = String(settings['nfs.mountOptions'] ?? '').split(',');
   const soft = options.find((option) => option === 'soft' || option === 'softerr');
@@ -37,13 +45,8 @@ function causesOf(errors: ReadonlySet<string>, { settings }: RunRecord): string[
     ...(soft !== undefined && (errors.has('EIO') || errors.has('ETIMEDOUT'))
       ? [`The NFS mount is ${soft}: it gives up during an outage, which can corrupt data (nfs(5)); use hard`]
       : []),
-    ...(errors.has('ESTALE')
-      ? [
-          'ESTALE: the server did not know the file handle; the export must exist, with the same fsid on both servers',
-        ]
-      : []),
-    ...(errors.has('EACCES')
-      ? ['EACCES: the NFS server answered before the directory was exported, or the export forbids the write']
-      : []),
+    ...Object.entries(meanings).flatMap(([name, meaning]) =>
+      errors.has(name) && 'nfs.mountOptions' in settings ? `${name}: ${meaning}` : [],
+    ),
   ];
 }

@@ -12,6 +12,8 @@ export type Details = Omit<
 const logPatterns = {
   'monitor-failed':
     /Unexpected result \(.*\) was recorded for monitor of (?<resource>[^\s:]+)\S* on (?<server>\S+)/,
+  'monitor-result':
+    /Result of monitor operation for (?<resource>\S+) on (?<server>[^\s:]+): (?!ok|promoted$|master$|Cancelled)/,
   'script-failed': /Return code \d+ from \S*\/(?<resource>[^/\s]+)/,
   barred: /(?<resource>[^\s:]+)(?::\d+)? cannot run on (?<server>\S+) due to reaching migration threshold/,
   decided:
@@ -30,7 +32,7 @@ const logPatterns = {
   'check-failed': /VRRP_Script\((?<resource>[^)]+)\) (?:failed|timed_out)/,
   'fault-state': /Entering FAULT STATE/,
   outranked: /received advert from \S+ with higher priority|received lower priority .*forcing new election/i,
-  'request-timed-out': /Remote failed to finish a request|sock_sendmsg time expired, ko = 0/,
+  'request-timed-out': /Remote failed to finish a request|sock_sendmsg time expired, ko = [01]$/,
   'split-brain-solved': /Split-Brain detected, \d primaries, automatically solved\. Sync from peer/,
   'split-brain': /Split-Brain detected but unresolved/,
   // This line is part of the kernel's stack trace of a blocked thread.

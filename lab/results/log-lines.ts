@@ -42,9 +42,9 @@ export function parseLog(node: string, log: string): LogLine[] {
 /** Words that indicate a problem in any program's log. */
 const trouble = anyOf(
   /\b(?:err(?:or)?s?|warn(?:ing)?|crit(?:ical)?|emerg|fatal|fail(?:s|ed|ure|ing)?|fault|abort\w*|kill(?:ed|ing))\b/,
-  /\b(?:cannot|can't|could ?n[o']t|did not|unable|refus\w+|reject\w+|denied|invalid|unknown (?:option|parameter|keyword|file ?system)|unrecognized|wrong|bad|mismatch\w*|broken|unsafe)\b/,
+  /\b(?:cannot|can't|could ?n[o']t|did not|unable|refus\w+|reject\w+|denied|invalid|unknown (?:option|parameter|keyword|file ?system)|unrecognized|wrong|bad|mismatch\w*|incompatible|broken|unsafe)\b/,
   /\b(?:missing|not (?:found|set|running|installed|configured)|no such|no space|is down|dead|corrupt\w*|read-only)\b/,
-  /\b(?:timed[ _]out|timeout|expired|busy|in use|held|locked|blocked|waiting for|split-brain)\b/,
+  /\b(?:timed[ _]out|(?<!-)timeout|does not (?:match|exist)|expired|busy|in use|held|locked|blocked|waiting for|split-brain)\b/,
   /\b(?:higher|lower|effective) priority|\boutput \[/,
 );
 
@@ -61,7 +61,7 @@ const noise = anyOf(
   /\btransition \d|State transition|Input I_|is unrunnable|Setting \S+\[|Scheduling node|Actions:(?!.*blocked)/,
   /Result of \w+ operation (?:[^(]*$|.*(?:Timed Out|inactive))|Unexpected result \(|is implicit|is unclean$/,
   /unexpectedly down|Stonith\/shutdown of|Failed to receive the leave|hung_task_timeout/,
-  /Called drbdadm|Exit code \d+$|Command output: *$|Generic error$|callbacks suppressed|helper command: /,
+  /Called drbdadm|Exit code \d+$|Command (?:output|stderr): *$|\bMSG[[:]|Generic error$|callbacks suppressed|helper command: /,
   /^(?:block )?drbd\S* ?\S*: (?:\w+\( |sock_|short read|meta connection|error receiving)/,
 );
 
@@ -94,12 +94,15 @@ export interface Reason {
 }
 
 /** Replaces every number with 0, so that lines that differ only in numbers compare equal. Digits in names such as db1 are kept. */
-export const shapeOf = (text: string): string => text.replace(/(?<![a-z\d])\d[\dxa-f]*/g, '0');
+export const shapeOf = (text: string): string =>
+  text.replace(/(?<![a-z\d])(?:\d[\dxa-f]*|[\da-f]{16,})/g, '0');
 
 /** Returns a line as reports quote it, without its severity and without secrets. */
 export function reasonOf(line: LogLine): Reason {
   const named =
-    line.source === 'kernel' ? null : /^(?!notice|warning|error)([^\s:]+): (.*)$/s.exec(line.text);
+    line.source === 'kernel'
+      ? null
+      : /^(?!notice|warning|error|info:)([^\s:]+): (?:\1: )?(.*)$/s.exec(line.text);
   const [, program = '', words = line.text] = named ?? [];
   const text = withoutSecrets(
     words
@@ -142,10 +145,10 @@ export function reasonsIn(lines: readonly LogLine[], most: number, resource?: st
   return all.filter(({ isTrouble }) => isTrouble || (all[0]?.rank ?? 0) > 1).slice(0, most);
 }
 
-/** Returns true if the agent of a resource wrote a line, or Pacemaker passed on its output. */
+/** Returns true if a line is from the agent of a resource, directly or through Pacemaker, or about its unit. */
 export function isOf(resource: string, program: string, text: string): boolean {
   const isOutput = text.startsWith(`${resource}_`) && text.includes(' output [');
-  return isOutput || program.split(/[()]/).includes(resource);
+  return isOutput || text.startsWith(`${resource}.service: `) || program.split(/[()]/).includes(resource);
 }
 
 /** Returns true for the line with which Linux reports an oops or a panic. A crash triggered through sysrq does not count. */

@@ -145,7 +145,8 @@ function startsOf({ group, address, offer }: Layout, manager: ManagerDesign, on:
     return phase(name, {
       on,
       ends: manager.started(resource),
-      governedBy: `${resource.type} (${placeText(resource.at)})`,
+      // A command in a script of keepalived has no agent that could be named.
+      governedBy: `${resource.agent.startsWith('script:') ? resource.id : resource.type} (${placeText(resource.at)})`,
     });
   });
 }

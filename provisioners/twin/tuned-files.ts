@@ -116,7 +116,7 @@ export function settingLines(configuration: Configuration): Record<string, Setti
 }
 
 const citable =
-  /location|<expression|group|order|track_|weight|priority|notify|shutdown|garp|preempt|advert_int|drbdadm|fence-peer|pri-|time|delay|sleep/i;
+  /^primitive|resource create|::|location|<expression|group|order|track_|weight|priority|notify|shutdown|garp|preempt|advert_int|drbdadm|fence-peer|pri-|time|delay|sleep/i;
 
 /** Returns the lines that a report may cite as the reason for what a cluster did. */
 export function citableLines(ofServers: readonly Configuration[]): NonNullable<TwinFacts['statements']> {

@@ -28,10 +28,12 @@ export function confirmedFindings(record: RunRecord): ConfirmedFinding[] {
     return typeof harm === 'string' ? { ...each, harm } : [];
   });
   const settings = new Set([twin, ...confirmed].flatMap(({ set = [] }) => set));
+  const limit = record.windows[0]?.budget;
   const words = [
     twin.scenarioFile ?? scenario,
     '--stack',
     twin.path,
+    ...(limit?.terms[0]?.name === 'max-stall' ? ['--max-stall', String(limit.seconds)] : []),
     ...[...settings].flatMap((each) => ['--set', each]),
   ];
   const last = confirmed.findLastIndex(({ set = [] }) => set.length > 0);

@@ -1,11 +1,12 @@
-import { phaseLabel } from '../../lab/results/phases.ts';
+import { sum } from '../../lab/results/figures.ts';
+import { isClientPhase, phaseLabel } from '../../lab/results/phases.ts';
 import { worstOf, type RunRecord, type Window } from '../../lab/results/record.ts';
 import { unnoticedSeconds } from '../../lab/results/stalls-outside-windows.ts';
 import { outagesOf, type Outage } from '../../lab/results/state/story/outages.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { listed, moment, shortSeconds } from '../shared/figures.ts';
 
-const stallChecks = ['stall-within-budget', 'stall-when-owed'];
+export const stallChecks = ['stall-within-budget', 'stall-when-owed'];
 
 export const isTooLong = ({ checks }: RunRecord): boolean =>
   checks.some(({ name, verdict }) => verdict === 'fail' && stallChecks.includes(name));
@@ -75,13 +76,17 @@ function reasonOf({ causes, unexplainedSeconds, windows, seconds }: Outage): str
     unexplainedSeconds > 0
       ? `; lab cannot explain ${unexplainedSeconds <= seconds - 1 ? `${shortSeconds(unexplainedSeconds)} of it` : causes.length > 0 ? 'its length' : 'it'}`
       : '';
-  const retrySeconds = windows.at(-1)?.phases.findLast(({ name }) => name === 'reconnect')?.seconds ?? 0;
+  const phases = windows.at(-1)?.phases ?? [];
+  const lastOther = phases.findLastIndex((each) => !isClientPhase(each.name) && (each.seconds ?? 0) > 0);
+  const retrySeconds = sum(
+    phases.slice(lastOther + 1).map((each) => (each.name === 'reconnect' && each.seconds) || 0),
+  );
   const retries =
     retrySeconds > Math.max(seconds / 4, unnoticedSeconds)
       ? `; the last ${shortSeconds(retrySeconds)} are the clients' retries`
       : '';
   if (causes.length > 0) return `, because ${causes.join(', and ')}${retries}${unknown}`;
-  const [longest] = (windows.at(-1)?.phases ?? []).toSorted((a, b) => (b.seconds ?? 0) - (a.seconds ?? 0));
+  const [longest] = phases.toSorted((a, b) => (b.seconds ?? 0) - (a.seconds ?? 0));
   if (longest === undefined || unknown !== '' || ['open', 'write'].includes(longest.name)) return unknown;
   const share = (longest.seconds ?? 0) > seconds / 2 ? 'most of it' : 'the longest part';
   return `; ${share} is “${phaseLabel(longest.name)}”${longest.governedBy === undefined ? '' : `, ${longest.governedBy}`}`;

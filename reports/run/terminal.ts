@@ -21,7 +21,14 @@ import { confirmedFindings, findingLines, preventionSentence } from './findings.
 import { isTooLong, stallIn } from './stall-sentences.ts';
 import { storiesOf, storyLines } from './story.ts';
 import { phaseParts, type PhasePart } from './phase-parts.ts';
-import { brokenDetail, lockWaitSentence, openChecks, shownVerdict, verdictSentences } from './verdict.ts';
+import {
+  brokenDetail,
+  hasLoss,
+  lockWaitSentence,
+  openChecks,
+  shownVerdict,
+  verdictSentences,
+} from './verdict.ts';
 
 /** The target height of the report. With the four lines that are printed after it, a failed run fits on a screen of 30 lines. */
 const screenLines = 26;
@@ -52,7 +59,8 @@ export function renderTerminal(record: RunRecord, options: Layout): string {
 /** The verdict, what happened, and every check that did not pass. */
 function headLines(record: RunRecord, width: number, paint: Paint): string[] {
   const verdict = shownVerdict(record);
-  const checks = openChecks(record);
+  // That the checks of a broken run are unknown goes without saying.
+  const checks = openChecks(record).filter(({ isTold }) => !isTold || record.broken === null);
   const [first = '', ...rest] = verdictSentences(record);
   const name = printable(`${record.scenario} on ${record.stack}`);
   return [
@@ -109,16 +117,22 @@ function clientLines(record: RunRecord, paint: Paint): string[] {
 const longestBar = 20;
 
 /** The setting that shortens the longest stall most, and how long file locks were unavailable. */
-function adviceLines(record: RunRecord, width: number, withLocks: boolean): string[] {
+function adviceLines(record: RunRecord, width: number, isClean: boolean): string[] {
   const { name, stallSeconds } = worstOf(record.windows) ?? {};
   // If data was lost, advice on a shorter stall would distract.
-  const changes = record.clients.some(({ lost }) => (lost ?? 0) > 0) ? [] : changesOf(record);
+  const changes = hasLoss(record.clients) ? [] : changesOf(record);
+  // Beside a story, a small saving would distract from the cause.
+  const least = isClean ? 0 : (stallSeconds ?? 0) / 4;
   // Advice in words comes first if it is about most of the stall.
   const change =
     changes.find(
       ({ option, seconds }) =>
         option === null && seconds > 0.6 * (stallSeconds ?? Infinity) && seconds <= (stallSeconds ?? 0),
-    ) ?? changes.find(({ window, option }) => option !== null && window === name);
+    ) ??
+    changes.find(
+      ({ window, savesSeconds, option }) =>
+        option !== null && window === name && (savesSeconds ?? 0) >= least,
+    );
   const advice = change?.option
     ? `${change.option} saves about ${aboutSeconds(change.savesSeconds ?? 0)}`
     : change?.change;
@@ -126,7 +140,7 @@ function adviceLines(record: RunRecord, width: number, withLocks: boolean): stri
     ...wrap(preventionSentence(record), width),
     ...(advice === undefined ? [] : hanging('To shorten it: ', advice, width)),
     ...(change?.lines ?? []).flatMap((line) => hanging('  ', line, width)),
-    ...(withLocks ? wrap(lockWaitSentence(record), width) : []),
+    ...(isClean ? wrap(lockWaitSentence(record), width) : []),
   ].filter((line) => line !== '');
 }
 

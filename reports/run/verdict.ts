@@ -19,7 +19,14 @@ import { counted } from '../../lab/util/counted.ts';
 import { sumByName } from '../../lab/util/statistics.ts';
 import { storiesOf } from './story.ts';
 import { confirmedFindings } from './findings.ts';
-import { isOverLimit, isTooLong, limitSentence, mainOutage, stallSentences } from './stall-sentences.ts';
+import {
+  isOverLimit,
+  isTooLong,
+  limitSentence,
+  mainOutage,
+  stallChecks,
+  stallSentences,
+} from './stall-sentences.ts';
 import { settingOf } from '../../lab/results/state/story/name-settings.ts';
 import { lostByCrash, factsOf } from './finding-evidence.ts';
 
@@ -52,10 +59,14 @@ export function verdictSentences(record: RunRecord): string[] {
   const incidents = incidentSentences(record, [...harms, ...stalls].join(' '));
   const check = leadingCheck(record);
   const main = mainOutage(record);
-  // If only a lock was lost, begin with the stall, because the sentence about the stall gives the cause.
-  const isOnlyLockLost =
-    harms.join() === sentence(lostLock) && main?.isClean === false && main.causes.length > 0;
-  const isStallFirst = (harms.length === 0 || isOnlyLockLost) && check === undefined;
+  // Unless data is in danger, begin with the stall if it failed the run, or if its sentence gives the cause.
+  const hasCause = main?.isClean === false && main.causes.length > 0;
+  const isDataSafe = !hasLoss(record.clients) && splitSeconds(record) === 0;
+  const isStallFirst =
+    check === undefined
+      ? harms.length === 0 || (isDataSafe && (isTooLong(record) || hasCause))
+      : hasCause && ['no-failed-operation', 'served-when-owed'].includes(check.name);
+  const results = [...harms, ...incidents, ...(check ? [sentence(check.message)] : [])];
   const unchecked = uncheckedSentence(record);
   const isFailed = record.verdict === 'fail';
   const applications = record.checks.filter(isApplicationCheck);
@@ -65,9 +76,7 @@ export function verdictSentences(record: RunRecord): string[] {
   return [
     ...leading.map(({ message }) => sentence(message)),
     isFailed ? '' : unchecked,
-    ...(isStallFirst
-      ? [...stalls, ...harms, ...incidents]
-      : [...harms, ...incidents, ...(check ? [sentence(check.message)] : []), ...stalls]),
+    ...(isStallFirst ? [...stalls, ...results] : [...results, ...stalls]),
     silenceSentence(record.clients),
     record.checks.some(({ name, verdict }) => name === 'no-failed-operation' && verdict === 'fail')
       ? ''
@@ -78,7 +87,8 @@ export function verdictSentences(record: RunRecord): string[] {
   ].filter((each) => each !== '');
 }
 
-const lostLock = 'a file lock was lost';
+export const hasLoss = (clients: readonly ClientResult[]): boolean =>
+  clients.some(({ lost, damaged }) => (lost ?? 0) + (damaged ?? 0) > 0);
 
 /** Returns true for a check of the user's own client or load. The summary always includes the whole message of such a check. */
 const isApplicationCheck = ({ name }: CheckResult): boolean =>
@@ -86,7 +96,7 @@ const isApplicationCheck = ({ name }: CheckResult): boolean =>
 
 /** Turns a clause into a sentence. Only common first words are capitalised, so that names of machines and programs keep their case. */
 const sentence = (clause: string): string =>
-  `${clause.replace(/^(?:the|an?|both|fencing|writes|no|your) /, capitalised)}.`;
+  `${clause.replace(/^(?:the|an?|both|fencing|writes|no|nothing|your) /, capitalised)}.`;
 
 /** Returns the failed check that a summary begins with, if neither a stall nor a loss explains the verdict. */
 function leadingCheck(record: RunRecord): CheckResult | undefined {
@@ -97,8 +107,10 @@ function leadingCheck(record: RunRecord): CheckResult | undefined {
 
 /** Returns the checks that did not pass. `isTold` is true if the summary already explains the result of that check. */
 export function openChecks(record: RunRecord): (CheckResult & { isTold: boolean })[] {
-  const explained = new Map([
-    ['stall-within-budget', outagesOf(record).some((each) => isOverLimit(each, record))],
+  const explained = new Map<string | undefined, boolean>([
+    ...stallChecks.map(
+      (name) => [name, outagesOf(record).some((each) => isOverLimit(each, record))] as const,
+    ),
     ['no-acknowledged-write-lost', record.clients.some(({ acknowledged }) => acknowledged > 0)],
     ['never-two-active', splitSeconds(record) > 0],
     ['locks-kept', record.locks?.outcome === 'lost'],
@@ -161,7 +173,7 @@ function harmSentences(record: RunRecord): string[] {
     ...(loss === '' ? (seconds > 0 ? [split] : []) : [loss + why]),
     ...(record.locks?.outcome === 'lost' &&
     !findings.some(({ id }) => id === 'server-scope' || id === 'state-stays-behind')
-      ? [lostLock]
+      ? ['a file lock was lost']
       : []),
     ...(cause === undefined && predicted.length > 0
       ? [[...new Set(predicted)].slice(0, 2).join(', and ')]
@@ -174,9 +186,11 @@ function lossHint(record: RunRecord): string {
   const protocol = record.settings['drbd.protocol'];
   if (protocol === 'A')
     return `${settingOf(record, ['drbd.protocol']) ?? ''} acknowledges writes before the peer has them`;
+  const isNfs = 'nfs.mountOptions' in record.settings;
+  const suspect = isNfs ? 'a cache, such as an async export' : 'a cache, or a script that replaces data';
   const hint =
     protocol === 'C' && lostByCrash(factsOf(record))
-      ? '. No server took over with old data, so look for a cache, such as an async export'
+      ? `. No server took over with old data, so look for ${suspect}`
       : '';
   return `the events do not show why${hint}`;
 }
@@ -247,8 +261,7 @@ function uncheckedSentence(record: RunRecord): string {
 }
 
 function noLossSentence({ clients, unseenLoss, applications }: RunRecord): string {
-  const isHarmed = clients.some(({ lost, damaged }) => (lost ?? 0) + (damaged ?? 0) > 0);
-  if (isHarmed || clients.every(({ acknowledged }) => acknowledged === 0)) return '';
+  if (hasLoss(clients) || clients.every(({ acknowledged }) => acknowledged === 0)) return '';
   if (applications !== undefined) return 'The built-in writers lost no data.';
   return unseenLoss === undefined
     ? 'No data was lost.'

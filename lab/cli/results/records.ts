@@ -3,6 +3,7 @@ import { basename, join, resolve } from 'node:path';
 import { InfrastructureError, UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import type { RunRecord } from '../../results/record.ts';
+import { withDetails } from '../../results/event-details.ts';
 import { isLog, runLogsOf } from '../../results/run-logs.ts';
 import { openStore } from '../../results/store/open-store.ts';
 import { latestLink } from '../../results/store/latest-link.ts';
@@ -50,7 +51,8 @@ export async function readRun(cwd: string, results: string, run: string): Promis
 
 /** Older records contain no log lines. Adds them from the log files next to the record, if those files still exist. */
 async function withLogs(record: RunRecord, directory: string): Promise<RunRecord> {
-  if (record.logs !== undefined) return record;
+  // This release may know more about a line than the one that recorded it.
+  if (record.logs !== undefined) return { ...record, logs: record.logs.map(withDetails) };
   const read = async (file: string): Promise<[string, string]> => [
     file,
     await readFile(join(directory, file), 'utf8').catch(() => ''),

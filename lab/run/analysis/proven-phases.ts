@@ -6,7 +6,13 @@ import { busyMs, periodsOf, type StateChange } from '../../results/state/history
 import { stretchesOf } from '../../results/state/obstacles.ts';
 import { longMs, type Wait } from '../../results/state/story/happening.ts';
 import { happeningsOf } from '../../results/state/story/happenings.ts';
-import { inFilesOf, managerOf, settingOf, detectionMs } from '../../results/state/story/name-settings.ts';
+import {
+  inFilesOf,
+  managerOf,
+  settingOf,
+  settingsOf,
+  detectionMs,
+} from '../../results/state/story/name-settings.ts';
 import { retryKinds } from '../../results/client-timers.ts';
 import { isAnswer } from '../../results/state/story/silent-waits.ts';
 
@@ -41,33 +47,35 @@ export function withProvenPhases(record: RunRecord): RunRecord {
       .flatMap((phase) => proven(phase, window, record, history))
       .flatMap((phase) => withinTimer(phase, record, failures))
       .flatMap((phase) => withClientEvidence(phase, window.worst, record))
-      .map((phase) => inFilesOfNewMaster(phase, window, record));
+      .map((phase) => withDecisiveSetting(phase, window, record));
     return { ...window, phases: named.flatMap((phase) => withReasons(phase, failures)) };
   });
   return { ...record, windows, phases: windows[0]?.phases ?? record.phases };
 }
 
-/** Marks the part of a phase that is longer than its timer as unexplained. With keepalived, a release ends with the demotion. */
+/** Marks the part of a phase that is longer than its timer as unexplained. */
 function withinTimer(phase: Phase, { settings, events }: RunRecord, waits: readonly Span[]): Phase[] {
   const [startMs, endMs] = [phase.startMs ?? 0, phase.endMs ?? 0];
   // If the cluster manager started during the phase, its startup timers applied, so the detection time is not used.
   const begunMs = events.findLast(({ kind, atMs }) => kind === 'manager-started' && atMs < endMs)?.atMs ?? 0;
-  const demoted = events.findLast(
-    ({ kind, atMs }) => kind === 'demoted' && atMs >= startMs - 1000 && atMs <= endMs,
-  );
-  const [fromMs = startMs, toMs = endMs] =
+  const fromMs =
     {
-      detect: [begunMs > startMs ? endMs : Math.max(startMs, endMs - (detectionMs(settings) ?? Infinity))],
-      monitor: [waits.find((each) => each.phase === 'monitor' && Math.abs(each.toMs - endMs) < 1000)?.fromMs],
-      release: [startMs, 'advert_int' in settings ? (demoted?.atMs ?? endMs) + 1000 : endMs],
-    }[phase.name] ?? [];
-  if (fromMs - startMs < longMs && endMs - toMs < longMs) return [phase];
-  const rest = { ...bare(phase), name: 'unexplained' };
-  return [...part(rest, startMs, fromMs), ...part(phase, fromMs, toMs), ...part(rest, toMs, endMs)];
+      detect: begunMs > startMs ? endMs : endMs - (detectionMs(settings) ?? Infinity),
+      monitor: waits.find((each) => each.phase === 'monitor' && Math.abs(each.toMs - endMs) < 1000)?.fromMs,
+    }[phase.name] ?? startMs;
+  if (fromMs - startMs < longMs) return [phase];
+  return [...part({ ...bare(phase), name: 'unexplained' }, startMs, fromMs), ...part(phase, fromMs, endMs)];
 }
 
-/** With keepalived, the timer and the script that count are those of the server that becomes master. */
-function inFilesOfNewMaster(phase: Phase, { startMs }: Window, record: RunRecord): Phase {
+/** Cites the setting that counts: a `consensus` that outweighs the token, or the files of the server that becomes master. */
+function withDecisiveSetting(phase: Phase, { startMs }: Window, record: RunRecord): Phase {
+  const { token, consensus } = record.settings;
+  if (
+    phase.setting === 'token' &&
+    1000 * (phase.seconds ?? 0) > Number(consensus) &&
+    Number(consensus) > 2 * Number(token)
+  )
+    return { ...phase, governedBy: settingsOf(record, ['consensus', 'token']) ?? '' };
   const node = record.events.find(({ kind, atMs }) => kind === 'became-master' && atMs > startMs)?.node;
   const { governedBy } = phase;
   return node === undefined || governedBy === undefined
@@ -143,7 +151,9 @@ function proven(phase: Phase, window: Window, record: RunRecord, history: readon
   const unexplained = { ...bare(phase), name: 'unexplained', includes };
   // keepalived reports no actions, and a virtual machine boots after the cluster has started it.
   const reportsActions =
-    history.length > 0 && managerOf(record) !== undefined && !within(0, ({ kind }) => kind === 'vm-started');
+    history.length > 0 &&
+    ['pacemaker', 'heartbeat'].includes(managerOf(record) ?? '') &&
+    !within(0, ({ kind }) => kind === 'vm-started');
   if (
     actionPhases.includes(name) &&
     reportsActions &&
@@ -151,15 +161,19 @@ function proven(phase: Phase, window: Window, record: RunRecord, history: readon
   )
     return [unexplained];
   if (name === 'release') {
+    const advertMs = 1000 * Number(record.settings['advert_int']);
+    const releasing = /^(?:demoted|address-removed|release-begun|resource-stop|became-backup)/;
+    // A master of keepalived that hands over is replaced within one advertisement.
+    const isReleased =
+      !(endMs - startMs > 2 * advertMs) && within(startMs - 1000, ({ kind }) => releasing.test(kind));
     // The setting for a failback has no part in a release that an operator or a fault has caused.
     const causes = phase.setting === 'autoFailback' ? ['order', 'fault-injected'] : ['order'];
-    if (within(Math.min(window.startMs, startMs), ({ kind }) => causes.includes(kind)))
-      return [{ ...bare(phase), includes }];
-    const releasing = /^(?:demoted|address-removed|release-begun|resource-stop|became-backup)/;
-    if (endMs - startMs < 1000 || within(startMs - 1000, ({ kind }) => releasing.test(kind))) return [phase];
+    const isCaused = within(Math.min(window.startMs, startMs), ({ kind }) => causes.includes(kind));
+    if (endMs - startMs < 1000 || isReleased) return [isCaused ? { ...bare(phase), includes } : phase];
     // keepalived declares no server dead. The backup just becomes master, so the phase is really `detect`.
     const governedBy = settingOf(record, ['advert_int']);
-    if (!within(endMs, ({ kind }) => kind === 'became-master')) return [unexplained];
+    const isTooLong = endMs - startMs > (detectionMs(record.settings) ?? 0);
+    if (isTooLong || !within(endMs, ({ kind }) => kind === 'became-master')) return [unexplained];
     const detection = { ...bare(phase), name: 'detect', setting: 'advert_int' };
     return [governedBy === undefined ? detection : { ...detection, governedBy }];
   }

@@ -1,6 +1,7 @@
 import type { TimelineEvent } from '../../timeline.ts';
 import { reasonOf } from '../../log-lines.ts';
 import { listed } from '../../../util/counted.ts';
+import { isActive, serversThat } from '../cluster-state.ts';
 import {
   quotesOf,
   before,
@@ -11,10 +12,11 @@ import {
   work,
   isServed,
   hadService,
+  stateAt,
   after,
 } from './find-events.ts';
 import { longMs, type Happening, type Run, type Teller } from './happening.ts';
-import { settingOf, settingsOf, namesLike, linesWith, together, timersAsLongAs } from './name-settings.ts';
+import { settingOf, settingsOf, namesLike, linesWith, together, timerOfWait } from './name-settings.ts';
 import { metaOf, restartedMs } from './resources.ts';
 
 /** The scheduler logs all actions of a decision within this time. */
@@ -66,7 +68,8 @@ function stopped(all: readonly TimelineEvent[], run: Run): Happening[] {
   const { atMs, shows } = first;
   // Ignore a decision that only concerns a standby, or that repeats the decision that stopped the service.
   const isRelevant = isServed(run, atMs)
-    ? hadService(run, after(run, atMs, { kind: 'resource-stopping' })?.node ?? '', atMs)
+    ? nextMs(run, atMs, { kind: 'resource-stopping', node: serversThat(stateAt(run, atMs), isActive) }) <
+      nextMs(run, atMs, { kind: 'resource-stopping' }) + 1000
     : before(run, atMs - sameMs, { shows, action: 'stop' }, { kind: 'peer-dead' })?.shows !== shows;
   if (!isRelevant) return [];
   const toMs = Math.min(...resourcesIn(stops).map((each) => restartedMs(each, atMs, run)));
@@ -78,25 +81,17 @@ function stopped(all: readonly TimelineEvent[], run: Run): Happening[] {
   const matters =
     others.length === 0 || (toMs < Infinity && nextMs(run, atMs, { kind: 'address-added' }) > toMs);
   if (!matters || toMs - fromMs < longMs || isServed(run, toMs)) return [];
-  const text = 'Pacemaker stops the service, and plans no start on another server';
-  const setting =
-    bansOf(run, resourcesIn(stops)) ??
-    settingsOf(
-      run,
-      ['placement-strategy', 'node-health-strategy', 'symmetric-cluster'].map((name) => `property.${name}`),
-    ) ??
-    timersAsLongAs(run, toMs - atMs);
+  const text = `Pacemaker ${isServed(run, atMs) ? 'stops the service and plans no start' : 'plans no start of the service'} on another server`;
+  // The scheduler does not log which rule has decided, so these are only candidates.
+  const strategies = ['placement-strategy', 'node-health-strategy', 'symmetric-cluster'];
+  const candidates = together(
+    bansOf(run, resourcesIn(stops)),
+    ...strategies.map((name) => settingOf(run, [`property.${name}`])),
+    colocationsOf(run, stops, others),
+  );
+  const setting = together(candidates && `possibly ${candidates}`, timerOfWait(run, atMs, toMs));
   const waits = [{ fromMs, toMs, because: text, isRough: true }];
-  return [
-    {
-      atMs,
-      text,
-      weight: 'trouble',
-      setting,
-      quotes: [reasonOf(first)],
-      waits,
-    },
-  ];
+  return [{ atMs, text, weight: 'trouble', setting, quotes: [reasonOf(first)], waits }];
 }
 
 /** Cites the constraints that keep these resources, or their group, off a server. */
@@ -106,7 +101,21 @@ function bansOf(run: Run, resources: readonly string[]): string | undefined {
     return word === 'group' && members.some((each) => resources.includes(each)) ? id : [];
   });
   const ids = [...resources, ...groups].filter((id) => /^[\w-]+$/.test(id)).join('|');
-  return linesWith(run, new RegExp(`location.*[ "](?:${ids})[ "](?!rule).*(?:-inf|avoids)`, 'i'));
+  return linesWith(run, new RegExp(`(?<!co)location.*[ "](?:${ids})[ "].*(?:-inf|avoids)`, 'i'));
+}
+
+/** Cites colocations with a clone that stops on several servers (except DRBD's), and those that forbid the company of a `moved` resource. */
+function colocationsOf(
+  run: Run,
+  stops: readonly TimelineEvent[],
+  moved: readonly string[],
+): string | undefined {
+  const isClone = (id: string): boolean => stops.filter(({ resource }) => resource === id).length > 1;
+  const patterns = [
+    ...resourcesIn(stops).flatMap((id) => (isClone(id) ? `(?!.*(?:promoted|master)).*${id}` : [])),
+    ...moved.map((id) => `(?=.*-inf).*[ "]${id}\\b`),
+  ];
+  return patterns[0] && linesWith(run, new RegExp(`colocation(?:${patterns.join('|')})`, 'i'));
 }
 
 /** Reports a changed node attribute (e.g. from a ping resource) if nothing else explains Pacemaker's next action. */

@@ -32,6 +32,16 @@ export const lastMs = (...query: Parameters<typeof before>): number => before(..
 /** Matches the scenario's actions: an injected fault, or an operator command (`order`). */
 export const triggers: Pattern = { kind: ['fault-injected', 'order'] };
 
+/** Returns when a fault or a command began. The `order` event marks the end of a command, and a `step` with the same text its start. */
+export const begunMsOf = (run: Run, { kind, atMs, text }: TimelineEvent): number =>
+  (kind === 'order' ? before(run, atMs, { kind: 'step', text })?.atMs : undefined) ?? atMs;
+
+/** Returns when the last fault or command before a moment began; 0 if there was none. */
+export function lastTriggerMs(run: Run, atMs: number): number {
+  const begun = run.events.flatMap((each) => (matches(each, triggers) ? begunMsOf(run, each) : []));
+  return Math.max(0, ...begun.filter((ms) => ms < atMs));
+}
+
 /** Matches every event of the cluster manager except plain log lines. */
 export const work: Pattern = ({ source, kind }) => source === 'cluster' && kind !== 'log';
 
@@ -60,8 +70,8 @@ export const downAfter = ({ history }: Run, node: string, atMs: number): number 
   history.find(({ event, state }) => event.atMs > atMs && state.servers[node]?.power !== 'up')?.event.atMs ??
   Infinity;
 
-/** Matches what a cluster manager logs about its own links, which says nothing about a resource. */
-const linkLine = /\[(?:KNET|TOTEM) *\]|\bLink \S+ dead/;
+/** Matches what a cluster manager logs about its own links and messages, which says nothing about a resource. */
+const linkLine = /\[(?:KNET|TOTEM) *\]|\bLink \S+ dead|^heartbeat:/;
 
 /** Returns the log lines in a time range that may explain a problem: from `node`, or from all servers if `node` is undefined. */
 export function quotesOf(

@@ -3,12 +3,15 @@ import { historyOf } from '../history.ts';
 import { ofAddresses } from './addresses.ts';
 import { isSame, type Happening, type Run, type Teller } from './happening.ts';
 import { ofDecisions } from './decisions.ts';
+import { ofKeepalived } from './keepalived.ts';
 import { drbdChange, ofReplicas } from './replicas.ts';
 import { ofResources } from './resources.ts';
 import { ofServers } from './servers.ts';
 
 const tellers = new Map<string, Teller>(
-  Object.entries({ ...ofServers, ...ofResources, ...ofDecisions, ...ofReplicas, ...ofAddresses }),
+  [ofServers, ofResources, ofDecisions, ofReplicas, ofAddresses, ofKeepalived].flatMap(
+    Object.entries<Teller>,
+  ),
 );
 
 type RunWithStory = Run & { happenings: Happening[] };

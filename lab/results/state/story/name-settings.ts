@@ -1,13 +1,17 @@
 import type { RunRecord } from '../../record.ts';
+import { lastMs, lastTriggerMs } from './find-events.ts';
+import type { Run } from './happening.ts';
 
 type RunSettings = Pick<RunRecord, 'settings' | 'twin'> & {
   events?: readonly { command?: string | undefined }[];
 };
 
-/** Infers the cluster manager from the settings: only Pacemaker (Corosync) has `token`, and only heartbeat has `deadtime`. */
-export function managerOf({ settings }: RunSettings): 'pacemaker' | 'heartbeat' | undefined {
-  return 'token' in settings ? 'pacemaker' : 'deadtime' in settings ? 'heartbeat' : undefined;
-}
+const detectionTimers = { pacemaker: 'token', heartbeat: 'deadtime', keepalived: 'advert_int' };
+type Manager = keyof typeof detectionTimers;
+
+/** Infers the cluster manager from its timer among the settings; undefined for a user's stack with another manager. */
+export const managerOf = ({ settings }: RunSettings): Manager | undefined =>
+  (Object.keys(detectionTimers) as Manager[]).find((each) => detectionTimers[each] in settings);
 
 /** Returns how long the timers of a cluster can take to detect a dead server, plus a margin; undefined if that is not known. */
 export function detectionMs(settings: RunSettings['settings']): number | undefined {
@@ -83,13 +87,18 @@ const excludedTimer =
   /^(?:client\.|op_defaults|deadtime|warntime|timeout$)|fenc|stonith|pcmk_|_timeout$|\.(?:monitor|start|stop|promote|demote)[^.]*\.timeout$/;
 
 /** Names the timers that are as long as a wait. That proves nothing, but it is where an expert would look first. */
-export function timersAsLongAs(run: RunSettings, waitMs: number, server?: string): string | undefined {
+export function timerOfWait(run: Run, fromMs: number, toMs: number, server?: string): string | undefined {
+  // If the scenario ended the wait, a timer of the same length is a coincidence.
+  if (Math.max(lastTriggerMs(run, toMs + 1), lastMs(run, toMs + 1, { kind: 'fault-lifted' })) > toMs - 2500)
+    return undefined;
+  const waitMs = toMs - fromMs;
   const fits = ([name = '', value]: readonly [string | undefined, unknown]): boolean => {
     const ms = msOf(name, value);
     return (
       ms >= 10_000 &&
       waitMs > ms - 1000 &&
-      waitMs < ms + Math.max(1500, 0.04 * ms) &&
+      // Pacemaker asks systemd only every 2 s whether a unit has started or stopped.
+      waitMs < ms + Math.max(name.endsWith('Sec') ? 2500 : 1500, 0.04 * ms) &&
       silentTimer.test(name) &&
       !excludedTimer.test(name)
     );

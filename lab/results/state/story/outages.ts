@@ -218,8 +218,9 @@ function causesOf(gap: Gap, relevant: readonly Happening[], waits: readonly Wait
     .filter(({ share }) => share > 0.25)
     .map(({ because }) => because);
   // The initial cause may occur well before the service stops, or may only be logged during the outage.
-  const sinceMs =
-    relevant.findLast((each) => isScenarioAction(each) && each.atMs < gap.startMs - longMs)?.atMs ?? 0;
+  const lastActionMs = (untilMs: number): number =>
+    relevant.findLast((each) => isScenarioAction(each) && each.atMs < untilMs)?.atMs ?? 0;
+  const sinceMs = Math.max(lastActionMs(gap.startMs - longMs), lastActionMs(gap.startMs) - longMs);
   const first = relevant.find(
     ({ atMs, stopsService, waits: [wait] = [] }) =>
       stopsService === true &&
@@ -235,7 +236,11 @@ function causesOf(gap: Gap, relevant: readonly Happening[], waits: readonly Wait
 function withPhaseEnds(relevant: readonly Happening[], phases: readonly Phase[]): Happening[] {
   const lines = [...relevant];
   for (const { name, seconds, endMs, governedBy } of phases) {
-    if (endMs === null || ['held-up', 'trouble', 'outage'].includes(name) || 1000 * (seconds ?? 0) < longMs)
+    if (
+      endMs === null ||
+      ['held-up', 'trouble', 'outage', 'release'].includes(name) ||
+      1000 * (seconds ?? 0) < longMs
+    )
       continue;
     const { ends = [], endsWhen = `${name} ends` } = phaseFacts(name) ?? {};
     const near = lines.filter(({ atMs }) => Math.abs(atMs - endMs) < 300);

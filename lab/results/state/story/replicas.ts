@@ -27,12 +27,14 @@ const replicationLost: Teller = (event, run) => {
   if (own?.connection !== 'Connected') return [];
   const near = run.events.filter((each) => Math.abs(each.atMs - atMs) < sameMs);
   if (!own.primary && near.some((each) => each.kind === kind && replicaOf(each)?.primary === true)) return [];
-  const isSlow = drbd?.['connection'] === 'Timeout';
+  const value = (name: string, defaultValue: number): number =>
+    Number(run.settings[`drbd.${name}`] ?? defaultValue);
+  // If DRBD cannot even send, it logs its last warning one `timeout` before it gives up, and reports a network failure.
+  const warnedMs = lastMs(run, atMs, { shows: 'request-timed-out', node });
+  const isSlow = drbd?.['connection'] === 'Timeout' || atMs - warnedMs < 100 * value('timeout', 60) + sameMs;
   const isSilent = near.some((each) => each.kind === 'replication-silent' && each.node === node);
   if (!own.primary || !(isSlow || isSilent))
     return [{ text: `DRBD on ${node} is disconnected`, weight: 'detail' }];
-  const value = (name: string, defaultValue: number): number =>
-    Number(run.settings[`drbd.${name}`] ?? defaultValue);
   const timers = isSlow ? { 'ko-count': 7, timeout: 60 } : { 'ping-int': 10 };
   const names = Object.entries(timers).map(
     ([name, defaultValue]) => settingOf(run, [`drbd.${name}`], String(defaultValue)) ?? `${name} of DRBD`,
@@ -165,7 +167,10 @@ const promoted: Teller = ({ node, subject, atMs, drbd, source }, run) => {
   const isUnfenced =
     other !== undefined && /^(?:false|no|off|0)$/i.test(String(run.settings['property.stonith-enabled']));
   const setting = settingOf(run, [isUnfenced ? 'property.stonith-enabled' : 'drbd.fencing'], 'dont-care');
-  return [{ text: `${text} ${how}`, weight: 'trouble', setting, risksData: true }];
+  const promotion = { text: `${text} ${how}`, weight: 'trouble', setting, risksData: true } as const;
+  if (other !== undefined || serverAt(run, node, behindMs)?.replicas[subject]?.primary) return [promotion];
+  const quotes = quotesOf(run, undefined, [behindMs - sameMs, atMs], { program: /drbd/, source: 'kernel' });
+  return [{ atMs: behindMs, text: `writes no longer reach ${node}`, weight: 'step', quotes }, promotion];
 };
 
 const splitBrain: Teller = ({ node, atMs, shows }, run) => {

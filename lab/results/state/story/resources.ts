@@ -6,24 +6,17 @@ import {
   before,
   clientsStillWrite,
   downAfter,
+  hadService,
   lastMs,
   matches,
   nextMs,
   quotesOf,
   serverAt,
-  triggers,
+  lastTriggerMs,
   type Pattern,
 } from './find-events.ts';
-import { longMs, type Run, type Teller, type Wait } from './happening.ts';
-import {
-  managerOf,
-  namesLike,
-  settingOf,
-  settingsOf,
-  timersAsLongAs,
-  together,
-  msOf,
-} from './name-settings.ts';
+import { longMs, type Happening, type Run, type Teller, type Wait } from './happening.ts';
+import { managerOf, namesLike, settingOf, settingsOf, timerOfWait, together, msOf } from './name-settings.ts';
 
 /** An action that takes this long counts as trouble even if it succeeds. Not even emulated machines are normally this slow. */
 const verySlowMs = 30_000;
@@ -77,8 +70,10 @@ export function metaOf(run: Run, resource: string, name: string): string | undef
 
 /** Cites the line that defines a resource, if the record has it. */
 function placeOf({ twin }: Run, resource: string): string | undefined {
-  const found = twin?.statements?.find(
-    ({ text }) => /(?:^primitive|resource create) (\S+)/.exec(text)?.[1] === resource,
+  const found = twin?.statements?.find(({ text, file }) =>
+    file.endsWith('haresources')
+      ? text.split(/ |::/).includes(resource)
+      : /(?:^primitive|resource create) (\S+)/.exec(text)?.[1] === resource,
   );
   return found && `${resource} (${found.file}:${found.line})`;
 }
@@ -98,7 +93,10 @@ const action: Teller = (begun, run) => {
     return [];
 
   const what = `the ${action.replace(/ote$/, 'otion')} of ${subject} on ${node}`;
-  const quotes = quotesOf(run, node, [atMs, endMs + 100], { resource: subject });
+  const all = quotesOf(run, node, [atMs, endMs + 100], { resource: subject });
+  // An agent's last line before a long wait says more than its report of success.
+  const early = quotesOf(run, node, [atMs, endMs - 1000], { resource: subject });
+  const quotes = isFailed || early.length === 0 || all.some(({ isTrouble }) => isTrouble) ? all : early;
   const [first] = quotes.filter(
     (each) => isOf(subject, each.program, each.text) && (isSlow || each.isTrouble),
   );
@@ -108,7 +106,7 @@ const action: Teller = (begun, run) => {
     const took = end === undefined ? 'does not end' : `takes ${((endMs - atMs) / 1000).toFixed(1)} s`;
     const waits = [{ fromMs: atMs, toMs: end ? endMs : downMs, because: `${what} ${took}${reason}` }];
     const weight = endMs - atMs >= verySlowMs || end === undefined ? 'trouble' : 'step';
-    const setting = timersAsLongAs(run, endMs - atMs, node);
+    const setting = timerOfWait(run, atMs, endMs, node);
     return [
       { ...start, weight, waits },
       ...(end ? [{ atMs: endMs, text: `${what} ends`, weight: 'step' as const, setting }] : []),
@@ -140,15 +138,21 @@ const action: Teller = (begun, run) => {
 };
 
 /** Reports when Pacemaker first notices a failed resource. The scheduler repeats the line with each decision. */
-const monitor: Teller = ({ resource = '', server = '', timedOut, ms = 0, atMs, text: line }, run) => {
-  if (before(run, atMs, { text: line }) !== undefined) return [];
-  const sinceMs = Math.max(0, lastMs(run, atMs, triggers));
+const monitor: Teller = (event, run) => {
+  const { resource = '', server = '', timedOut, ms = 0, atMs: decidedMs } = event;
+  if (before(run, decidedMs, { text: event.text }) !== undefined) return [];
+  // The scheduler may run long after the monitor has failed.
+  const result = before(run, decidedMs, { shows: ['monitor-result', 'monitor-failed'], resource, server });
+  const isLate = result?.shows === 'monitor-result' && decidedMs - result.atMs > longMs;
+  const atMs = isLate ? result.atMs : decidedMs;
+  const sinceMs = lastTriggerMs(run, atMs);
   // The interval of the monitor only matters if the clients stopped writing between the last fault or command and now.
   const isAwaited = !clientsStillWrite(run, atMs) && (sinceMs === 0 || clientsStillWrite(run, sinceMs));
   const text =
     timedOut === true
       ? `the monitor of ${resource} on ${server} times out`
-      : `the resource ${resource} has failed on ${server}${isAwaited ? ', which only its next monitor finds' : ''}`;
+      : `the resource ${resource} has failed on ${server}`;
+  const because = isAwaited && timedOut !== true ? `${text}, which only its next monitor finds` : text;
   const intervals = namesLike(run, `${resource}.monitor`, '.interval');
   const timer =
     timedOut === true ? limitOf(run, resource, 'monitor', ms) : settingsOf(run, isAwaited ? intervals : []);
@@ -159,26 +163,36 @@ const monitor: Teller = ({ resource = '', server = '', timedOut, ms = 0, atMs, t
   const quotes = quotesOf(run, server, [Math.max(sinceMs, atMs - 60_000 - ms), atMs], { resource });
   const longestMs = Math.max(...intervals.map((name) => msOf(name, run.settings[name])));
   const fromMs = Math.max(sinceMs, longestMs > 0 ? atMs - longestMs - ms - longMs : 0);
-  const waits: Wait[] = reactedMs < sinceMs ? [{ fromMs, toMs: atMs, because: text, phase: 'monitor' }] : [];
+  const waits: Wait[] = reactedMs < sinceMs ? [{ fromMs, toMs: atMs, because, phase: 'monitor' }] : [];
   const setting = together(timer, onFailOf(run, resource, 'monitor'));
-  const failure = { text, weight: 'trouble', setting, quotes, stopsService: true, waits } as const;
+  const stopsService = [sinceMs, atMs].some((each) => hadService(run, server, each));
+  const lines: Happening[] = [{ atMs, text, weight: 'trouble', setting, quotes, stopsService, waits }];
+  if (isLate) lines.push(lateReaction(run, atMs, decidedMs));
   const again = after(run, atMs, { kind: 'resource-starting', subject: resource });
   const isInPlace =
     again?.node === server &&
     serverAt(run, server, again.atMs)?.failed === false &&
     nextMs(run, atMs, { kind: 'fenced' }, { kind: 'order' }) >= again.atMs;
-  if (!isInPlace) return [failure];
+  if (!isInPlace) return lines;
   const restart = `Pacemaker restarts ${resource} on the same server`;
-  return [
-    failure,
-    {
-      atMs: again.atMs,
-      text: restart,
-      weight: 'step',
-      setting: metaOf(run, resource, 'migration-threshold'),
-    },
-  ];
+  const threshold = metaOf(run, resource, 'migration-threshold');
+  return [...lines, { atMs: again.atMs, text: restart, weight: 'step', setting: threshold }];
 };
+
+/** Pacemaker decides nothing while any of its actions is running, even one of an unrelated resource. */
+function lateReaction(run: Run, fromMs: number, toMs: number): Happening {
+  const ended = before(run, toMs, { kind: ['resource-started', 'resource-stopped', 'resource-failed'] });
+  const isBusy = ended !== undefined && toMs - ended.atMs < 1000;
+  const text = `Pacemaker does not react ${isBusy ? `while it is busy with ${ended.subject ?? ''}` : 'at once'}`;
+  const setting = isBusy ? undefined : timerOfWait(run, fromMs, toMs);
+  return {
+    atMs: fromMs,
+    text,
+    weight: 'trouble',
+    setting,
+    waits: [{ fromMs, toMs, because: text, phase: 'decide' }],
+  };
+}
 
 /** Reports only the first error of a file system, and its first mount with errors, because both replicas show the same errors. */
 const fileSystem: Teller = (event, run) => {

@@ -3,18 +3,19 @@ import { hasFault, isActive, serversThat } from '../cluster-state.ts';
 import {
   after,
   before,
+  begunMsOf,
   lastMs,
   nextMs,
   quotesOf,
   serverAt,
   stateAt,
-  triggers,
+  lastTriggerMs,
   work,
   isServed,
   hadService,
 } from './find-events.ts';
 import { longMs, type Run, type Teller } from './happening.ts';
-import { managerOf, namesLike, settingOf, settingsOf, together, timersAsLongAs } from './name-settings.ts';
+import { managerOf, namesLike, settingOf, settingsOf, together, timerOfWait } from './name-settings.ts';
 
 const faultWords: Readonly<Partial<Record<string, readonly [injected: string, healed?: string]>>> = {
   'power-off': ['loses power', 'has power again'],
@@ -43,11 +44,12 @@ const fault: Teller = ({ kind, node, subject, shows, atMs, text }, run) => {
   ];
 };
 
-/** Reports an operator command. The `order` event marks its end; the `step` event with the same text marks its start. */
-const operatorCommand: Teller = ({ node, title = '', command = '', text, atMs: endMs }, run) => {
+/** Reports an operator command. */
+const operatorCommand: Teller = (event, run) => {
+  const { node, title = '', command = '' } = event;
   const line = `# ${withoutSecrets(command).replace(/\s+/g, ' ')}`;
   const quotes = [{ node, program: '', text: line, isTrouble: false, times: 1 }];
-  const atMs = before(run, endMs, { kind: 'step', text })?.atMs ?? endMs;
+  const atMs = begunMsOf(run, event);
   const next = after(run, atMs, work);
   const isAwaited =
     (next?.kind === 'resource-starting' || next?.kind === 'takeover-begun') && next.atMs - atMs < longMs;
@@ -60,7 +62,7 @@ const operatorCommand: Teller = ({ node, title = '', command = '', text, atMs: e
 
 /** Returns since when a server has been silent: its last fault or fencing, or else the beginning of the run. */
 const silentSince = (run: Run, atMs: number): number =>
-  Math.max(0, lastMs(run, atMs, triggers, { kind: ['fenced', 'reset-itself'] }));
+  Math.max(lastTriggerMs(run, atMs), lastMs(run, atMs, { kind: ['fenced', 'reset-itself'] }));
 
 const peerDead: Teller = ({ node, subject, atMs }, run) => {
   const peer = serverAt(run, subject, atMs);
@@ -77,7 +79,7 @@ const peerDead: Teller = ({ node, subject, atMs }, run) => {
   const isNew =
     serverAt(run, node, atMs)?.joining === 'alone' || serverAt(run, subject, begunMs)?.power === 'down';
   const consensus =
-    managerOf(run) === 'pacemaker' ? (settingOf(run, ['consensus']) ?? 'consensus') : undefined;
+    managerOf(run) === 'pacemaker' ? `then ${settingOf(run, ['consensus']) ?? 'consensus'}` : undefined;
   const setting = isNew ? undefined : together(settingsOf(run, ['deadtime', 'token']), consensus);
   const isAlive = peer.power === 'up' && !before(run, atMs, { kind: 'shutdown-begun', node: subject });
   return [
@@ -100,7 +102,7 @@ const managerBegun: Teller = ({ node, atMs, resource = '' }, run) => {
   if (hasBooted || toMs === Infinity || toMs - atMs < 2 * longMs || isServed(run, toMs)) return [];
   const text = `${resource} on ${node} has just started, and takes nothing over for ${((toMs - atMs) / 1000).toFixed(1)} s`;
   const waits = [{ fromMs: atMs, toMs, because: text, isRough: true }];
-  return [{ text, weight: 'trouble', setting: timersAsLongAs(run, toMs - atMs, node), waits }];
+  return [{ text, weight: 'trouble', setting: timerOfWait(run, atMs, toMs, node), waits }];
 };
 
 /** Names the delays of the fence device that acted on a server, and `fence.actSeconds` if the device is set to be slow. */
@@ -128,7 +130,10 @@ const fenced: Teller = ({ node, subject, atMs }, run) => {
       text: `${node} fences ${subject}${isHealthy ? ', which has no fault' : ''}`,
       weight: isHealthy ? 'serious' : 'step',
       setting: delayOf(run, subject, atMs),
-      quotes: victim?.power === 'up' ? quotesOf(run, decided?.node ?? node, [fromMs, fromMs]) : [],
+      quotes: [
+        ...(victim?.power === 'up' ? quotesOf(run, decided?.node ?? node, [fromMs, fromMs]) : []),
+        ...quotesOf(run, node, [fromMs + 1, atMs], { program: /^pacemaker-fenced/ }),
+      ],
       stopsService: victim?.power === 'up' && isActive(victim),
       endsRunningServer: victim?.power === 'up',
       waits: [{ fromMs, toMs: atMs, because }],
@@ -155,7 +160,7 @@ const fenceConfirmed: Teller = ({ subject, atMs }, run) => {
   if (last?.kind === 'fenced')
     return [{ text: `Pacemaker confirms the fencing of ${subject}`, weight: 'detail' }];
   const setting = settingOf(run, ['sbd.msgwait', 'property.stonith-watchdog-timeout']);
-  return [{ text: `the cluster takes ${subject} for fenced`, weight: 'step', setting }];
+  return [{ text: `the cluster regards ${subject} as fenced`, weight: 'step', setting }];
 };
 
 /** Reports that a server crashed, halted or reset itself, or that its Pacemaker exited, and quotes its last log lines. */

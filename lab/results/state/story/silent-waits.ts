@@ -1,9 +1,19 @@
 import type { Stall } from '../../stall.ts';
 import { isActive, isInSync, serversThat } from '../cluster-state.ts';
 import { busyMs } from '../history.ts';
-import { before, lastMs, nextMs, quotesOf, stateAt, triggers, work, after } from './find-events.ts';
+import {
+  before,
+  clientsStillWrite,
+  lastMs,
+  nextMs,
+  quotesOf,
+  stateAt,
+  lastTriggerMs,
+  work,
+  after,
+} from './find-events.ts';
 import { longMs, type Happening, type Run } from './happening.ts';
-import { managerOf, timersAsLongAs, settingOf } from './name-settings.ts';
+import { linesWith, managerOf, timerOfWait, settingOf } from './name-settings.ts';
 
 type TimeRange = Pick<Stall, 'startMs' | 'endMs'>;
 
@@ -13,7 +23,7 @@ const refuses = 'refuses connections';
 export const isAnswer = (error: string | null | undefined): error is string =>
   typeof error === 'string' && !/^E(?:TIMEDOUT|HOSTUNREACH|NETUNREACH|IO)$/.test(error);
 
-/** Returns what a server did with most requests of a client, e.g. `refuses connections`; undefined if it did not answer. */
+/** Returns how most requests of a client failed, e.g. `refuses connections`; undefined if they only timed out. */
 function answersOf(
   run: Run,
   server: string,
@@ -24,7 +34,7 @@ function answersOf(
   const errors = error.filter((_, n) => (ends[n] ?? 0) > startMs && (ends[n] ?? 0) < endMs).sort();
   const commonest = errors[Math.floor(errors.length / 2)];
   if (isAnswer(commonest) && errors.filter((each) => each === commonest).length > errors.length / 2)
-    return commonest === 'ECONNREFUSED' ? refuses : `answers with ${commonest}`;
+    return commonest === 'ECONNREFUSED' ? refuses : `writes fail with ${commonest}`;
   // An NFS client hides a refused connection from the application and retries every 3 s, so look at the network events.
   const refused = { kind: 'connection-refused', node: server, subject: client } as const;
   const isRefused =
@@ -55,6 +65,22 @@ const linkWatchers = {
   pacemaker: 'a ping resource',
   keepalived: 'track_interface',
 };
+
+/** Says why the cluster manager has not noticed an outage; undefined if one of its checks did fail. */
+function blindSpotOf(run: Run, { endMs }: TimeRange, isHanging: boolean): string | undefined {
+  const manager = managerOf(run);
+  if (
+    manager === undefined ||
+    before(run, endMs, { shows: ['monitor-failed', 'monitor-result', 'check-failed'] })
+  )
+    return undefined;
+  const hasUnits = isHanging && linesWith(run, / systemd:/) !== undefined;
+  return {
+    heartbeat: 'heartbeat monitors no resource',
+    pacemaker: `no monitor fails${hasUnits ? '; that of a systemd unit only checks that it is active' : ''}`,
+    keepalived: 'no vrrp_script fails',
+  }[manager];
+}
 
 /** Reports a fault that began with the outage and kept the clients waiting until its end; undefined if there is none. */
 function lastingFault(
@@ -109,9 +135,9 @@ function actionsIn(run: Run, { startMs, endMs }: TimeRange): string | undefined 
 export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplainedMs: number): Happening {
   const { startMs, endMs } = time;
   const length = `${((endMs - startMs) / 1000).toFixed(1)} s`;
-  // The command or fault that began the wait comes a moment before it, so start quoting earlier.
-  const sinceMs = Math.max(startMs - longMs, lastMs(run, startMs, triggers) - 1000);
-  const quotes = quotesOf(run, undefined, [Math.min(sinceMs, startMs), endMs]);
+  // If a command or a fault came just before the wait, quote from there.
+  const triggerMs = lastTriggerMs(run, startMs + 1);
+  const quotes = quotesOf(run, undefined, [triggerMs > startMs - longMs ? triggerMs : startMs, endMs]);
   const line = { atMs: startMs, weight: 'trouble', quotes } as const;
   const explained = (text: string, toMs = endMs): Happening => ({
     ...line,
@@ -124,13 +150,18 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
 
   const [server, other] = serversThat(stateAt(run, endMs - 1000), isActive);
   const isPartly = unexplainedMs < endMs - startMs;
+  // The last steps of a takeover may reach into the beginning of the wait.
+  const graceMs = unexplainedMs > 2 * longMs ? longMs : Number(isPartly) * 1000;
   const isIdle =
     server !== undefined &&
     other === undefined &&
-    nextMs(run, endMs - unexplainedMs + (isPartly ? 1000 : 0), work) > endMs - 1000;
+    nextMs(run, endMs - unexplainedMs + graceMs, work) > endMs - 1000;
+  const servesOthers = clientsStillWrite(run, endMs - 1000);
   const part = isPartly ? `about ${Math.round(unexplainedMs / 1000)} s of ` : '';
-  const text = `nothing that lab saw explains ${part}the next ${length}${isIdle ? `, in which ${server} keeps the service` : ''}`;
-  const unknown = { ...line, text, setting: timersAsLongAs(run, endMs - startMs), isUnnoticed: isIdle };
+  const text = `nothing that lab saw explains ${part}the next ${length}${isIdle ? `, in which ${server} ${servesOthers ? `serves other clients than ${outage.client}` : 'keeps the service'}` : ''}`;
+  const blindSpot = isIdle && !servesOthers ? blindSpotOf(run, outage, true) : undefined;
+  const setting = timerOfWait(run, startMs, endMs) ?? blindSpot;
+  const unknown = { ...line, text, setting, isUnnoticed: isIdle };
   if (!isIdle) return unknown;
 
   const noReaction = 'the cluster neither restarts nor moves the service';
@@ -147,8 +178,7 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
         startMs,
         lastMs(run, startMs + longMs, { kind: ['serving', 'first-reply'], node: server }),
       ),
-      setting:
-        fault?.setting ?? (managerOf(run) === 'heartbeat' ? 'heartbeat monitors no resource' : undefined),
+      setting: fault?.setting ?? blindSpotOf(run, outage, false),
       isUnnoticed: true,
       isRefusing: answers === refuses,
     };

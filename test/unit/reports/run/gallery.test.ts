@@ -86,7 +86,7 @@ describe('the gallery of real failures', () => {
   it('has the cause in the finding of a hunt', () => {
     const checks = [{ name: 'stall-when-owed', verdict: 'fail' as const, message: 'sv01 waited 54 s' }];
     expect(outcomeOf({ ...galleryRun('leftover-ban'), checks }, []).harm?.message).to.equal(
-      'sv01 waited 54 s, because Pacemaker stops the service, and plans no start on another server',
+      'sv01 waited 54 s, because Pacemaker stops the service and plans no start on another server',
     );
   });
 

@@ -87,7 +87,7 @@ describe('what went wrong in a run', () => {
   it('includes each failed monitor once', () => {
     const late = monitorFails(13, 'fs', 'error: Resource agent did not complete within 1m30s');
     expect(troubles([monitorFails(11, 'vip'), monitorFails(12, 'vip'), late])).to.deep.equal([
-      'the resource vip has failed on nfs01, which only its next monitor finds',
+      'the resource vip has failed on nfs01',
       'the monitor of fs on nfs01 times out [timeout=90s of the operation]',
     ]);
   });
@@ -231,7 +231,7 @@ describe('the cause of an outage', () => {
       'sbd.msgwait': 20,
     });
     expect(story.find(({ atMs }) => atMs === 40_000)).to.include({
-      text: 'the cluster takes nfs01 for fenced',
+      text: 'the cluster regards nfs01 as fenced',
       setting: 'sbd.msgwait=20 (crm.txt:1)',
     });
   });
@@ -299,7 +299,7 @@ describe('the cause of an outage', () => {
       ends(49, 'nfs01', 'fs'),
     ];
     const { causes, story } = outage([decides('Stop fs'), ...away]);
-    expect(causes).to.deep.equal(['Pacemaker stops the service, and plans no start on another server']);
+    expect(causes).to.deep.equal(['Pacemaker stops the service and plans no start on another server']);
     expect(story.find(isTrouble)?.quotes?.[0]?.text).to.equal(
       'Actions: Stop fs (nfs01) due to node availability',
     );
@@ -339,7 +339,7 @@ describe('the cause of an outage', () => {
   it('is a second master of keepalived', () => {
     const second = [event(10, 'nfs02', 'address-added', 'vip'), event(10.1, 'nfs02', 'became-master')];
     expect(outage([...second, event(48, 'nfs02', 'address-removed', 'vip')], {}).causes[0]).to.contain(
-      'nfs02 becomes master while nfs01 still is',
+      'nfs02 accepts no advertisement of nfs01',
     );
     expect(outage([unplugged, ...second], {}).causes.join()).not.to.contain('still is');
   });

@@ -1,0 +1,157 @@
+import { isPrimary, serversThat } from '../cluster-state.ts';
+import {
+  after,
+  before,
+  clientsStillWrite,
+  hadService,
+  lastTriggerMs,
+  nextMs,
+  quotesOf,
+  serverAt,
+  stateAt,
+} from './find-events.ts';
+import { longMs, type Run, type Teller, type Wait } from './happening.ts';
+import { inFilesOf, linesWith, settingOf, settingsOf, timerOfWait } from './name-settings.ts';
+
+/** Describes a change to MASTER. keepalived does not log what its notify scripts do, so problems are inferred from their effects. */
+const becameMaster: Teller = ({ node, atMs }, run) => {
+  // A master that is down, or that still has the address, has not handed it over. The advertisements have timed out instead.
+  const hasTimedOut = Object.entries(stateAt(run, atMs).servers).some(
+    ([name, { power, addresses }]) => name !== node && (power !== 'up' || addresses.length > 0),
+  );
+  const isPreempting = nextMs(run, atMs - 100, { shows: 'outranked' }) < atMs + 100;
+  // Clients that only connect get no data from the server, so an accepted connection counts as service.
+  const served = run.twin?.writes === false ? 'connection-accepted' : 'service-holder';
+  const toMs = Math.min(
+    nextMs(run, atMs, { kind: served }, { kind: 'became-backup', node }),
+    nextMs(run, atMs, { kind: 'first-reply', node }),
+  );
+  const timer = hasTimedOut && !isPreempting ? settingOf(run, ['advert_int'], '1') : undefined;
+  const setting = timer && inFilesOf(run, node, timer);
+  const later = stateAt(run, Math.min(toMs, atMs + longMs));
+  const own = later.servers[node]?.addresses ?? [];
+  const rival = serversThat(later, ({ addresses }) => addresses.some((each) => own.includes(each))).find(
+    (name) => name !== node,
+  );
+  if (rival !== undefined && toMs - atMs > 1000) {
+    const text = `${node} accepts no advertisement of ${rival} and becomes a second master`;
+    const quotes = quotesOf(run, undefined, [lastTriggerMs(run, atMs), atMs + 1000]);
+    const waits = [{ fromMs: atMs, toMs: nextMs(run, atMs, { kind: 'address-removed' }), because: text }];
+    return [{ text, weight: 'serious', setting, quotes, waits }];
+  }
+  const master = { text: `${node} becomes master`, weight: 'step', setting } as const;
+  // Blame the service only if it refuses connections or its disk is not mounted. The clients may simply not reach the server.
+  const isUnready =
+    nextMs(run, atMs, { kind: 'connection-refused', node }) < toMs ||
+    (run.twin?.noDisk !== true && later.servers[node]?.mounted === false);
+  if (toMs - atMs < longMs || !isUnready) return [master];
+  const holder = serversThat(later, isPrimary).find((name) => name !== node);
+  const text =
+    holder === undefined
+      ? `the service does not run on ${node} ${toMs === Infinity ? 'although it is' : `for ${((toMs - atMs) / 1000).toFixed(1)} s after it becomes`} master`
+      : `DRBD on ${holder} stays primary, so ${node} cannot promote it`;
+  const quotes = quotesOf(run, holder ?? node, [atMs - 2 * longMs, toMs - 100]);
+  const weight = toMs - atMs > 3 * longMs || holder !== undefined ? 'trouble' : 'step';
+  const startScript = linesWith(run, /^notify(?:_master)? /, node) ?? 'the script of notify_master';
+  const script =
+    holder === undefined
+      ? (timerOfWait(run, atMs, toMs, node) ?? startScript)
+      : stopScriptOf(run, holder, atMs);
+  const demoted = after(run, atMs + 1000, (each) => each.kind === 'demoted' && each.node !== node);
+  const isLate =
+    demoted !== undefined && demoted.atMs < Math.min(toMs, nextMs(run, atMs, { kind: 'promoted' }));
+  const release = `DRBD on ${demoted?.node ?? ''} becomes secondary; until now, ${node} could not promote it`;
+  return [
+    master,
+    ...(isLate && demoted.drbd?.['change'] === 'change'
+      ? [{ atMs: demoted.atMs, text: release, weight } as const]
+      : []),
+    { atMs: atMs + 1, text, weight, setting: script, quotes, waits: [{ fromMs: atMs, toMs, because: text }] },
+  ];
+};
+
+/** Names the script that should have released the disk on the old master. */
+function stopScriptOf(run: Run, node: string, atMs: number): string {
+  const stepDown = before(
+    run,
+    atMs + longMs,
+    { kind: 'became-backup', node },
+    { shows: 'fault-state', node },
+  );
+  const hook = stepDown?.shows === 'fault-state' ? 'notify_fault' : 'notify_backup';
+  if (stepDown !== undefined && stepDown.atMs > atMs - longMs)
+    return linesWith(run, new RegExp(`^(?:${hook}|notify) `), node) ?? `a script in ${hook} has to demote it`;
+  const cited = linesWith(run, /^(?:notify_stop|shutdown_script) /, node);
+  return cited ?? 'a keepalived that is stopped runs only notify_stop and shutdown_script';
+}
+
+/** Reports the FAULT state. keepalived only logs the cause if it is a script, so otherwise the other `track_*` lines are cited. */
+const faultState: Teller = ({ node, atMs, shows }, run) => {
+  const check = before(run, atMs + 1, { shows: 'check-failed', node });
+  const script = check !== undefined && check.atMs > atMs - 1000 ? check.resource : undefined;
+  const setting = script === undefined ? linesWith(run, /^track_(?!script)/, node) : undefined;
+  const toMs = nextMs(run, atMs, { kind: 'became-backup', node }, { kind: 'became-master' });
+  const peerEvent = before(
+    run,
+    atMs,
+    (each) => each.node !== node && (each.shows === shows || each.kind === 'became-backup'),
+  );
+  const text = `keepalived on ${node} enters the FAULT state`;
+  // A standby in this state only keeps the clients waiting once the master has given up the address.
+  const releasedMs = nextMs(
+    run,
+    atMs + 1000,
+    (each) => each.kind === 'address-removed' && each.node !== node,
+  );
+  const [fromMs, because] =
+    peerEvent?.shows === 'fault-state'
+      ? [atMs, 'keepalived is in the FAULT state on both servers']
+      : [releasedMs, `keepalived on ${node} is in the FAULT state, and cannot take over`];
+  const waits = fromMs < toMs ? [{ fromMs, toMs, because }] : [];
+  const quotes = quotesOf(run, node, [atMs - longMs, atMs - 0.001]);
+  const stopsService = waits.length === 0 && hadService(run, node, atMs);
+  const entry = { text, weight: 'trouble', setting, quotes, waits, stopsService } as const;
+  const rise = Number(run.settings[`${script ?? ''}.rise`]);
+  const leftMs = nextMs(run, atMs, { kind: 'became-backup', node });
+  if (script === undefined || !(rise > 1) || leftMs === Infinity || waits.length === 0) return [entry];
+  const exit = `${node} leaves the FAULT state, once ${script} has succeeded ${rise} times`;
+  const timers = settingsOf(run, [`${script}.rise`, `${script}.interval`]);
+  return [entry, { atMs: leftMs, text: exit, weight: 'step', setting: timers }];
+};
+
+/** Reports that keepalived counts a vrrp_script as failed, which it does after `fall` runs of the script. */
+const checkFailed: Teller = ({ node, resource = '', atMs, timedOut }, run) => {
+  const text = `the vrrp_script ${resource} ${timedOut === true ? 'times out' : 'fails'} on ${node}`;
+  const quotes = quotesOf(run, node, [atMs - 30_000, atMs], { resource });
+  const failure = { text, weight: 'trouble', quotes } as const;
+  if (!serverAt(run, node, atMs - 1000)?.addresses.length) return [failure];
+  const timers = settingsOf(run, [
+    `${resource}.${timedOut === true ? 'timeout' : 'interval'}`,
+    `${resource}.fall`,
+  ]);
+  // A script with a weight only changes the priority, which may not be enough.
+  const releasedMs = nextMs(run, atMs - 1000, { kind: 'address-removed', node });
+  if (releasedMs > atMs + 2 * longMs) {
+    const setting = linesWith(run, /^(?:weight|priority|nopreempt|preempt_delay)/, node) ?? timers;
+    const waits = [
+      { fromMs: atMs, toMs: releasedMs, because: `${text}, but ${node} stays master`, isRough: true },
+    ];
+    return [{ ...failure, setting, waits }];
+  }
+  const value = (name: string): number => Number(run.settings[`${resource}.${name}`] ?? 1);
+  const fromMs = atMs - 1000 * value('interval') * value('fall');
+  const because = `keepalived waits until the vrrp_script ${resource} has failed often enough`;
+  const waits: Wait[] = clientsStillWrite(run, atMs)
+    ? []
+    : [{ fromMs, toMs: atMs, because, phase: 'monitor' }];
+  return [
+    { ...failure, setting: timers, waits, stopsService: waits.length === 0 && hadService(run, node, atMs) },
+  ];
+};
+
+/** The story lines for keepalived's decisions, keyed by an event's `kind` or by its more specific label, `shows`. */
+export const ofKeepalived: Record<string, Teller> = {
+  'became-master': becameMaster,
+  'fault-state': faultState,
+  'check-failed': checkFailed,
+};
