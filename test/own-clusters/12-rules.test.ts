@@ -130,8 +130,8 @@ const cases: Record<string, [Files, ...string[]]> = {
       ),
       'up.sh': '#!/bin/sh\n# Do not stop keepalived here.\nkillall -0 keepalived\n',
     },
-    'no-takeover! keepalived.conf:20',
     'no-fencing! start.sh:5',
+    'no-takeover! keepalived.conf:20',
   ],
   'notify_stop instead of a shutdown script': [
     edited(filesOf('keepalived'), 'keepalived.conf', /^\}[^]*/m, 'notify_stop /etc/keepalived/stop.sh\n}\n'),
