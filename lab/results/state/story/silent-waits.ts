@@ -57,7 +57,7 @@ function slowDiskIn(run: Run, { startMs, endMs }: TimeRange): string | undefined
     : undefined;
 }
 
-type Outage = TimeRange & { client: string };
+type Outage = TimeRange & { client: string; service: string | undefined };
 
 /** The settings that let a cluster notice that its clients are unreachable, by cluster manager. */
 const linkWatchers = {
@@ -156,7 +156,8 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
     server !== undefined &&
     other === undefined &&
     nextMs(run, endMs - unexplainedMs + graceMs, work) > endMs - 1000;
-  const servesOthers = clientsStillWrite(run, endMs - 1000);
+  const clients = run.clients.filter(({ service }) => service === outage.service);
+  const servesOthers = clientsStillWrite({ ...run, clients }, endMs - 1000);
   const part = isPartly ? `about ${Math.round(unexplainedMs / 1000)} s of ` : '';
   const text = `nothing that lab saw explains ${part}the next ${length}${isIdle ? `, in which ${server} ${servesOthers ? `serves other clients than ${outage.client}` : 'keeps the service'}` : ''}`;
   const blindSpot = isIdle && !servesOthers ? blindSpotOf(run, outage, true) : undefined;

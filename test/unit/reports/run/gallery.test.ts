@@ -103,6 +103,13 @@ describe('the gallery of real failures', () => {
     ).to.deep.equal(['advert_int=1 (web2/keepalived.conf:21)', 'advert_int=1 (web1/keepalived.conf:18)']);
   });
 
+  it('does not say that a server serves the clients of another service', () => {
+    const record = galleryRun('one-client-unreachable');
+    const clients = record.clients.map((each) => ({ ...each, service: `service of ${each.name}` }));
+    const lines = outagesOf({ ...record, clients }).flatMap(({ story }) => story.map(({ text }) => text));
+    expect(lines.join()).to.contain('nfs02 keeps the service').and.not.contain('other clients');
+  });
+
   it('has the story on the page', () => {
     expect(renderHtml(galleryRun('busy-mount'))).to.match(
       /What happened[^]*begins to stop files[^]*unmount \/srv\/app[^]*crm\.txt:19/,
