@@ -163,9 +163,10 @@ const monitor: Teller = (event, run) => {
   const quotes = quotesOf(run, server, [Math.max(sinceMs, atMs - 60_000 - ms), atMs], { resource });
   const longestMs = Math.max(...intervals.map((name) => msOf(name, run.settings[name])));
   const fromMs = Math.max(sinceMs, longestMs > 0 ? atMs - longestMs - ms - longMs : 0);
-  const waits: Wait[] = reactedMs < sinceMs ? [{ fromMs, toMs: atMs, because, phase: 'monitor' }] : [];
-  const setting = together(timer, onFailOf(run, resource, 'monitor'));
   const stopsService = [sinceMs, atMs].some((each) => hadService(run, server, each));
+  const waits: Wait[] =
+    stopsService && reactedMs < sinceMs ? [{ fromMs, toMs: atMs, because, phase: 'monitor' }] : [];
+  const setting = together(timer, onFailOf(run, resource, 'monitor'));
   const lines: Happening[] = [{ atMs, text, weight: 'trouble', setting, quotes, stopsService, waits }];
   if (isLate) lines.push(lateReaction(run, atMs, decidedMs));
   const again = after(run, atMs, { kind: 'resource-starting', subject: resource });

@@ -110,6 +110,14 @@ describe('the gallery of real failures', () => {
     expect(lines.join()).to.contain('nfs02 keeps the service').and.not.contain('other clients');
   });
 
+  it('does not blame a resource that has failed on the standby', () => {
+    const record = galleryRun('address-deleted');
+    const events = record.events.map((each) =>
+      each.shows === 'monitor-failed' ? { ...each, server: 'app2' } : each,
+    );
+    expect(outagesOf({ ...record, events })[0]?.causes.join()).not.to.contain('app2');
+  });
+
   it('has the story on the page', () => {
     expect(renderHtml(galleryRun('busy-mount'))).to.match(
       /What happened[^]*begins to stop files[^]*unmount \/srv\/app[^]*crm\.txt:19/,
