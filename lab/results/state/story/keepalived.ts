@@ -113,7 +113,8 @@ const faultState: Teller = ({ node, atMs, shows }, run) => {
   const entry = { text, weight: 'trouble', setting, quotes, waits, stopsService } as const;
   const rise = Number(run.settings[`${script ?? ''}.rise`]);
   const leftMs = nextMs(run, atMs, { kind: 'became-backup', node });
-  if (script === undefined || !(rise > 1) || leftMs === Infinity || waits.length === 0) return [entry];
+  const hasRecovered = leftMs < nextMs(run, atMs, { shows: 'manager-begun', node });
+  if (script === undefined || !(rise > 1) || !hasRecovered || waits.length === 0) return [entry];
   const exit = `${node} leaves the FAULT state, once ${script} has succeeded ${rise} times`;
   const timers = settingsOf(run, [`${script}.rise`, `${script}.interval`]);
   return [entry, { atMs: leftMs, text: exit, weight: 'step', setting: timers }];

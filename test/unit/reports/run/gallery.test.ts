@@ -118,6 +118,17 @@ describe('the gallery of real failures', () => {
     expect(outagesOf({ ...record, events })[0]?.causes.join()).not.to.contain('app2');
   });
 
+  it('does not cite rise if a restart of keepalived has ended the FAULT state', () => {
+    const record = galleryRun('many-rises');
+    const restarts = record.events.flatMap((each) =>
+      each.shows === 'fault-state'
+        ? { ...each, kind: 'log' as const, shows: 'manager-begun' as const, atMs: 35_000 }
+        : [],
+    );
+    const text = renderTerminal({ ...record, events: [...record.events, ...restarts] }, layout);
+    expect(text).to.contain('FAULT').and.not.contain('chk_time.rise');
+  });
+
   it('has the story on the page', () => {
     expect(renderHtml(galleryRun('busy-mount'))).to.match(
       /What happened[^]*begins to stop files[^]*unmount \/srv\/app[^]*crm\.txt:19/,
