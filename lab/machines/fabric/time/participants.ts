@@ -50,7 +50,7 @@ export function createParticipants({
     sleep.wake();
   };
   const afterRound = (nowNs: number): void => {
-    // Publish the time even if nobody is woken here. A participant can also wake by itself, e.g. at Ctrl-C, and then reads the time.
+    // Always publish the time, because a participant also reads it when a host event such as Ctrl-C wakes it.
     publishTime();
     for (const [participant, sleep] of participants)
       if (sleep !== undefined && (notified.has(participant) || sleep.untilNs <= nowNs)) wake(participant);
