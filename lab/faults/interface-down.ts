@@ -15,12 +15,9 @@ export function interfaceDown(nic: string, limits?: FaultTimeLimits): Fault {
     const bond = topology.nodes
       .find(({ name }) => name === node)
       ?.bonds?.find(({ slaves }) => slaves.includes(nic));
-    const fault =
-      byNode.get(node) ??
-      faultForInterface(
-        bond?.name ?? guestNicName(topology, node, providerNicName(topology, node, nic)),
-        limits,
-      );
+    // `nic` may be the provider's name for the card or the guest's. If the card is in a bond, the whole bond goes down.
+    const nameInGuest = bond?.name ?? guestNicName(topology, node, providerNicName(topology, node, nic));
+    const fault = byNode.get(node) ?? faultForInterface(nameInGuest, limits);
     byNode.set(node, fault);
     return fault;
   };

@@ -7,7 +7,7 @@ const publicBytes = 32;
 
 /**
  * Returns the ed25519 key pair, in the format of OpenSSH, that is derived from a secret and a purpose. A cluster that is built twice from
- * one image then gets the same keys. The work of SSH depends on the key, so different keys would change runs in virtual time.
+ * one image then gets the same keys. Other keys would cost sshd a different number of instructions, and so shift runs in virtual time.
  */
 export function deriveKeyPair(secret: string, purpose: string): { privateKey: string; publicKey: string } {
   const seed = createHash('sha256').update(`${secret}\0${purpose}`).digest();
@@ -18,9 +18,8 @@ export function deriveKeyPair(secret: string, purpose: string): { privateKey: st
   const publicPart = Buffer.concat([text(keyType), text(point)]);
   // PROTOCOL.key of OpenSSH: no cipher, one key, and a number that is written twice to recognise a wrong password.
   const check = createHash('sha256').update(seed).digest().subarray(0, 4);
-  const secretPart = Buffer.concat([
-    ...[check, check, publicPart, text(Buffer.concat([seed, point])), text(purpose)],
-  ]);
+  const keyPair = Buffer.concat([seed, point]);
+  const secretPart = Buffer.concat([check, check, publicPart, text(keyPair), text(purpose)]);
   const padding = Buffer.from([1, 2, 3, 4, 5, 6, 7].slice(0, (8 - (secretPart.length % 8)) % 8));
   const file = Buffer.concat([
     Buffer.from('openssh-key-v1\0'),

@@ -32,6 +32,11 @@ function impliedFor(settings: Settings): Settings {
   return { ...impliedSettings, ...own };
 }
 
+/** Returns true if the files of a twin give a setting several values, and each file keeps its own. `settings` then has one of these values. */
+export function keepsFileValues(settings: Settings, name: string): boolean {
+  return `; ${String(settings['asWritten'])}; `.includes(`; ${name}=${String(settings[name])}; `);
+}
+
 /** Adds the settings that were left out. */
 export function withImplied(settings: Settings): Settings {
   return { ...impliedFor(settings), ...settings };

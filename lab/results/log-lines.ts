@@ -60,7 +60,7 @@ const noise = anyOf(
   // Messages that only repeat an event or another line.
   /\btransition \d|State transition|Input I_|is unrunnable|Setting \S+\[|Scheduling node|Actions:(?!.*blocked)/,
   /Result of \w+ operation (?:[^(]*$|.*(?:Timed Out|inactive))|Unexpected result \(|is implicit|is unclean$/,
-  /unexpectedly down|Stonith\/shutdown of|Failed to receive the leave|hung_task_timeout/,
+  /unexpectedly down|Stonith\/shutdown of|Failed to receive the leave|hung_task_timeout|: DRBD_CONF=/,
   /Called drbdadm|Exit code \d+$|Command (?:output|stderr): *$|\bMSG[[:]|Generic error$|callbacks suppressed|helper command: /,
   /^(?:block )?drbd\S* ?\S*: (?:\w+\( |sock_|short read|meta connection|error receiving)/,
 );

@@ -27,6 +27,13 @@ export interface PhaseFacts {
 }
 
 const served: readonly Ending[] = [['serving'], ['vm-serving'], ['connection-accepted']];
+const startService: PhaseFacts = {
+  label: 'start service',
+  endsWhen: 'the service runs',
+  happens: 'the service runs on {node}',
+  colour: 5,
+  ends: served,
+};
 
 const table = {
   // the service moves because its server is lost
@@ -157,13 +164,7 @@ const table = {
     colour: 8,
     ends: [['vm-checked']],
   },
-  serve: {
-    label: 'start service',
-    endsWhen: 'the service runs',
-    happens: 'the service runs on {node}',
-    colour: 5,
-    ends: served,
-  },
+  serve: startService,
   export: {
     label: 'export',
     endsWhen: 'the directory is exported',
@@ -201,13 +202,7 @@ const table = {
     colour: 1,
     ends: [['fault-healed']],
   },
-  start: {
-    label: 'start service',
-    endsWhen: 'the service runs',
-    happens: 'the service runs on {node}',
-    colour: 5,
-    ends: served,
-  },
+  start: startService,
   restart: {
     label: 'restart service',
     endsWhen: 'the service runs again',

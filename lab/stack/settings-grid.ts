@@ -1,3 +1,4 @@
+import { keepsFileValues } from '../results/implied-settings.ts';
 import { UsageError, inQuotes } from '../util/errors.ts';
 import type { SettingValue, Edition } from './plans/plan.ts';
 import { allSettingsOf } from './application-settings.ts';
@@ -60,12 +61,12 @@ export function cellsOf(stack: Stack, edition: Edition, base: Settings, axes: re
     (all, { name, values }) => all.flatMap((one) => values.map((value) => ({ ...one, [name]: value }))),
     [{}],
   );
-  // Defaults are left out, because recommended=on only changes settings that were not given explicitly.
-  const given = Object.fromEntries(
-    Object.entries(base).filter(
-      ([name, value]) => stack.settings.find((setting) => setting.name === name)?.defaults[edition] !== value,
-    ),
-  );
+  // Defaults are left out, because recommended=on and a twin's `asWritten` only apply to settings that were not given explicitly.
+  const isGiven = (name: string): boolean =>
+    'asWritten' in base
+      ? name !== 'asWritten' && !keepsFileValues(base, name)
+      : stack.settings.find((setting) => setting.name === name)?.defaults[edition] !== base[name];
+  const given = Object.fromEntries(Object.entries(base).filter(([name]) => isGiven(name)));
   const cells: Cell[] = [];
   const refused: string[] = [];
   for (const combination of combinations)

@@ -26,12 +26,18 @@ export function resolveSettings(
       : (recommendedValues[setting.name] ?? setting.defaults[edition]);
   const choice = stack.settings.find(({ name }) => name === 'recommended');
   const usesRecommended = edition === 'current' && choice !== undefined && valueOf(choice) === true;
-  const all: Settings = Object.fromEntries(
+  const all = Object.fromEntries(
     allSettingsOf(stack).flatMap((setting) => {
       const value = valueOf(setting, usesRecommended ? stack.recommended : undefined);
       return setting.isOptional === true && value === '' ? [] : [[setting.name, value]];
     }),
   );
+  // A value that the user gives applies to all files of a twin, even if one of them has it already.
+  if (typeof all['asWritten'] === 'string' && !('asWritten' in given))
+    all['asWritten'] = all['asWritten']
+      .split('; ')
+      .filter((each) => !(each.replace(/=.*/, '') in given))
+      .join('; ');
   const settings = withoutImplied(all, usesRecommended ? stack.recommended : undefined);
   const violations = [...stack.validate(settings), ...unusedSettingMessages(settings)];
   if (violations.length > 0) throw new UsageError(violations.join('\n'), seeSettings(stack));

@@ -193,7 +193,7 @@ function initiator(settings: Settings): PlanSection {
   return {
     title: 'iSCSI clients',
     articleSection: section.initiator,
-    text: `Every client sees all three LUNs, but only one machine may mount a file system: ${firstClient} uses ${layout.lunNames[0]}, ${secondClient} uses ${layout.lunNames[1]}, and ${layout.lunNames[2]} stays empty. The article tests this on a server.`,
+    text: `Every client sees all three LUNs, but only one machine may mount a file system: ${firstClient} uses ${layout.lunNames[0]}, ${secondClient} uses ${layout.lunNames[1]}, and ${layout.lunNames[2]} stays empty. The article runs the initiator on a server instead.`,
     steps: [
       packages(clients, ['open-iscsi']),
       ...clients.map((name) =>

@@ -37,10 +37,11 @@ export function cibOf(settings: Settings): string {
 
 /** Names of the members of group-nfs in the order in which they start. */
 export function groupOrder(settings: Settings): string[] {
-  const exports = { agent: ['nfsserver', 'exportfs'], cloned: [], 'cloned-subdir': ['exportfs'] };
-  const moving = exports[textSetting(settings, 'nfsserver') as keyof typeof exports];
+  // The NFS resources in the group, for each value of the setting `nfsserver`. The others run on both servers, as clones.
+  const byMode = { agent: ['nfsserver', 'exportfs'], cloned: [], 'cloned-subdir': ['exportfs'] };
+  const nfs = byMode[textSetting(settings, 'nfsserver') as keyof typeof byMode];
   const members =
-    textSetting(settings, 'order') === 'article' ? ['fs', 'vip', ...moving] : ['fs', ...moving, 'vip'];
+    textSetting(settings, 'order') === 'article' ? ['fs', 'vip', ...nfs] : ['fs', ...nfs, 'vip'];
   return hasPortblock(settings) ? ['block', ...members, 'unblock'] : members;
 }
 

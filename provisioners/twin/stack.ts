@@ -7,6 +7,7 @@ import { placeText } from '../../lab/own-cluster/source.ts';
 import type { Tools } from '../../lab/own-cluster/tools/sandbox.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import type { OwnPackages } from '../../lab/machines/platforms/platform.ts';
+import { keepsFileValues } from '../../lab/results/implied-settings.ts';
 import { standInText, type StandIn, type TwinFacts } from '../../lab/results/twin-facts.ts';
 import type { PhaseMarker, Setting, Settings, Stack } from '../../lab/stack.ts';
 import { stackOf } from '../model/stack-of.ts';
@@ -17,7 +18,7 @@ import { agentsSetting } from './corrections.ts';
 import { designOf, type Design } from './design.ts';
 import { modelOf } from './model.ts';
 import { sectionsOf } from './plan.ts';
-import { tunablesOf, withDefault } from './tunables.ts';
+import { asWrittenSetting, tunablesOf, withDefault } from './tunables.ts';
 import { changedTunables, citableLines, settingLines } from './tuned-files.ts';
 
 /** The packages whose versions a record notes. Every twin has all of them installed. */
@@ -116,9 +117,9 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
   };
 }
 
-function settingsOf({ configuration, used, storage }: Design): Setting[] {
+function settingsOf({ configuration, servers, used, storage }: Design): Setting[] {
   const volumes = Math.max(1, storage.devices.filter(({ logical }) => logical !== undefined).length);
-  return [
+  const settings = [
     ...tunablesOf(configuration).map(({ setting, written }) => ({
       ...setting,
       description: `${setting.description} ${written.length === 0 ? 'Your files do not set it' : `See ${written.map(({ at }) => placeText(at)).join(', ')}`}.`,
@@ -132,6 +133,8 @@ function settingsOf({ configuration, used, storage }: Design): Setting[] {
     agentsSetting,
     ...additionsOf(configuration),
   ];
+  const ofServers = servers.map((each) => tunablesOf(each.configuration));
+  return [...settings, ...asWrittenSetting(settings, ofServers)];
 }
 
 /** Returns the settings that differ from the files, and the audit findings that still apply with these settings. */
@@ -142,10 +145,13 @@ function auditFacts(
 ): Pick<TwinFacts, 'findings' | 'set'> {
   const all = settingsOf(design);
   const exists = (setting: string): boolean => all.some(({ name }) => setting.startsWith(`${name}=`));
-  const changed = all.filter(({ name, defaults }) => name in values && values[name] !== defaults.current);
-  const places = changedTunables(design.configuration, values).flatMap(({ written }) =>
-    written.map(({ at }) => placeText(at)),
-  );
+  const inFiles = Object.fromEntries(all.map(({ name, defaults }) => [name, defaults.current]));
+  const changed = all
+    .filter(({ name }) => name in values && name !== 'asWritten' && !keepsFileValues(values, name))
+    .filter(({ name }) => values[name] !== inFiles[name] || keepsFileValues(inFiles, name));
+  const places = design.servers
+    .flatMap((each) => changedTunables(each.configuration, values))
+    .flatMap(({ written }) => written.map(({ at }) => placeText(at)));
   const optionIn = (setting = ''): string => setting.replace(/=.*/, '').replace(/.*\./, '');
   const isOpen = (each: AuditFinding): boolean =>
     each.isNotReproducedByTwin !== true &&

@@ -178,7 +178,7 @@ function drbdFileSteps(
       .map(({ text }) => `${text}\n`)
       .join('');
   const texts = new Map(
-    configuration.drbd?.onlyIn9 === undefined
+    configuration.drbd?.refusedBy84 === undefined
       ? tuned.map(([path, { text }]) => [path, text])
       : [[drbdConf, translated()]],
   );

@@ -71,10 +71,10 @@ export function storageOf(
   group: readonly Resource[],
 ): Storage {
   const { configuration, start } = input;
-  const onlyIn9 = configuration.drbd?.onlyIn9;
-  if (onlyIn9 !== undefined)
+  const refusedBy84 = configuration.drbd?.refusedBy84;
+  if (refusedBy84 !== undefined)
     input.standIn(
-      onlyIn9.at,
+      refusedBy84.at,
       'These files are for DRBD 9. The twin has DRBD 8.4, and gets them in its spelling.',
     );
   const mounts = mountsOf(input);

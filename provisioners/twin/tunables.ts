@@ -47,6 +47,21 @@ export function tunablesOf(configuration: Configuration): Tunable[] {
   return all.filter(({ setting }, n) => all.findIndex((each) => each.setting.name === setting.name) === n);
 }
 
+/** Returns the setting `asWritten`, if servers or resources differ in some of `settings`. Its value is e.g. `deadtime=10; drbd.protocol=C`. */
+export function asWrittenSetting(settings: readonly Setting[], ofServers: readonly Tunable[][]): Setting[] {
+  const servers = ofServers.map((all) => new Map(all.map((each) => [each.setting.name, each])));
+  const differing = settings.flatMap(({ name, defaults: { current } }) => {
+    const tunables = servers.map((each) => each.get(name));
+    const values = new Set(tunables.map((each) => each?.setting.defaults.current));
+    return current !== '' && (values.size > 1 || tunables.some(isMixed)) ? `${name}=${current}` : [];
+  });
+  const description = 'Your files differ in these settings. Each keeps its value, unless you set one.';
+  const setting = { name: 'asWritten', description, schema: z.string() };
+  return differing.length === 0 ? [] : [withDefault(setting, differing.join('; '))];
+}
+
+export const isMixed = (one?: Tunable): boolean => new Set(one?.written.map(({ value }) => value)).size > 1;
+
 export function withDefault(setting: Omit<Setting, 'defaults'>, value: SettingValue): Setting {
   return { ...setting, defaults: both(value) };
 }

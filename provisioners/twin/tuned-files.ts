@@ -8,10 +8,11 @@ import {
   type Option,
   type Source,
 } from '../../lab/own-cluster/source.ts';
+import { keepsFileValues } from '../../lab/results/implied-settings.ts';
 import type { SettingLine, TwinFacts } from '../../lab/results/twin-facts.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { addedOptions, corosyncSections, drbdSections, sectionOf } from './additions.ts';
-import { tunablesOf, type Tunable } from './tunables.ts';
+import { isMixed, tunablesOf, type Tunable } from './tunables.ts';
 
 /** Returns the tunables (values in the user's files that --set can change) that were changed. `text` is the new value. */
 export function changedTunables(
@@ -20,7 +21,9 @@ export function changedTunables(
 ): (Tunable & { text: string })[] {
   return tunablesOf(configuration).flatMap((each) => {
     const value = settings[each.setting.name];
-    if (value === undefined || value === each.setting.defaults.current) return [];
+    if (value === undefined || keepsFileValues(settings, each.setting.name)) return [];
+    // Here the value applies to all lines. If those disagree, some need rewriting even if the last one already has it.
+    if (value === each.setting.defaults.current && !isMixed(each)) return [];
     // The setting warntime=0 stands for heartbeat's default, which is half of deadtime.
     if (each.setting.name === 'warntime' && value === 0)
       return [{ ...each, text: String(Number(settings['deadtime']) / 2) }];
@@ -40,7 +43,7 @@ function splitLine(line: string, { name, value }: Option): Pick<SettingLine, 'be
 /** Returns the text of a file, with the changed settings written into it. Lines keep their numbers, unless an option is added. */
 export function tunedText(source: Source, configuration: Configuration, settings: Settings): string {
   const lines = source.text.split('\n');
-  // Each here-document of a script is a source of its own. Its text is the whole script, with all lines outside the here-document empty.
+  // The here-documents of a script share its file name. Each is a source in which all other lines are blank, so check the line too.
   const isInSource = ({ at }: Option): boolean => at.file === source.file && lines[at.line - 1] !== '';
   for (const { written: optionsInFiles, text } of changedTunables(configuration, settings))
     for (const option of optionsInFiles.filter(isInSource)) {
@@ -63,18 +66,16 @@ function addedToDrbd(
   added: Map<string, string>,
   settings: Settings,
 ): string {
-  const valueInFiles = (name: string) =>
-    valueOf(
-      drbd?.resources.flatMap(({ options }) => options),
-      name,
-    );
-  const [hasFencingInFiles, hasFencingSetting] = [valueInFiles('fencing'), settings['drbd.fencing']].map(
-    (each = 'dont-care') => each !== 'dont-care',
-  );
-  // If a setting turns fencing on, add the handlers too; without them, DRBD would block every takeover.
-  if (cib && !hasFencingInFiles && hasFencingSetting && valueInFiles('fence-peer') === undefined)
-    for (const name of drbdSections.handlers)
-      added.set(`drbd.${name}`, added.get(`drbd.${name}`) ?? `/usr/lib/drbd/crm-${name}.sh`);
+  const inFiles = (name: string) => (drbd?.resources ?? []).map(({ options }) => valueOf(options, name));
+  const fences = (policy: unknown = 'dont-care'): boolean => policy !== 'dont-care';
+  const turnsFencingOn =
+    !inFiles('fencing').some(fences) &&
+    fences(settings['drbd.fencing']) &&
+    !keepsFileValues(settings, 'drbd.fencing');
+  // Fencing needs handlers; without them, DRBD would block every takeover.
+  if (cib && turnsFencingOn && inFiles('fence-peer').includes(undefined))
+    for (const name of drbdSections.handlers.filter((each) => !added.has(`drbd.${each}`)))
+      added.set(`drbd.${name}`, inFiles(name).find(Boolean) ?? `/usr/lib/drbd/crm-${name}.sh`);
   const sections = [...added].flatMap(([setting, value]) => {
     const [, name = ''] = /^drbd\.(.*)/.exec(setting) ?? [];
     const section = sectionOf(drbdSections, name);
@@ -116,7 +117,7 @@ export function settingLines(configuration: Configuration): Record<string, Setti
 }
 
 const citable =
-  /^primitive|resource create|::|location|<expression|group|order|track_|weight|priority|notify|shutdown|garp|preempt|advert_int|drbdadm|fence-peer|pri-|time|delay|sleep/i;
+  /^primitive|^script\s|resource create|::|location|<expression|group|order|track_|weight|priority|notify|shutdown|garp|preempt|advert_int|drbdadm|fence-peer|pri-|time|delay|sleep/i;
 
 /** Returns the lines that a report may cite as the reason for what a cluster did. */
 export function citableLines(ofServers: readonly Configuration[]): NonNullable<TwinFacts['statements']> {

@@ -40,7 +40,7 @@ export function summariseRepeats(records: readonly RunRecord[]): RepeatSummary[]
     JSON.stringify([stack, edition, scenario, Object.entries(settings).sort(([a], [b]) => (a < b ? -1 : 1))]),
   );
   return [...groups.values()].flatMap((group) => {
-    // The record of a broken run may not describe its host, so it joins the first complete run.
+    // A broken run may lack the details of its host, so it is counted under the host class of the first complete run.
     const complete = group.find(({ broken }) => broken === null) ?? group[0];
     const byHost = groupBy(group, (each) => hostClassOf(each.broken === null ? each : complete));
     return [...byHost].map(([hostClass, runs]) => summaryOf(runs, hostClass));

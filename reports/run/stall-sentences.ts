@@ -112,7 +112,7 @@ export function limitSentence(record: RunRecord): string {
   const which =
     main === undefined || outagesOf(record).length < 2
       ? 'this stall'
-      : `the stall of ${shortSeconds(main.seconds)}`;
+      : `the ${shortSeconds(main.seconds)} stall`;
   return `The limit for ${which} is ${shortSeconds(budget.seconds)}, ${source}.`;
 }
 

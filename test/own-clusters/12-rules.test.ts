@@ -98,6 +98,16 @@ const cases: Record<string, [Files, ...string[]]> = {
     'quorum-of-two! orders.res:5',
   ],
   'two primaries below LVM': [res('net {', '$& allow-two-primaries;'), 'two-primaries! orders.res:6'],
+  'two primaries below a file system of unknown type': [
+    edited(
+      edited(filesOf('keepalived'), 'start.sh', '-t ext4 ', ''),
+      'web.res',
+      'net {',
+      '$& allow-two-primaries;',
+    ),
+    'no-fencing! start.sh:5',
+    'two-primaries web.res:5',
+  ],
   'a policy that discards writes': [
     res('net {', '$& after-sb-0pri discard-younger-primary;'),
     'discards-writes orders.res:6',
@@ -137,6 +147,14 @@ const cases: Record<string, [Files, ...string[]]> = {
     edited(filesOf('keepalived'), 'keepalived.conf', /^\}[^]*/m, 'notify_stop /etc/keepalived/stop.sh\n}\n'),
     'no-fencing! start.sh:5',
     'stop-keeps-disk keepalived.conf:19',
+  ],
+  'a shutdown script that does not demote': [
+    {
+      ...edited(filesOf('keepalived'), 'keepalived.conf', /(shutdown_script .*)stop.sh/, '$1log.sh'),
+      'log.sh': '#!/bin/sh\n# drbdadm secondary web\nlogger keepalived stops\n',
+    },
+    'no-fencing! start.sh:5',
+    'stop-keeps-disk start.sh:5',
   ],
   'protocol A': [
     edited(heartbeat, 'drbd.conf', 'protocol C', 'protocol A'),

@@ -3,6 +3,7 @@ import { expect } from 'chai';
 import { collect } from '../../lab/own-cluster/input/collect.ts';
 import { readCluster } from '../../lab/own-cluster/read-cluster.ts';
 import type { Plan } from '../../lab/stack/plans/plan.ts';
+import { cellsOf } from '../../lab/stack/settings-grid.ts';
 import { resolveSettings } from '../../lab/stack/settings.ts';
 import { twinOf } from '../../provisioners/twin/stack.ts';
 import {
@@ -61,6 +62,76 @@ describe('the plan of a twin', () => {
     );
     expect(file('south', 'ha.cf')).to.include('\ndeadtime 6 # seconds\n').and.include('\nwarntime 3\n');
     expect(file('south', 'home.res')).to.include('c-plan-ahead 0; resync-rate 5M; }');
+  });
+
+  for (const [files, name, nodes, line, other, set] of [
+    [nfs, 'ha.cf', ['north', 'south'], /deadtime.*/, 'deadtime 17', 'deadtime'],
+    [nfs, 'ha.cf', ['north', 'south'], /deadtime.*/, '', 'deadtime'],
+    [pacemaker, 'corosync.conf', ['db-1', 'db-2'], /token.*/, '', 'token'],
+    [
+      filesOf('keepalived'),
+      'keepalived.conf',
+      ['web1', 'web2'],
+      /advert_int.*/,
+      'advert_int 3',
+      'advert_int',
+    ],
+    [filesOf('keepalived'), 'web.res', ['web1', 'web2'], /protocol .;/, '', 'drbd.protocol'],
+  ] as const)
+    it(`keeps the ${other ? 'own' : 'default'} ${set} of the second server, until it is set`, async () => {
+      const each = [files, edited(files, name, line, other)];
+      const both = Object.fromEntries(
+        each.flatMap((own, n) =>
+          Object.entries(own)
+            .filter(([path]) => path !== 'lab.yaml')
+            .map(([path, text]) => [`${nodes[n]}/${path}`, text]),
+        ),
+      );
+      const valueIn = (text = '') => line.exec(text)?.[0].split(/[ ;]/)[1];
+      const planned = async (...given: string[]) => {
+        const file = await planOf(both, ...given);
+        return nodes.map((node) => valueIn(file(node, `/${name}`)));
+      };
+      const [first = '', second] = each.map((own) => valueIn(own[name]));
+      expect(await planned()).to.deep.equal([first, second]);
+      expect(await planned(`${set}=${first}`)).to.deep.equal([first, first]);
+    });
+
+  it('gives both servers each value of a sweep, and leaves their other differences', async () => {
+    const times = (text: string) =>
+      nfs['ha.cf']?.replace(/^(?:keepalive|deadtime|initdead).*\n/gm, '').concat(text) ?? '';
+    const files: Files = {
+      ...nfs,
+      'north/ha.cf': times('keepalive 1\ndeadtime 10\ninitdead 60\n'),
+      'south/ha.cf': times('keepalive 2\ndeadtime 20\ninitdead 90\n'),
+    };
+    delete files['ha.cf'];
+    const path = folderWith(files);
+    const stack = twinOf(await readCluster(await collect(path), await tools()), {
+      name: 'own',
+      path,
+      options: {},
+    });
+    const base = resolveSettings(stack, 'current', { keepalive: 1 });
+    const cells = cellsOf(stack, 'current', base, [{ name: 'deadtime', values: ['10', '20'] }]);
+    expect(cells.map(({ settings }) => settings['asWritten'])).to.deep.equal(['initdead=60', 'initdead=60']);
+  });
+
+  it('applies a setting to DRBD resources that differ in it', async () => {
+    const resource = (name: string, n: number, options: string) =>
+      `resource ${name} { ${options} device minor ${n}; disk /dev/vdc${n}; meta-disk internal;
+        on DB_1.example.com { address 172.16.9.1:778${n}; } on DB_2.example.com { address 172.16.9.2:778${n}; } }\n`;
+    const handler = 'handlers { fence-peer "/usr/lib/drbd/crm-fence-peer.sh"; }';
+    const text =
+      resource('orders', 4, 'net { protocol A; }') + resource('logs', 5, `net { protocol C; } ${handler}`);
+    const planned = async (...set: string[]) =>
+      (await planOf({ ...pacemaker, 'orders.res': text }, ...set))('db-1', 'orders.res');
+    expect((await planned()).match(/(?<=protocol )./g)).to.deep.equal(['A', 'C']);
+    const changed = await planned('drbd.protocol=C', 'drbd.fencing=resource-only');
+    expect([changed.match(/(?<=protocol )./g), changed.match(/ fence-peer /g)?.length]).to.deep.equal([
+      ['C', 'C'],
+      2,
+    ]);
   });
 
   it('changes values of Corosync and Pacemaker, and keeps the delay of a fence device', async () => {

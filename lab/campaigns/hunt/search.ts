@@ -7,7 +7,7 @@ import { openingsFor } from './openings.ts';
 const mostSteps = 4;
 /** One try in this many is chosen at random. */
 const randomEvery = 5;
-/** The cluster before any fault. `state` and `words` list the first and the second server. Stored hunts call this situation `whole`. */
+/** The cluster before any fault. `state` and `words` both read `<first server> | <second server>`; `whole` means healthy. */
 const healthy: Moment = {
   when: {},
   state: 'active | standby',

@@ -3,7 +3,7 @@ import type { Attempt, Night } from '../../results/night.ts';
 import type { Verdict } from '../../results/record.ts';
 import type { Task } from './order.ts';
 import { mostAttempts, nextAttempt } from './outcome.ts';
-import { nextStep, readyLabs, summedUp, type Fits } from './schedule.ts';
+import { nextStep, readyLabs, countSkipped, type Fits } from './schedule.ts';
 
 /** The result of an attempt whose record is on disk. */
 export interface AttemptResult {
@@ -98,7 +98,7 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
       const labs = labsOf([...running.keys(), ...starting]);
       const step = nextStep(pending, { ready, running: labs, leftSeconds }, work.fits);
       if (step.kind === 'wait') return starting;
-      if (step.kind === 'leave') skip(step.task, step.why);
+      if (step.kind === 'skip') skip(step.task, step.why);
       else {
         pending.splice(pending.indexOf(step.task), 1);
         starting.push(step.task);
@@ -171,7 +171,7 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
     for (const lab of new Set([...idle, ...labsOf(running.keys())])) await end(lab);
   }
   if (failure !== undefined || signal.aborted) {
-    const rest = summedUp([
+    const rest = countSkipped([
       ...skipped.filter(isPlanned),
       ...pending.map((task) => ({ task, why: 'the night was interrupted' })),
     ]);
@@ -181,7 +181,7 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
     if (signal.aborted) throw new InterruptedError();
     throw failure?.error;
   }
-  night = { ...night, endedAt: new Date().toISOString(), leftOut: summedUp(skipped.filter(isPlanned)) };
+  night = { ...night, endedAt: new Date().toISOString(), leftOut: countSkipped(skipped.filter(isPlanned)) };
   await work.keep(night);
   return night;
 }

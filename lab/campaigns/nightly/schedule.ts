@@ -18,7 +18,7 @@ interface ScheduleState {
 type Step =
   | { kind: 'start'; task: Task }
   /** Skip the task, because not enough time is left. */
-  | { kind: 'leave'; task: Task; why: string }
+  | { kind: 'skip'; task: Task; why: string }
   /** Nothing can start until a running task ends, or nothing is left. */
   | { kind: 'wait' };
 
@@ -35,7 +35,7 @@ export function nextStep(pending: readonly Task[], state: ScheduleState, fits: F
   if (task === undefined) return { kind: 'wait' };
   const needed = secondsOf(task, state.ready);
   if (state.leftSeconds === undefined || needed <= state.leftSeconds) return { kind: 'start', task };
-  return { kind: 'leave', task, why: `it takes about ${spoken(needed)}, more than the budget had left` };
+  return { kind: 'skip', task, why: `it takes about ${spoken(needed)}, more than the budget had left` };
 }
 
 function secondsOf({ cell: { estimate }, lab }: Task, ready: ReadonlySet<string>): number {
@@ -82,7 +82,7 @@ export function forecast(
       continue;
     }
     pending.splice(pending.indexOf(step.task), 1);
-    if (step.kind === 'leave') {
+    if (step.kind === 'skip') {
       result.leftOut.push({ task: step.task, why: step.why });
       continue;
     }
@@ -92,8 +92,8 @@ export function forecast(
 }
 
 /** Counts the skipped repeats of each cell and reason. */
-export function summedUp(left: readonly { task: Task; why: string }[]): Night['leftOut'] {
-  const groups = groupBy(left, ({ task, why }) => `${task.cell.key} ${why}`);
+export function countSkipped(skipped: readonly { task: Task; why: string }[]): Night['leftOut'] {
+  const groups = groupBy(skipped, ({ task, why }) => `${task.cell.key} ${why}`);
   return [...groups.values()].map((own) => ({
     cell: own[0].task.cell.key,
     repeats: own.length,

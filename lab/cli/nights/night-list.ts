@@ -4,7 +4,7 @@ import { ciJobs, githubMatrix, gitlabPipeline } from '../../campaigns/nightly/ci
 import { spoken } from '../../util/duration.ts';
 import { labNameOf } from '../../campaigns/nightly/lab-name.ts';
 import { nextAttempt } from '../../campaigns/nightly/outcome.ts';
-import { forecast, summedUp } from '../../campaigns/nightly/schedule.ts';
+import { forecast, countSkipped } from '../../campaigns/nightly/schedule.ts';
 import { mostShards } from '../../results/night.ts';
 import { counted } from '../../util/counted.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
@@ -65,7 +65,7 @@ function listed(request: NightRequest, { night, plan, without }: PreparedNight) 
     })),
     seconds: Math.round(expected.seconds),
     budgetSeconds: budgetSeconds ?? null,
-    leftOut: summedUp(expected.leftOut),
+    leftOut: countSkipped(expected.leftOut),
     without,
     shard: night.shard,
     seed: night.seed,

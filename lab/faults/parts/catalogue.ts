@@ -69,7 +69,7 @@ export const namedFaults: readonly NamedFault[] = [
   faultOf('reset', 'press the reset button', 'power state', {}, () => reset()),
   faultOf(
     'freeze',
-    'pause the machine; it does not notice when it continues',
+    'pause the machine; afterwards it does not know that time has passed',
     'power state; no frame for 1.5 s',
     {},
     () => freeze(),
@@ -176,7 +176,7 @@ export const namedFaults: readonly NamedFault[] = [
   ),
   faultOf(
     'kill-daemon',
-    'kill or stop all processes of a daemon',
+    'kill or suspend all processes of a daemon',
     'state of its processes',
     {
       daemon: z
@@ -238,7 +238,7 @@ export const namedFaults: readonly NamedFault[] = [
   ),
   faultOf(
     'fence-device',
-    'make the fence device fail when this node uses it; with act or answer, it is only slow',
+    'make the fence device fail when this node uses it; the options make it slow instead',
     'the fence agent reports it',
     {
       act: amount(0.1, 3600).optional().describe('seconds until it cuts the power'),

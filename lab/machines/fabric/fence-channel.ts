@@ -81,7 +81,7 @@ export function createFenceQueue(
     askedMs: number,
   ): Promise<string | undefined> => {
     if (isGone(asker, askedMs)) {
-      log(`${asker} was powered off before its turn came: ${request.action} is not done`);
+      log(`${asker} was powered off before its turn came, so its request (${request.action}) is dropped`);
       return undefined;
     }
     if (request.action === 'list') return servers.join(' ');

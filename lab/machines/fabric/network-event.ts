@@ -20,7 +20,7 @@ export const filterSchema = z.strictObject({
   serverOf: z.exactOptional(addresses),
   /**
    * TCP segments to or from this port: those with SYN, FIN or RST, the first with payload in each direction of a connection,
-   * retransmissions, and those with payload after more than a second without an answer.
+   * retransmissions, and those with new payload whose receiver has sent nothing for over a second.
    */
   tcpPort: z.exactOptional(z.number().int().min(1).max(65_535)),
   /** Servers that power each other off or on. */
@@ -37,7 +37,7 @@ const change = {
   address: z.string(),
   /** The node that sent the frame. */
   node: name,
-  /** The node that had the address before, or for `announcer` its MAC address; null in the first event for an address. */
+  /** The node that had the address before, or for `announcer` the MAC address announced before; null in the first event for an address. */
   previous: z.string().nullable(),
 };
 
@@ -71,7 +71,7 @@ export const networkEventSchema = z.discriminatedUnion('kind', [
     first: z.boolean(),
     /** True for a retransmission: all of its payload was sent before. */
     again: z.exactOptional(z.boolean()),
-    /** Set on new payload after more than a second without an answer: the length of that silence. */
+    /** For how long the receiver has sent nothing. Set only if that is over a second, and this segment has new payload. */
     silentMs: z.exactOptional(z.number().nonnegative()),
   }),
   z.strictObject({

@@ -5,7 +5,7 @@ import { readIfExists } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import { stateFolder } from './folders.ts';
 
-/** Records that this provider has started a machine. A provider that prints its version may still be unable to start one. */
+/** Records that this provider has started a machine, which proves that it works on this host. */
 export async function rememberStart(provider: string, env: NodeJS.ProcessEnv): Promise<void> {
   await makeFolder(stateFolder(env));
   await writeFile(fileOf(provider, env), `${release()}\n`);

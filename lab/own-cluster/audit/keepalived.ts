@@ -10,7 +10,7 @@ export const forcedPromotion: Rule = (configuration) =>
       finding('forced-promotion', 'serious', at, {
         message: `${id} is promoted by force, without fencing.`,
         consequence: 'A replica with old or half-copied data becomes active too.',
-        remedy: 'Remove --force, and try again for a while if DRBD refuses.',
+        remedy: 'Remove --force, and let the script retry for a while if DRBD refuses.',
       }),
     );
 
@@ -34,13 +34,17 @@ export const weightWithoutPreemption: Rule = ({ keepalived }) =>
 export const stopKeepsDisk: Rule = (configuration) => {
   const { keepalived } = configuration;
   const [disk] = managerOf(configuration) === 'keepalived' ? resourcesOf(configuration, 'drbd') : [];
-  if (disk === undefined || keepalived?.lines.some(({ text }) => /^[^#!]*\bshutdown_script\s/.test(text)))
-    return [];
+  const shutdown = keepalived?.lines.find(({ text }) => /^[^#!]*\bshutdown_script\s/.test(text));
+  const script = keepalived?.scripts.find(({ text }) => shutdown?.text.includes(text))?.source;
+  // A script that is not among the files may demote the disk, and so may one that calls another script.
+  const mayDemote =
+    script === undefined || /^[^#\n]*(?:drbd|\.sh\b|\/(?:etc|usr\/local)\/)/m.test(script.text);
+  if (disk === undefined || (shutdown !== undefined && mayDemote)) return [];
   const { at } = optionOf(keepalived?.instances[0]?.options, 'notify_stop') ?? disk;
   return finding('stop-keeps-disk', 'warning', at, {
     message: `When keepalived stops, it does not wait until ${disk.id} is demoted.`,
     consequence:
-      'Unless its unit has KillMode=process, systemd kills a notify script. The other server then gets the address, but not the disk.',
+      'Unless keepalived.service has KillMode=process, systemd kills a running notify script. The other server then gets the address, but not the disk.',
     remedy: 'Demote it in a shutdown_script of global_defs.',
   });
 };

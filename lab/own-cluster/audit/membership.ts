@@ -16,11 +16,15 @@ export const unknownNode: Rule = (configuration) => {
   const hostNameFile = sources.find(({ kind }) => kind === 'hostname');
   const hostName = hostNameFile?.text.replace(/#.*/g, '').trim() ?? '';
   // DRBD 9 compares host names case-insensitively, and ignores the domain if only one of the two names has a domain.
-  const plain = (name: string, other: string) => (other.includes('.') ? name.toLowerCase() : shortName(name));
-  const matchesInDrbd9 = replicas.some(({ name }) => plain(name, hostName) === plain(hostName, name));
+  const matchesInDrbd9 = replicas.some(({ name }) =>
+    name.includes('.') && hostName.includes('.')
+      ? name.toLowerCase() === hostName.toLowerCase()
+      : shortName(name) === shortName(hostName),
+  );
   const mayBeAcceptedByDrbd9 = matchesInDrbd9 && drbdVersionsOf(configuration).includes('9');
-  const drbdHosts = mayBeAcceptedByDrbd9 && !drbdVersionsOf(configuration).includes('8.4') ? [] : replicas;
-  const hasHostNames = haCf !== undefined || replicas.some((host) => isAmong(members, host));
+  // The names to compare with /etc/hostname: none, if this is certainly DRBD 9 and it accepts the host name.
+  const hostsToCheck = mayBeAcceptedByDrbd9 && !drbdVersionsOf(configuration).includes('8.4') ? [] : replicas;
+  const nodesUseHostNames = haCf !== undefined || replicas.some((host) => isAmong(members, host));
   const remedy = 'Use the names that uname -n prints, in all files.';
   return [
     ...(nodes.length === 0 || startsPacemaker(haCf) ? [] : haresources)
@@ -49,7 +53,7 @@ export const unknownNode: Rule = (configuration) => {
       .filter((host) => host.name !== '' && !hasPlaceholder(host.name) && !isAmong(members, host))
       .map(({ name, at }) =>
         // Corosync's node names may differ from the host names, so this is serious only if the cluster is known to use host names.
-        finding('unknown-node', seriousIf(hasHostNames), at, {
+        finding('unknown-node', seriousIf(nodesUseHostNames), at, {
           message: `DRBD replicates to ${name}, but the cluster has only ${members.map((each) => each.name).join(' and ')}.`,
           consequence:
             'Unless that is another name of the same machine, the service cannot move to this replica.',
@@ -60,7 +64,7 @@ export const unknownNode: Rule = (configuration) => {
       { program: 'heartbeat', names: nodes, own: hostName.toLowerCase(), isSure: true },
       {
         program: 'DRBD',
-        names: drbdHosts.map(({ name }) => name),
+        names: hostsToCheck.map(({ name }) => name),
         own: hostName,
         isSure: !mayBeAcceptedByDrbd9,
       },

@@ -132,7 +132,7 @@ export const handlerOfOtherVersion: Rule = (configuration) => {
 };
 
 export const needsDrbd9: Rule = (configuration) => {
-  const refusal = configuration.drbd?.onlyIn9;
+  const refusal = configuration.drbd?.refusedBy84;
   const installed = valueOf(versionsOf(configuration), 'DRBD');
   if (refusal === undefined || installed?.startsWith('9') === true) return [];
   return finding('needs-drbd-9', installed === undefined ? 'note' : 'serious', refusal.at, {

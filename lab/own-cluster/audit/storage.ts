@@ -36,16 +36,15 @@ export const twoPrimaries: Rule = (configuration) =>
       return layers.some(({ params }) => valueOf(params, 'drbd_resource') === name);
     };
     const mounts = resourcesOf(configuration, 'filesystem').filter(isOnThisResource);
-    const exclusive = mounts.find(
-      ({ params }) => !clusterFileSystems.includes(valueOf(params, 'fstype') ?? ''),
-    );
-    if (exclusive === undefined && mounts.length > 0) return [];
+    const typeOf = ({ params }: Resource): string => valueOf(params, 'fstype') ?? 'auto';
+    const exclusive = mounts.find((each) => ![...clusterFileSystems, 'auto'].includes(typeOf(each)));
+    if (mounts.length > 0 && mounts.every((each) => clusterFileSystems.includes(typeOf(each)))) return [];
     return finding('two-primaries', exclusive === undefined ? 'warning' : 'serious', allowed.at, {
       message:
         exclusive === undefined
           ? 'DRBD allows two primaries, and these files do not say what is on the device.'
-          : `DRBD allows two primaries, but only one machine may mount ${valueOf(exclusive.params, 'fstype') ?? 'its file system'} (${placeText(exclusive.at)}).`,
-      consequence: `DRBD no longer prevents a mount on both servers, which destroys ${exclusive === undefined ? 'a file system unless it is made for that' : 'ext4 or XFS'}.`,
+          : `DRBD allows two primaries, but only one machine may mount ${typeOf(exclusive)} (${placeText(exclusive.at)}).`,
+      consequence: `DRBD no longer prevents a mount on both servers, which destroys ${exclusive === undefined ? 'a file system unless it is made for that' : typeOf(exclusive)}.`,
       remedy:
         "Remove allow-two-primaries and 'become-primary-on both', unless you use GFS2, OCFS2 or live migration.",
     });
@@ -118,14 +117,14 @@ export const promotedTwice: Rule = (configuration) =>
     });
   });
 
-const timesIn = (start: readonly Activation[], one: Resource): number =>
+const instancesStarted = (start: readonly Activation[], one: Resource): number =>
   start.filter(({ resource }) => resource === one).length;
 
 export const runsTwice = (configuration: Configuration, { simulations }: Answers): AuditFinding[] =>
   resourcesOf(configuration, 'address', 'filesystem')
     .filter((each) => isCloned(each) && metaOf(configuration, each, 'clone-max')?.value !== '1')
     // Skip a clone that starts only once in the simulation, because a constraint ties it to one node.
-    .filter((each) => simulations?.byNode.some(({ start }) => timesIn(start, each) > 1) ?? true)
+    .filter((each) => simulations?.byNode.some(({ start }) => instancesStarted(start, each) > 1) ?? true)
     .filter((each) =>
       kindOf(each) === 'filesystem'
         ? /^(?:ext\d|xfs|btrfs)$/.test(valueOf(each.params, 'fstype') ?? '') &&

@@ -17,7 +17,7 @@ export interface Drbd extends DrbdFiles {
   /** The versions that accept the files. */
   versions: ('8.4' | '9')[];
   /** The first line that version 8.4 refuses, if any. */
-  onlyIn9?: Line;
+  refusedBy84?: Line;
   /** The first line that 8.4 refuses even after translation to 8.4 syntax, because the feature exists only in DRBD 9. */
   needs9?: Line;
   common: Option[];
@@ -112,7 +112,7 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
     common,
     resources: resources.filter(({ name }) => name !== filler),
     versions: (['8.4', '9'] as const).filter((version) => answer[version].config !== undefined),
-    ...(is84 ? {} : { onlyIn9: answer['8.4'].refusal }),
+    ...(is84 ? {} : { refusedBy84: answer['8.4'].refusal }),
     ...(translated.config === undefined ? { needs9: translated.refusal } : {}),
   };
 }

@@ -8,16 +8,16 @@ import type { SetAside } from '../store.ts';
 import { summaryOf } from '../summarise.ts';
 import type { IndexEntry } from './index-file.ts';
 import { readRecordFile, recordFile } from './record-files.ts';
-import { readBesideRecord, recordBytes, runFolders } from './run-folder.ts';
+import { readSummaryFile, recordBytes, runFolders } from './run-folder.ts';
 import { validJson } from '../../util/strict-schema.ts';
 
 /** Yield to the event loop after this many folders, because a measurement may be running in this process. */
 const foldersPerTurn = 100;
 
 export interface Reconciled {
-  /** Sorted by sequence. */
+  /** Sorted by sequence number. */
   entries: IndexEntry[];
-  /** Entries whose summary.json is missing or has another sequence. */
+  /** Entries whose summary.json is missing or has a different sequence number. */
   needSummaryFile: IndexEntry[];
   /** Entries that the index lacks. */
   fresh: IndexEntry[];
@@ -26,7 +26,7 @@ export interface Reconciled {
 
 interface Found {
   summary: RunSummary;
-  /** The sequence in summary.json. */
+  /** The sequence number in summary.json. */
   storedSequence: number | undefined;
   hasValidFile: boolean;
 }
@@ -36,7 +36,7 @@ export type Inspections = Map<string, Found | string | undefined>;
 
 /**
  * Compares the index with the folders of runs. Runs that the index lacks are added at the end: first those without a sequence in
- * summary.json, sorted by id, then the others by sequence. So a lost index is restored in its old order, independent of clocks.
+ * summary.json, sorted by id, then the others by sequence number. So a lost index is restored in its old order, independent of clocks.
  * @param known entries of the index, by run
  * @param trusted if true, skip the folders of runs that the index has
  * @param except a run to ignore
@@ -103,7 +103,7 @@ async function inspectFolder(
 ): Promise<Found | string | undefined> {
   const bytes = recordBytes(folder, run);
   if (bytes === undefined) return undefined;
-  const { sequence: storedSequence, summary } = readBesideRecord(folder, run, bytes);
+  const { sequence: storedSequence, summary } = readSummaryFile(folder, run, bytes);
   if (summary !== undefined) return { summary, storedSequence, hasValidFile: true };
   try {
     const record = await readRecordFile(join(folder, run, recordFile));

@@ -76,7 +76,7 @@ export function recordBytes(folder: string, run: string): number | undefined {
   return found?.isFile() === true ? found.size : undefined;
 }
 
-export function readBesideRecord(folder: string, run: string, bytes: number): BesideRecord {
+export function readSummaryFile(folder: string, run: string, bytes: number): BesideRecord {
   const beside = validJson(SummaryBesideRecord, readOrEmpty(join(folder, run, summaryFile)));
   const summary = beside?.recordBytes === bytes ? RunSummary.safeParse(beside.summary).data : undefined;
   return { sequence: beside?.sequence, summary: summary?.id === run ? summary : undefined };

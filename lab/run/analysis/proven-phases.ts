@@ -1,3 +1,4 @@
+import { keepsFileValues } from '../../results/implied-settings.ts';
 import { isClientPhase } from '../../results/phases.ts';
 import type { Phase, RunRecord, Window } from '../../results/record.ts';
 import type { TimelineEvent } from '../../results/timeline.ts';
@@ -69,6 +70,8 @@ function withinTimer(phase: Phase, { settings, events }: RunRecord, waits: reado
 
 /** Cites the setting that counts: a `consensus` that outweighs the token, or the files of the server that becomes master. */
 function withDecisiveSetting(phase: Phase, { startMs }: Window, record: RunRecord): Phase {
+  if (phase.setting !== undefined && keepsFileValues(record.settings, phase.setting))
+    return { ...bare(phase), governedBy: settingOf(record, [phase.setting]) ?? '' };
   const { token, consensus } = record.settings;
   if (
     phase.setting === 'token' &&
@@ -184,6 +187,9 @@ function proven(phase: Phase, window: Window, record: RunRecord, history: readon
     return [unexplained];
   if (endMs - startMs < longMs || name === 'open') return [phase];
   if (includes.some((each) => !isClientPhase(each))) return [unexplained];
+  // A takeover that was rolled back may never have begun the step that was next.
+  const isRolledBack = within(endMs - 1, ({ kind }) => kind === 'demoted');
+  if (isRolledBack && actionPhases.includes(name)) return [unexplained];
   // A stopped service does not wait for a replica.
   if (
     name === 'outage' &&

@@ -52,9 +52,9 @@ export async function startWriterProgram(
 ): Promise<RunningWriter & { tell(text: string): void }> {
   const machine = lab.machine(client);
   const runs: ProgramRun[] = [];
-  /** Writes that the server has acknowledged, even if their operation failed afterwards. */
+  /** The numbers of the acknowledged writes. The HTTP writer prints `A <number>` after a PUT, which counts even if its read-back fails. */
   const confirmed = new Set<number>();
-  let acknowledged = 0;
+  let successfulOperations = 0;
   let lastAcknowledgedMs: number | undefined;
   let behindMs: number | undefined;
   let running: RunningCommand | undefined;
@@ -79,7 +79,7 @@ export async function startWriterProgram(
       run.samples.push(sample);
       if (sample.error !== null) return;
       confirmed.add(sample.sequence);
-      acknowledged += 1;
+      successfulOperations += 1;
       lastAcknowledgedMs = hostMs - zeroMs;
       const due = machine.monotonicClock.toHost(sample.dueMs);
       behindMs = due === undefined ? undefined : hostMs - due.hostMs;
@@ -96,7 +96,7 @@ export async function startWriterProgram(
   return {
     client,
     get acknowledged() {
-      return acknowledged;
+      return successfulOperations;
     },
     get lastAcknowledgedMs() {
       return lastAcknowledgedMs;
@@ -128,7 +128,7 @@ export async function startWriterProgram(
     leave: () => {
       mayEnd = true;
       const run = runs.at(-1);
-      // The fault may reset the client's clock, so keep the present readings for the samples of this run.
+      // The fault may reset the client's clock, so save the present mapping to host time for the samples taken so far.
       if (run !== undefined) run.clock = machine.monotonicClock.copy();
     },
     restart: async () => {

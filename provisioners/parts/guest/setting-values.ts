@@ -31,7 +31,7 @@ export function millisecondsBetween(min: number, max: number): z.ZodType<number>
   return quantity(rule, min, max, { '': 1, ms: 1, s: 1000 }).refine(Number.isInteger, rule);
 }
 
-/** Like `millisecondsBetween`, but also accepts 0, which has a special meaning. */
+/** Like `millisecondsBetween`, but also accepts 0, whose meaning each setting defines. */
 export function zeroOrMillisecondsBetween(min: number, max: number): z.ZodType<number> {
   const rule = `0, or whole milliseconds from ${min} to ${max}`;
   return quantity(rule, 0, max, { '': 1, ms: 1, s: 1000 }).refine(

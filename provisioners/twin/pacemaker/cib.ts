@@ -225,7 +225,7 @@ function addDrbd(layout: Layout, section: Section): void {
     if (!isAdded) continue;
     const { configuration } = layout;
     if (
-      configuration.drbd?.onlyIn9 !== undefined ||
+      configuration.drbd?.refusedBy84 !== undefined ||
       valueOf(versionsOf(configuration), 'DRBD')?.startsWith('9') === true
     )
       throw new NoTwinError(

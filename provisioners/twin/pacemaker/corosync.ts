@@ -1,6 +1,7 @@
 import { quorumDeviceOf } from '../../../lab/own-cluster/fencing.ts';
 import { isOn, optionOf, valueOf, type Line } from '../../../lab/own-cluster/source.ts';
 import { versionsOf } from '../../../lab/own-cluster/versions.ts';
+import { keepsFileValues } from '../../../lab/results/implied-settings.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { corosyncConf } from '../../parts/pacemaker/corosync.ts';
@@ -59,7 +60,8 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, settin
     );
   const text = source && withQuorumDevice(layout, tunedText(source, configuration, settings), settings);
   if (text !== undefined && obstacle === undefined) {
-    const addsToken = !hasToken && settings['token'] !== defaultTokenMs;
+    const addsToken =
+      !hasToken && settings['token'] !== defaultTokenMs && !keepsFileValues(settings, 'token');
     return `${text.replace(/^[ \t]*totem\s*\{/m, `$&${addsToken ? lines(['token']) : ''}`).trimEnd()}\n`;
   }
   const own = optionOf(configuration.corosync?.options, 'quorum.provider') && quorumSection(text ?? '');

@@ -1,5 +1,6 @@
 import { exportsOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { nameOf, optionOf } from '../../../lab/own-cluster/source.ts';
+import { keepsFileValues } from '../../../lab/results/implied-settings.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { shellQuote } from '../../../lab/util/shell-quote.ts';
@@ -26,6 +27,9 @@ export function prepareNfs(
       .flatMap((name) => optionOf(configuration.nfsConf, name) ?? [])
       .map(({ value }) => shellQuote(value)),
   ].map((folder) => `mkdir -p ${folder}`);
+  const times = ['lease', 'grace']
+    .filter((name) => !keepsFileValues(settings, `nfs.${name}Time`))
+    .map((name) => `${name}-time=${numberSetting(settings, `nfs.${name}Time`)}\n`);
   const pathOf = (kind: string, name: string): string =>
     name === kind ? `/etc/${kind}` : `/etc/${kind}.d/${name}`;
   return {
@@ -49,14 +53,9 @@ export function prepareNfs(
             file([node], '/etc/sysconfig/nfs', `${text.trimEnd()}\n`),
           ]),
       ),
-      file(
-        nodes,
-        '/etc/nfs.conf.d/zz-lab.conf',
-        `[nfsd]\nlease-time=${numberSetting(settings, 'nfs.leaseTime')}\ngrace-time=${numberSetting(settings, 'nfs.graceTime')}\n`,
-        {
-          why: 'Debian ignores nfsd_args of the agent.',
-        },
-      ),
+      file(nodes, '/etc/nfs.conf.d/zz-lab.conf', `[nfsd]\n${times.join('')}`, {
+        why: 'Debian ignores nfsd_args of the agent.',
+      }),
       run(nodes, 'Prepare NFS', [
         ...folders,
         // fsidd would keep a file of /var/lib/nfs open.

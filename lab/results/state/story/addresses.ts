@@ -24,6 +24,7 @@ const addressRemoved: Teller = (event, run) => {
   const { node, subject, atMs } = event;
   const holders = serversThat(stateAt(run, atMs), ({ addresses }) => addresses.includes(subject));
   if (!holders.includes(node)) return [];
+  // The other server may take the address a moment before this one drops it, so the searches here allow a second of overlap.
   const newHolder = after(run, atMs - 1000, { kind: 'address-added', subject })?.node ?? node;
   // It is a failback if the last event was the return or repair of the new holder, and not a fault or an operator's command (`order`).
   const cause = before(
@@ -86,6 +87,7 @@ const addressAdded: Teller = ({ node, subject, atMs }, run) => {
   const because = `the clients miss the announcement of ${node}, and keep sending to the old MAC address`;
   const goneMs = nextMs(run, atMs, { kind: 'address-removed', node, subject });
   const waits = run.clients.flatMap(({ name: client }): Wait[] => {
+    // The wait ends when the new server first answers this client.
     const toMs = nextMs(run, atMs, { source: ['fabric', 'capture'], node, subject: client });
     const arpRequests = run.events.filter(
       (each) =>

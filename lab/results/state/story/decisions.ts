@@ -84,13 +84,21 @@ function stopped(all: readonly TimelineEvent[], run: Run): Happening[] {
   const text = `Pacemaker ${isServed(run, atMs) ? 'stops the service and plans no start' : 'plans no start of the service'} on another server`;
   // The scheduler does not log which rule has decided, so these are only candidates.
   const strategies = ['placement-strategy', 'node-health-strategy', 'symmetric-cluster'];
+  const isLeaving = all.some(({ action, resource = '' }) => action === 'stop' && others.includes(resource));
+  const hasLock = /^(?:true|on|yes|1)$/.test(String(run.settings['property.shutdown-lock']));
   const candidates = together(
+    isLeaving && hasLock ? settingOf(run, ['property.shutdown-lock']) : undefined,
     bansOf(run, resourcesIn(stops)),
     ...strategies.map((name) => settingOf(run, [`property.${name}`])),
     colocationsOf(run, stops, others),
   );
   const setting = together(candidates && `possibly ${candidates}`, timerOfWait(run, atMs, toMs));
-  const waits = [{ fromMs, toMs, because: text, isRough: true }];
+  // Pacemaker often plans the start only after a promotion. If it plans none even then, the promotion is not what the clients wait for.
+  const planned = stops.map(({ resource }) => nextMs(run, atMs, { shows, action: 'start', resource }));
+  const plannedMs = Math.max(...planned.filter((ms) => ms < nextMs(run, atMs, { kind: 'address-added' })));
+  const isRough = plannedMs - nextMs(run, atMs, { kind: 'promoted' }) < longMs;
+  const span = isRough ? { fromMs: atMs, toMs } : { fromMs, toMs: plannedMs };
+  const waits = [{ ...span, because: text, isRough }];
   return [{ atMs, text, weight: 'trouble', setting, quotes: [reasonOf(first)], waits }];
 }
 

@@ -1,3 +1,4 @@
+import { keepsFileValues } from '../../implied-settings.ts';
 import type { RunRecord } from '../../record.ts';
 import { lastMs, lastTriggerMs } from './find-events.ts';
 import type { Run } from './happening.ts';
@@ -21,7 +22,9 @@ export function detectionMs(settings: RunSettings['settings']): number | undefin
     (all, [name, factor]) => all + factor * Number(settings[name] ?? 0),
     0,
   );
-  return ms > 0 ? ms + 2000 : undefined;
+  return ms > 0 && !Object.keys(factors).some((name) => keepsFileValues(settings, name))
+    ? ms + 2000
+    : undefined;
 }
 
 /**
@@ -35,15 +38,16 @@ export function settingOf(
 ): string | undefined {
   const name = names.find((each) => twin?.lines[each]) ?? names.find((each) => each in settings);
   if (name === undefined) return twin && defaultValue && `${names.at(-1) ?? ''}=${defaultValue} (default)`;
+  const option = name.replace(/.*\./, '');
+  if (keepsFileValues(settings, name))
+    return together(`${name} differs in your files`, linesWith({ settings, twin }, option));
   const [value, line] = [settings[name], twin?.lines[name]];
   const isSet = twin?.set?.some((each) => each.startsWith(`${name}=`)) === true;
   // Older records do not list the `--set` options, so a value that is not in the files may not be the default.
   const unwritten = twin?.findings === undefined ? 'not in your files' : 'default';
   const place =
     twin && ` (${isSet ? '--set' : line === undefined ? unwritten : `${line.file}:${line.line}`})`;
-  const mayHaveChanged = events.some(({ command = '' }) =>
-    command.split(/[^\w-]+/).includes(name.replace(/.*\./, '')),
-  );
+  const mayHaveChanged = events.some(({ command = '' }) => command.split(/[^\w-]+/).includes(option));
   return `${name}=${typeof value === 'boolean' ? (value ? 'on' : 'off') : String(value)}${place ?? ''}${mayHaveChanged ? ' at the start' : ''}`;
 }
 

@@ -3,7 +3,7 @@ import type { Phase, RunRecord, Window } from '../../record.ts';
 import type { Stall } from '../../stall.ts';
 import { unnoticedSeconds, gapsOf } from '../../stalls-outside-windows.ts';
 import { stretchesOf } from '../obstacles.ts';
-import { before } from './find-events.ts';
+import { before, nextMs } from './find-events.ts';
 import { isTrouble, longMs, type Happening, type Run, type Wait } from './happening.ts';
 import { happeningsOf } from './happenings.ts';
 import { silentWait } from './silent-waits.ts';
@@ -156,7 +156,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
         : undefined,
   };
   const { story, unexplainedMs } = withLongWaits(
-    withPhaseEnds([...relevant, end], phases),
+    withPhaseEnds([...relevant, end], phases, run),
     gap,
     waits,
     phases,
@@ -233,16 +233,14 @@ function causesOf(gap: Gap, relevant: readonly Happening[], waits: readonly Wait
 }
 
 /** Adds the setting that governs each long phase to the story line at the end of the phase, creating the line if necessary. */
-function withPhaseEnds(relevant: readonly Happening[], phases: readonly Phase[]): Happening[] {
+function withPhaseEnds(relevant: readonly Happening[], phases: readonly Phase[], run: Run): Happening[] {
   const lines = [...relevant];
   for (const { name, seconds, endMs, governedBy } of phases) {
-    if (
-      endMs === null ||
-      ['held-up', 'trouble', 'outage', 'release'].includes(name) ||
-      1000 * (seconds ?? 0) < longMs
-    )
-      continue;
+    if (['held-up', 'trouble', 'outage', 'release'].includes(name)) continue;
+    if (endMs === null || 1000 * (seconds ?? 0) < longMs) continue;
     const { ends = [], endsWhen = `${name} ends` } = phaseFacts(name) ?? {};
+    // A phase that was interrupted has no event at its end.
+    if (ends[0] && nextMs(run, endMs - 300, { kind: ends.map(([kind]) => kind) }) > endMs + 100) continue;
     const near = lines.filter(({ atMs }) => Math.abs(atMs - endMs) < 300);
     const [step] = near
       .filter(({ weight }) => weight === 'step')

@@ -231,6 +231,9 @@ export const ofReplicas: Record<string, Teller> = {
   ],
   'handler-called': handlerCalled,
   'constraint-placed': constraintPlaced,
+  'constraint-removed': () => [
+    { text: 'DRBD unfences its peer', weight: 'step', setting: 'crm-unfence-peer.sh' },
+  ],
   'handler-hung': ({ node }) => [
     { text: `the kernel of ${node} reports that a handler of DRBD hangs`, weight: 'trouble' },
   ],

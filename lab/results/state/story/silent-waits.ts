@@ -78,7 +78,7 @@ function blindSpotOf(run: Run, { endMs }: TimeRange, isHanging: boolean): string
   return {
     heartbeat: 'heartbeat monitors no resource',
     pacemaker: `no monitor fails${hasUnits ? '; that of a systemd unit only checks that it is active' : ''}`,
-    keepalived: 'no vrrp_script fails',
+    keepalived: ['no vrrp_script fails', linesWith(run, /^script /) ?? []].flat().join(': '),
   }[manager];
 }
 

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { forecast, nextStep, summedUp } from '../../../../lab/campaigns/nightly/schedule.ts';
+import { forecast, nextStep, countSkipped } from '../../../../lab/campaigns/nightly/schedule.ts';
 import { exampleCell, tasksOf } from '../../../fixtures/night-plans.ts';
 
 const alone = (_lab: string, running: readonly string[]): boolean => running.length === 0;
@@ -32,7 +32,7 @@ describe('the next step of a night', () => {
   });
 
   it('leaves out what does not end in time, with provisioning where it is needed', () => {
-    expect(nextStep(tasks, { ...state, leftSeconds: 149 }, two).kind).to.equal('leave');
+    expect(nextStep(tasks, { ...state, leftSeconds: 149 }, two).kind).to.equal('skip');
     expect(nextStep(tasks, { ...state, leftSeconds: 150 }, two).kind).to.equal('start');
     expect(nextStep(tasks, { ...state, leftSeconds: 100, ready: new Set(['night-a']) }, two).kind).to.equal(
       'start',
@@ -76,6 +76,6 @@ describe('the forecast of a night', () => {
 describe('what was left out', () => {
   it('is told once for each cell and reason', () => {
     const left = tasksOf([exampleCell('a', 'x', { repeats: 3 })]).map((task) => ({ task, why: 'no time' }));
-    expect(summedUp(left)).to.deep.equal([{ cell: 'a/x', repeats: 3, why: 'no time' }]);
+    expect(countSkipped(left)).to.deep.equal([{ cell: 'a/x', repeats: 3, why: 'no time' }]);
   });
 });

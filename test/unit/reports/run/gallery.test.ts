@@ -129,6 +129,15 @@ describe('the gallery of real failures', () => {
     expect(text).to.contain('FAULT').and.not.contain('chk_time.rise');
   });
 
+  it('cites the check of keepalived that has not noticed an outage', () => {
+    const record = galleryRun('check-finds-itself');
+    const statements = [{ file: 'keepalived.conf', line: 7, text: 'script check_nginx.sh' }];
+    const twin = record.twin && { ...record.twin, statements };
+    expect(renderTerminal({ ...record, ...(twin && { twin }) }, layout)).to.contain(
+      'no vrrp_script fails: script check_nginx.sh (keepalived.conf:7)',
+    );
+  });
+
   it('has the story on the page', () => {
     expect(renderHtml(galleryRun('busy-mount'))).to.match(
       /What happened[^]*begins to stop files[^]*unmount \/srv\/app[^]*crm\.txt:19/,
