@@ -225,7 +225,7 @@ export const ofResources: Record<string, Teller> = {
   'standby-requested': ({ node, subject, atMs, kind }, run) => {
     const last = before(run, atMs, { kind: ['takeover-failed', kind], node });
     const isAutomatic = last?.kind === 'takeover-failed' && Math.abs(atMs - last.atMs - 32_000) < 2000;
-    const [text, setting] = [`${node} hands the service back`, 'heartbeat does so 30 s after a failed start'];
+    const [text, setting] = [`${node} asks to go standby`, 'heartbeat does so 30 s after a failed start'];
     return isAutomatic && subject === node ? [{ text, weight: 'step', setting }] : [];
   },
   'fs-errors': fileSystem,
