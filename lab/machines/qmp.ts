@@ -5,7 +5,7 @@ import { InfrastructureError, TimeoutError, messageOf } from '../util/errors.ts'
 import { lineSplitter } from '../util/line-splitter.ts';
 import { hostClock, hostWork } from '../util/lab-clock.ts';
 import { within } from '../util/wait.ts';
-import { parseJson } from './json.ts';
+import { validJson } from '../util/strict-schema.ts';
 
 const Message = z.union([
   z.looseObject({ QMP: z.unknown() }),
@@ -41,7 +41,7 @@ export async function connectQmp(path: string, owner: string, timeoutMs = 10_000
   socket.on(
     'data',
     lineSplitter((line) => {
-      const message = parseJson(line, Message);
+      const message = validJson(Message, line);
       if (message === undefined) return;
       if ('QMP' in message) events.emit('greeting');
       else if ('error' in message && typeof message.id === 'number') {

@@ -53,7 +53,7 @@ export function summaryOf(record: RunRecord, night: string | null): RunSummary {
   };
 }
 
-function phasesOf({ phases }: Pick<RunRecord, 'phases'>): PhaseSummary[] {
+export function phasesOf({ phases }: Pick<RunRecord, 'phases'>): PhaseSummary[] {
   return summedByName(phases).map(({ name, seconds, governedBy }) => ({
     name,
     seconds,

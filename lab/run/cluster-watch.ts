@@ -54,7 +54,7 @@ export function watchCluster(
     // These events arrive seconds late, possibly after the node was fenced, so replay all events in order of time.
     state =
       event.kind === 'node-lost' || event.kind === 'reset-itself'
-        ? inOrder(journal).reduce(nextState, initialState(servers))
+        ? journal.events.sort((a, b) => a.atMs - b.atMs).reduce(nextState, initialState(servers))
         : nextState(state, event);
     const nowMs = journal.nowMs();
     if (state !== before || isActivity(event, servers)) at.changedMs = nowMs;
@@ -105,10 +105,6 @@ export function watchCluster(
       }
     },
   };
-}
-
-function inOrder(journal: Journal): TimelineEvent[] {
-  return journal.events.sort((a, b) => a.atMs - b.atMs);
 }
 
 /** Returns true for faults, commands and cluster actions. Client retries and repeated warnings do not count as activity. */

@@ -1,9 +1,11 @@
-import { readFile, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { HostError, messageOf } from '../util/errors.ts';
 import { holdLock, lockPurpose } from '../util/file-lock.ts';
 import { makeFolder } from '../util/make-folder.ts';
+import { readJson } from '../util/strict-schema.ts';
 
 /** Names become folders that may be deleted recursively, so lab.json must not be able to name any other path. */
 const folderName = z.string().regex(/^[a-z0-9][a-z0-9-]{0,30}$/);
@@ -81,15 +83,14 @@ export async function readLabs(
         const description = await readLabJson(directory);
         if (description === undefined) return undefined;
         const snapshotLost =
-          description.snapshot !== null &&
-          !(await exists(join(directory, 'snapshots', description.snapshot)));
+          description.snapshot !== null && !existsSync(join(directory, 'snapshots', description.snapshot));
         const running = await isRunning(description);
         return {
           description,
           directory,
           state: running ? 'running' : snapshotLost ? 'damaged' : 'stopped',
           busyWith: (await lockPurpose(lockFile(directory))) ?? null,
-          dirty: await isDirty(directory),
+          dirty: isDirty(directory),
         };
       }),
   );
@@ -100,13 +101,8 @@ export async function readLabs(
 
 /** Reads lab.json. Returns undefined if provisioning never finished, or if the file is unreadable or belongs to another lab. */
 export async function readLabJson(directory: string): Promise<LabDescription | undefined> {
-  try {
-    const text = await readFile(join(directory, 'lab.json'), 'utf8');
-    const description = LabDescription.safeParse(JSON.parse(text)).data;
-    return description?.name === basename(resolve(directory)) ? description : undefined;
-  } catch {
-    return undefined;
-  }
+  const description = await readJson(join(directory, 'lab.json'), LabDescription);
+  return description?.name === basename(resolve(directory)) ? description : undefined;
 }
 
 export async function writeLabJson(directory: string, description: LabDescription): Promise<void> {
@@ -121,8 +117,8 @@ export async function removeLabJson(directory: string): Promise<void> {
   await markClean(directory);
 }
 
-export async function isDirty(directory: string): Promise<boolean> {
-  return await exists(join(directory, 'dirty'));
+export function isDirty(directory: string): boolean {
+  return existsSync(join(directory, 'dirty'));
 }
 
 export async function markDirty(directory: string, why: string): Promise<void> {
@@ -162,11 +158,4 @@ async function inaccessible(home: string, error: unknown): Promise<HostError> {
 
 function lockFile(directory: string): string {
   return join(directory, 'lock');
-}
-
-async function exists(path: string): Promise<boolean> {
-  return await stat(path).then(
-    () => true,
-    () => false,
-  );
 }

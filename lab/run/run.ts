@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
-import { rm, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { rm } from 'node:fs/promises';
 import type { Fault } from '../fault.ts';
 import { failedLogsDirectory, labDirectory, markDirty, readLabJson, withLock } from './lab-folder.ts';
 import type { Progress } from '../util/progress.ts';
@@ -10,8 +9,8 @@ import type { LabSpec, UpOutcome } from './spec.ts';
 import { letSettle } from './settle.ts';
 import { bringUp, labRequestOf } from './up.ts';
 import { shellQuote } from '../util/shell-quote.ts';
-import { makeFolder } from '../util/make-folder.ts';
 import { InfrastructureError, UsageError } from '../util/errors.ts';
+import { writeFiles } from '../util/files.ts';
 
 const directoryOf = ({ home: labsFolder, name }: LabSpec): string => labDirectory(labsFolder, name);
 
@@ -31,7 +30,8 @@ export async function up(
     const outcome = await bringUp(spec, progress, signal, {
       fresh,
       onFailedLogs: async (files) => {
-        await replaceFolder(logs, files);
+        await rm(logs, { recursive: true, force: true });
+        await writeFiles(logs, files);
         progress.note(`the logs of its nodes are in ${logs}`);
       },
     });
@@ -102,13 +102,4 @@ export async function down(
       await provider.destroy(name, { purge });
     });
   if (options.purge) await rm(failedLogsDirectory(labsFolder, name), { recursive: true, force: true });
-}
-
-async function replaceFolder(folder: string, files: ReadonlyMap<string, string>): Promise<void> {
-  await rm(folder, { recursive: true, force: true });
-  for (const [name, text] of files) {
-    const path = join(folder, name);
-    await makeFolder(dirname(path));
-    await writeFile(path, text);
-  }
 }

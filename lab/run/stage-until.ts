@@ -45,8 +45,7 @@ export function stageUntil(
           const restMs = isOnlyRunningStep() ? watch.restMs(deadlineMs) : Infinity;
           if (watch.nowMs() >= deadlineMs)
             throw new Failure(new TimeoutError(what, timeoutMs, serversInWords(watch.state)).message);
-          if (watch.nowMs() >= restMs)
-            throw new Failure(atRest(what, serversInWords(watch.state), watch).message);
+          if (watch.nowMs() >= restMs) throw atRest(what, serversInWords(watch.state), watch, Failure);
           await watch.next(Math.min(deadlineMs, restMs), signal);
         }
         const leftMs = atMs + afterMs - watch.nowMs();

@@ -76,7 +76,7 @@ export async function bringUp(
   });
   const stored = fresh ? undefined : await readLabJson(directory);
   if (stored !== undefined && sameLab(stored, spec)) {
-    if (!pristine && !(await isDirty(directory))) {
+    if (!pristine && !isDirty(directory)) {
       const lab = await spec.provider.attach(labRequestOf(spec), signal);
       if (lab !== undefined) {
         try {

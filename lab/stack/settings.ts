@@ -54,10 +54,12 @@ export function checkedSettings(
   settings: Readonly<Record<string, unknown>>,
   lineOf: LineOf,
   at: YamlPath,
+  isWanted: (name: string) => boolean = () => true,
 ): Record<string, unknown> {
   const values: Record<string, unknown> = {};
   for (const { path, value } of flattenSettings(settings)) {
     const name = path.join('.');
+    if (!isWanted(name)) continue;
     const line = `${lineOf([...at, ...path])}: `;
     accept(stack, settingNamed(stack, name, line), value, line);
     values[name] = value;

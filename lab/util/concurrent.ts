@@ -51,3 +51,10 @@ export async function unlessBroken<T>(
     throw error;
   }
 }
+
+/** Like Promise.all, but waits for all promises to settle before it throws, so that no result is lost. */
+export async function awaitAll<T>(work: readonly (Promise<T> | undefined)[]): Promise<T[]> {
+  const started = work.filter((each) => each !== undefined);
+  await Promise.allSettled(started);
+  return await Promise.all(started);
+}

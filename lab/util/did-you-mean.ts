@@ -13,12 +13,17 @@ export function nearest(given: string, allowed: readonly string[]): string[] {
     .map(({ name }) => name);
 }
 
-/** Finds an item by name. @throws UsageError that suggests similar names */
-export function named<T extends { name: string }>(kind: string, name: string, all: readonly T[]): T {
+/** Finds an item by name. @throws UsageError that begins with `prefix`, and suggests similar names */
+export function named<T extends { name: string }>(
+  kind: string,
+  name: string,
+  all: readonly T[],
+  prefix = '',
+): T {
   const found = all.find((each) => each.name === name);
   if (found !== undefined) return found;
   const names = all.map((each) => each.name);
-  throw new UsageError(`unknown ${kind} ${inQuotes(name)}`, didYouMean(name, names));
+  throw new UsageError(`${prefix}unknown ${kind} ${inQuotes(name)}`, didYouMean(name, names));
 }
 
 const maxNames = 10;

@@ -1,6 +1,8 @@
 import { readdir, lstat, readFile, rename, unlink, writeFile } from 'node:fs/promises';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { dirname, join } from 'node:path';
+import { makeFolder } from './make-folder.ts';
 
 /** Returns the result of a file operation, or undefined if there is no such file. */
 export function ifExists<T>(operation: Promise<T>): Promise<T | undefined> {
@@ -69,4 +71,12 @@ export async function replaceOwnFile(
   if (present !== '' && !isOwn(present))
     throw new Error(`${file} was not written by lab; move it, or name another folder`);
   await replaceFile(file, text, options);
+}
+
+/** Writes files below a folder, and creates the folders that they need. */
+export async function writeFiles(folder: string, files: ReadonlyMap<string, string>): Promise<void> {
+  for (const [path, text] of files) {
+    await makeFolder(dirname(join(folder, path)));
+    await writeFile(join(folder, path), text);
+  }
 }

@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import { z } from 'zod';
 import { didYouMean } from './did-you-mean.ts';
 import { inQuotes, messageOf } from './errors.ts';
@@ -67,4 +68,9 @@ export function validJson<T>(schema: z.ZodType<T>, text: string): T | undefined 
   } catch {
     return undefined;
   }
+}
+
+/** Returns undefined if the file cannot be read, is not JSON or does not match the schema. */
+export async function readJson<T>(file: string, schema: z.ZodType<T>): Promise<T | undefined> {
+  return validJson(schema, await readFile(file, 'utf8').catch(() => ''));
 }

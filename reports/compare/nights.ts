@@ -5,9 +5,9 @@ import type { RunSummary } from '../../lab/results/run-summary.ts';
 import {
   differing,
   errorsOf,
+  flatVersions,
   hostWarning,
   pairOf,
-  versionsDiffering,
   type Difference,
   type RunComparison,
   type SecondsPair,
@@ -102,6 +102,7 @@ function compareCell(
   const [runsA, runsB] = [measuredRuns(key, a), measuredRuns(key, b)];
   const stall = pairOf(medianOf(runsA), medianOf(runsB), comparable);
   const [lastA, lastB] = [runsA.at(-1), runsB.at(-1)];
+  const [versionsA, versionsB] = [lastA, lastB].map((run) => run && versions.get(run.versionsDigest));
   const phases = phaseChanges(phaseMedians(runsA), phaseMedians(runsB), comparable);
   const size = ({ differenceSeconds }: PhaseChange): number => Math.abs(differenceSeconds ?? 0);
   const [largest] = phases.toSorted((one, other) => size(other) - size(one));
@@ -118,7 +119,9 @@ function compareCell(
     versions:
       lastA === undefined || lastB === undefined || lastA.versionsDigest === lastB.versionsDigest
         ? []
-        : versionsDiffering(versions.get(lastA.versionsDigest), versions.get(lastB.versionsDigest)),
+        : versionsA && versionsB
+          ? differing(flatVersions(versionsA), flatVersions(versionsB))
+          : null,
   };
 }
 

@@ -1,18 +1,16 @@
 import { digestOf } from '../../lab/results/digest.ts';
 import { withImplied } from '../../lab/results/implied-settings.ts';
 import type { RunRecord, Window } from '../../lab/results/record.ts';
-import type { PhaseSummary, RunSummary } from '../../lab/results/run-summary.ts';
-import { versionsBehind } from '../../lab/results/summarise.ts';
+import type { RunSummary } from '../../lab/results/run-summary.ts';
+import { phasesOf, versionsBehind } from '../../lab/results/summarise.ts';
 import { partingOf, type Parting } from './parting.ts';
-import { summedByName } from '../../lab/results/phases.ts';
 import { phaseChanges, type PhaseChange } from '../night/phases.ts';
 import { thousandths } from '../../lab/util/statistics.ts';
 import { shownVerdict } from '../run/verdict.ts';
 
-/** A run to compare. Without its record, clients and versions are unknown. */
 export interface ComparedRun {
   summary: RunSummary;
-  record: RunRecord | null;
+  record: RunRecord;
 }
 
 type Value = string | number | boolean;
@@ -59,8 +57,8 @@ export interface RunComparison {
   windows: WindowComparison[];
   errors: { error: string; a: number; b: number }[];
   settings: Difference[];
-  /** Packages, e.g. `drbd-utils on nfs01`; null if they differ and the records with the details are missing. */
-  versions: Difference[] | null;
+  /** Packages, e.g. `drbd-utils on nfs01`. */
+  versions: Difference[];
   /** Where the runs first differ; null if they are different experiments, or were not both in virtual time. */
   parting: 'identical' | Parting | null;
   /** Hashes of the events; null for a run that was not in virtual time. */
@@ -69,7 +67,6 @@ export interface RunComparison {
 
 export function compareRuns(a: ComparedRun, b: ComparedRun): RunComparison {
   const comparable = a.summary.hostClass === b.summary.hostClass;
-  const [versionsA, versionsB] = [a, b].map(({ record }) => (record ? versionsBehind(record) : undefined));
   return {
     kind: 'runs',
     a: sideOf(a.summary),
@@ -86,18 +83,17 @@ export function compareRuns(a: ComparedRun, b: ComparedRun): RunComparison {
         broken === null ? [] : [`infrastructure failure in ${id}: ${broken}`],
       ),
     ],
-    windows: windowsOf(a, b, comparable),
+    windows: windowsOf(a.record.windows, b.record.windows, comparable),
     errors: errorsOf(a.summary.errors, b.summary.errors),
     settings: differing(withImplied(a.summary.settings), withImplied(b.summary.settings)),
-    versions:
-      a.summary.versionsDigest === b.summary.versionsDigest ? [] : versionsDiffering(versionsA, versionsB),
+    versions: differing(flatVersions(versionsBehind(a.record)), flatVersions(versionsBehind(b.record))),
     parting: partingOf(a.record, b.record),
     digests: { a: virtualDigest(a), b: virtualDigest(b) },
   };
 }
 
 function virtualDigest({ record }: ComparedRun): string | null {
-  return record?.accelerator === 'virtual' ? digestOf(record) : null;
+  return record.accelerator === 'virtual' ? digestOf(record) : null;
 }
 
 export function hostWarning(a: string, b: string): string[] {
@@ -113,21 +109,14 @@ function sideOf(summary: RunSummary): RunSide {
   return { run, stack, edition, scenario, startedAt, hostClass, provider, ...result };
 }
 
-/** A window, from the record or from the summary. */
-interface KnownWindow extends Pick<Window, 'name' | 'stallSeconds' | 'stalls'> {
-  phases: PhaseSummary[];
-  band: Band | null;
-}
-
-function windowsOf(a: ComparedRun, b: ComparedRun, comparable: boolean): WindowComparison[] {
-  const [windowsA, windowsB] = [knownWindows(a, b), knownWindows(b, a)];
-  const names = [...new Set([...windowsA, ...windowsB].map(({ name }) => name))];
+function windowsOf(a: readonly Window[], b: readonly Window[], comparable: boolean): WindowComparison[] {
+  const names = [...new Set([...a, ...b].map(({ name }) => name))];
   return names.map((name) => {
-    const [inA, inB] = [windowsA, windowsB].map((windows) => windows.find((window) => window.name === name));
+    const [inA, inB] = [a, b].map((windows) => windows.find((window) => window.name === name));
     const clients = [
       ...new Set([...(inA?.stalls ?? []), ...(inB?.stalls ?? [])].map(({ client }) => client)),
     ];
-    const stallOf = (window: KnownWindow | undefined, client: string): number | null =>
+    const stallOf = (window: Window | undefined, client: string): number | null =>
       window?.stalls.find((stall) => stall.client === client)?.seconds ?? null;
     return {
       name,
@@ -136,33 +125,10 @@ function windowsOf(a: ComparedRun, b: ComparedRun, comparable: boolean): WindowC
         client,
         ...pairOf(stallOf(inA, client), stallOf(inB, client), comparable),
       })),
-      phases: phaseChanges(inA?.phases ?? [], inB?.phases ?? [], comparable),
-      predicted: { a: inA?.band ?? null, b: inB?.band ?? null },
+      phases: phaseChanges(inA ? phasesOf(inA) : [], inB ? phasesOf(inB) : [], comparable),
+      predicted: { a: inA?.prediction?.band ?? null, b: inB?.prediction?.band ?? null },
     };
   });
-}
-
-function knownWindows({ summary, record }: ComparedRun, other: ComparedRun): KnownWindow[] {
-  if (record !== null)
-    return record.windows.map((window) => ({
-      ...window,
-      phases: summedByName(window.phases).map((phase) => ({
-        ...phase,
-        governedBy: phase.governedBy ?? null,
-      })),
-      band: window.prediction?.band ?? null,
-    }));
-  if (summary.stallSeconds === null && summary.phases.length === 0) return [];
-  const first = {
-    // A summary does not name its first window, so the name is taken from the other run.
-    name: other.record?.windows[0]?.name ?? 'first window',
-    stallSeconds: summary.stallSeconds,
-    stalls: [],
-    phases: summary.phases,
-    band: summary.predicted,
-  };
-  const rest = summary.windows.map((window) => ({ ...window, stalls: [], phases: [], band: null }));
-  return [first, ...rest];
 }
 
 export function pairOf(a: number | null, b: number | null, comparable: boolean): SecondsPair {
@@ -187,14 +153,8 @@ export function differing(
     .filter((each) => each.a !== each.b);
 }
 
-export function versionsDiffering(
-  a: RunRecord['versions'] | undefined,
-  b: RunRecord['versions'] | undefined,
-): Difference[] | null {
-  return a === undefined || b === undefined ? null : differing(flat(a), flat(b));
-}
-
-function flat(versions: RunRecord['versions']): Record<string, string> {
+/** Names each version by its program and node, e.g. `drbd-utils on nfs01`. */
+export function flatVersions(versions: RunRecord['versions']): Record<string, string> {
   return Object.fromEntries(
     Object.entries(versions).flatMap(([node, programs]) =>
       Object.entries(programs).map(([program, version]) => [`${program} on ${node}`, version]),

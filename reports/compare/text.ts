@@ -115,14 +115,11 @@ function warningLines(warnings: readonly string[], width: number, paint: Paint):
   );
 }
 
-function differenceLines(differences: readonly Difference[] | null, width: number): string[] {
-  return (
-    differences?.flatMap((each) => hanging('  ', differenceText(each), width)) ?? [`  ${versionsUnknown}`]
-  );
+function differenceLines(differences: readonly Difference[], width: number): string[] {
+  return differences.flatMap((each) => hanging('  ', differenceText(each), width));
 }
 
 /** Shown if the digests of the versions differ, and the records that list them are gone. */
-const versionsUnknown = 'the records with the details are missing';
 
 function differenceText({ name, a, b }: Difference): string {
   const value = (each: Difference['a']): string => (each === null ? 'none' : String(each));
@@ -175,7 +172,7 @@ function cellLines(cell: CellComparison, width: number, paint: Paint): string[] 
     ...(errors.length === 0 ? [] : hanging('  errors: ', errors.join(', '), width)),
     ...cell.settings.flatMap((each) => hanging('  setting ', differenceText(each), width)),
     ...(cell.versions === null
-      ? [`  versions differ, but ${versionsUnknown}`]
+      ? ['  versions differ, but the records with the details are missing']
       : cell.versions.flatMap((each) => hanging('  version ', differenceText(each), width))),
   ];
 }

@@ -15,6 +15,7 @@ import { nightsOfShards } from '../../results/night-shards.ts';
 import type { Night } from '../../results/night.ts';
 import { mergeFolders, type Merged } from '../../results/store/merge-folders.ts';
 import { runsWithOtherVersions } from './regressions/suspects.ts';
+import { notificationOf, type notify } from './webhook.ts';
 
 export interface FinishRequest {
   /** Results folder. */
@@ -41,12 +42,7 @@ export interface NightOutputs {
   /** One entry for each report file that is written next to night.json. */
   writers: readonly { file: string; render: (report: NightReport) => string }[];
   /** Posts the verdict. Never throws. @returns a one-line error message, or undefined on success */
-  notify: (
-    url: string,
-    report: NightReport,
-    page: string,
-    signal: AbortSignal,
-  ) => Promise<string | undefined>;
+  notify: typeof notify;
   /** Prints a line. */
   note: (text: string) => void;
   signal: AbortSignal;
@@ -98,7 +94,8 @@ export async function concludeNight(
     });
   if (notifyUrl !== undefined)
     await attempt('the webhook could not be notified', async () => {
-      const problem = await notify(notifyUrl, report, join(directory, nightPage), signal);
+      const body = notificationOf(report.night, judgement, join(directory, nightPage));
+      const problem = await notify(notifyUrl, body, { signal });
       if (problem !== undefined) note(`note: ${problem}`);
     });
   return { judgement, report, exitCode: exitCodeOfNight(judgement, baselineProblem) };

@@ -9,12 +9,9 @@ import { median } from '../../util/statistics.ts';
 export interface TimesKnown {
   /** Runs on this kind of host, oldest first. */
   runs: readonly RunSummary[];
-  /** How long it took to provision a lab of this stack the last time. */
-  provisionSeconds(stack: string): number | undefined;
-  /** For virtual time: the total real time that the last such run took on this host. Its length in virtual time is no guide to that. */
-  virtualRunSeconds?(cell: Pick<CellToEstimate, 'stack' | 'scenario'>): number | undefined;
-  /** The overhead of a run: how long it took to restore the lab, read the data back and stop the lab. */
-  aroundSeconds(stack: string): number | undefined;
+  /** The times that earlier nights have stored under `durationKeys`. */
+  durations: Pick<Durations, 'expectedMs'>;
+  isVirtual: boolean;
   /** True if the lab of the cell only has to be restored. */
   isFrozen(cell: CellToEstimate): boolean;
 }
@@ -26,26 +23,14 @@ type CellToEstimate = Pick<NightCell, 'stack' | 'edition' | 'label' | 'scenario'
 
 /** Names of these times in durations.json. */
 export const durationKeys = {
+  /** How long it took to provision a lab of this stack the last time. */
   provision: (stack: string): string => `nightly > provision ${stack}`,
+  /** The overhead of a run: how long it took to restore the lab, read the data back and stop the lab. */
   around: (stack: string): string => `nightly > around a run of ${stack}`,
+  /** For virtual time: the total real time that the last such run took on this host. Its length in virtual time is no guide to that. */
   virtualRun: (stack: string, scenario: string): string =>
     `nightly > run ${scenario} on ${stack} in virtual time`,
 };
-
-type RememberedTimes = Required<Omit<TimesKnown, 'runs' | 'isFrozen'>>;
-
-/** Returns the times that earlier nights on this host have stored. */
-export function timesFrom({ expectedMs }: Pick<Durations, 'expectedMs'>): RememberedTimes {
-  const seconds = (key: string): number | undefined => {
-    const ms = expectedMs(key);
-    return ms === undefined ? undefined : ms / 1000;
-  };
-  return {
-    provisionSeconds: (stack) => seconds(durationKeys.provision(stack)),
-    aroundSeconds: (stack) => seconds(durationKeys.around(stack)),
-    virtualRunSeconds: ({ stack, scenario }) => seconds(durationKeys.virtualRun(stack, scenario)),
-  };
-}
 
 /**
  * The assumed length of a run if there is no earlier run to go by. The values come from passing runs on two emulated cores (hard-halt: 162
@@ -83,12 +68,16 @@ export function estimateOf(cell: CellToEstimate, known: TimesKnown): NightCell['
     { runs: sameScenario.filter((run) => isRunOf(run, cell)), where: ' with other settings' },
     { runs: sameScenario, where: ' on other stacks' },
   ].find(({ runs }) => runs.length > 0);
+  const seconds = (key: string): number | undefined => {
+    const ms = known.durations.expectedMs(key);
+    return ms === undefined ? undefined : ms / 1000;
+  };
   const typical = typicalSeconds(cell);
-  const around = known.aroundSeconds(cell.stack) ?? typicalOverheadSeconds;
-  const provisioned = known.provisionSeconds(cell.stack);
+  const around = seconds(durationKeys.around(cell.stack)) ?? typicalOverheadSeconds;
+  const provisioned = seconds(durationKeys.provision(cell.stack));
   const frozen = known.isFrozen(cell);
   const lengths = (found?.runs ?? []).slice(-newestRuns).map((run) => run.durationMs / 1000);
-  const virtual = known.virtualRunSeconds?.(cell);
+  const virtual = known.isVirtual ? seconds(durationKeys.virtualRun(cell.stack, cell.scenario)) : undefined;
   const run =
     virtual !== undefined
       ? 'last run'

@@ -2,7 +2,7 @@ import { allSettingsOf, whyNoLoad } from '../../stack/application-settings.ts';
 import { ensureRunsOnArch } from '../../stack/arm-support.ts';
 import { ensureProviderSupports, whyUnsupported } from '../../stack/provider-support.ts';
 import { HostError, LabError, UsageError, inQuotes } from '../../util/errors.ts';
-import { didYouMean } from '../../util/did-you-mean.ts';
+import { didYouMean, named } from '../../util/did-you-mean.ts';
 import { cellKey, type NightCell } from '../../results/night.ts';
 import type { Edition } from '../../stack/plans/plan.ts';
 import type { Provider } from '../../provider.ts';
@@ -61,7 +61,7 @@ export function nightMatrix(loaded: LoadedNightConfig, choice: NightChoice, know
   const variants = chosenVariants(loaded, choice, known);
   refuseUnusedSettings(loaded, choice, variants, chosenVariants(loaded, {}, known));
   const scenarioAt = (name: string, where: string): Scenario =>
-    findByName(where, 'scenario', name, known.scenarios);
+    named('scenario', name, known.scenarios, `${where}: `);
   const forAllStacks =
     choice.scenarios?.map((name) => scenarioAt(name, '--scenarios')) ??
     (config.scenarios ?? known.scenarios.map(({ name }) => name)).map((name, i) =>
@@ -105,19 +105,6 @@ export function nightMatrix(loaded: LoadedNightConfig, choice: NightChoice, know
   return matrix;
 }
 
-/** Finds a stack or a scenario. @throws UsageError that begins with `where` and suggests similar names */
-function findByName<T extends { name: string }>(
-  where: string,
-  kind: string,
-  name: string,
-  all: readonly T[],
-): T {
-  const found = all.find((each) => each.name === name);
-  if (found !== undefined) return found;
-  const names = all.map((each) => each.name);
-  throw new UsageError(`${where}: unknown ${kind} ${inQuotes(name)}`, didYouMean(name, names));
-}
-
 /** Returns the chosen stacks. If --stacks names one that the file does not list, only the top-level settings and --set apply to it. */
 function chosenVariants(
   { config, lineOf }: LoadedNightConfig,
@@ -128,7 +115,7 @@ function chosenVariants(
   const variants = (config.stacks ?? names).map((given, i): Variant => {
     const entry = typeof given === 'string' ? { stack: given } : given;
     const at = ['stacks', i];
-    const stack = findByName(lineOf([...at, 'stack']), 'stack', entry.stack, known.stacks);
+    const stack = named('stack', entry.stack, known.stacks, `${lineOf([...at, 'stack'])}: `);
     return { entry, stack, edition: entry.edition ?? 'current', label: entry.label ?? null, at };
   });
   const nameOf = ({ stack, edition, label }: Variant): string =>
@@ -196,7 +183,7 @@ function settingsOf(
   const stackHas = (name: string): boolean => allSettingsOf(stack).some((each) => each.name === name);
   const fromCli = Object.fromEntries(Object.entries(choice.set ?? {}).filter(([name]) => stackHas(name)));
   const overrides = {
-    ...checkedSettings(stack, filterByName(config.settings ?? {}, stackHas), lineOf, ['settings']),
+    ...checkedSettings(stack, config.settings ?? {}, lineOf, ['settings'], stackHas),
     ...checkedSettings(stack, entry.settings ?? {}, lineOf, [...at, 'settings']),
     ...fromCli,
   };
@@ -213,21 +200,6 @@ function settingsOf(
     const where = Object.keys(fromCli).some((name) => error.message.includes(name)) ? '--set' : inFile;
     throw new UsageError(`${where}: ${error.message}`, error.hint);
   }
-}
-
-function filterByName(
-  settings: Readonly<Record<string, unknown>>,
-  wanted: (name: string) => boolean,
-  prefix = '',
-): Record<string, unknown> {
-  return Object.fromEntries(
-    Object.entries(settings).flatMap(([key, value]): [string, unknown][] => {
-      const name = `${prefix}${key}`;
-      if (typeof value !== 'object' || value === null || Array.isArray(value))
-        return wanted(name) ? [[key, value]] : [];
-      return [[key, filterByName(Object.fromEntries(Object.entries(value)), wanted, `${name}.`)]];
-    }),
-  );
 }
 
 /** @throws UsageError for an edition that the provider has no image for */

@@ -7,7 +7,7 @@ import { isRunOf, sameSettings, type NightCell } from '../../results/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 import { durationsIn, type Durations } from '../../util/durations.ts';
 import { freeOnHost, jobsThatFit, type HostRoom } from '../workers/room.ts';
-import { estimateOf, timesFrom, type TimesKnown } from './estimate.ts';
+import { estimateOf, type TimesKnown } from './estimate.ts';
 import { labNameOf } from './lab-name.ts';
 import type { KnownParts, PlannedCell } from './matrix.ts';
 import { isConspicuous, tasksInOrder, type CellPast, type Task } from './order.ts';
@@ -70,7 +70,6 @@ export async function planNight(
   const isVirtual = isVirtualHost(hostClass);
   const own = runs.filter((run) => run.hostClass === hostClass);
   const labs = await listLabs();
-  const { virtualRunSeconds, ...times } = timesFrom(durationsOf({ cache }));
   const isFrozen: TimesKnown['isFrozen'] = (cell) =>
     labs.some(
       ({ description, state }) =>
@@ -82,7 +81,7 @@ export async function planNight(
         state !== 'damaged' &&
         sameSettings(description.settings, cell.all),
     );
-  const known = { ...times, isFrozen, ...(isVirtual ? { runs: [], virtualRunSeconds } : { runs: own }) };
+  const known = { durations: durationsOf({ cache }), isFrozen, isVirtual, runs: isVirtual ? [] : own };
   const cells = planned.map(({ cell, settings }) => ({
     ...cell,
     estimate: estimateOf({ ...cell, all: settings }, known),

@@ -24,7 +24,7 @@ export async function openPoolFolder(home: string): Promise<{ folder: string; cl
 
 /** Removes the pool folders and machines that killed commands left behind. */
 export async function removeOrphans(home: string): Promise<void> {
-  const names = (await entriesOf(home)).filter((name) => name.startsWith(prefix));
+  const names = (await readdir(home).catch(() => [])).filter((name) => name.startsWith(prefix));
   for (const name of new Set(names.map((each) => each.split('.', 2).join('.')))) {
     const folder = join(home, name);
     if ((await lockPurpose(`${folder}.lock`)) === undefined) await removePool(folder);
@@ -32,13 +32,14 @@ export async function removeOrphans(home: string): Promise<void> {
 }
 
 async function removePool(folder: string): Promise<void> {
-  for (const entry of await entriesOf(folder)) await removeHome(join(folder, entry));
+  for (const entry of await readdir(folder).catch(() => [])) await removeHome(join(folder, entry));
   await rm(folder, { recursive: true, force: true, maxRetries: 3 });
 }
 
 /** Stops the machines of all labs in a home folder, and deletes the folder. */
 export async function removeHome(home: string): Promise<void> {
-  for (const name of await entriesOf(home)) await qemuProvider({ home }).destroy(name, { purge: false });
+  for (const name of await readdir(home).catch(() => []))
+    await qemuProvider({ home }).destroy(name, { purge: false });
   await rm(home, { recursive: true, force: true, maxRetries: 3 });
 }
 
@@ -64,8 +65,4 @@ export async function copyFrozen(name: string, fromHome: string, toHome: string)
     const hint = 'free some disk space, or use --jobs 1';
     throw hostFailure(`cannot copy cluster ${name} for a worker`, error, hint);
   }
-}
-
-function entriesOf(folder: string): Promise<string[]> {
-  return readdir(folder).catch(() => []);
 }

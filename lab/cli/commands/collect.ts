@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { findProgram } from '../../machines/host/programs.ts';
 import { folderOfServer, readServer, type ServerFile } from '../../own-cluster/input/read-server.ts';
@@ -9,6 +9,7 @@ import { makeFolder } from '../../util/make-folder.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { printResult } from '../output.ts';
+import { writeFiles } from '../../util/files.ts';
 
 export const examples: Examples = [
   ['lab collect root@nfs1 root@nfs2', 'then: lab audit ./my-cluster'],
@@ -66,11 +67,7 @@ async function write(folder: string, servers: ReadonlyMap<string, readonly Serve
   const temporary = await mkdtemp(`${folder}.new-`);
   try {
     for (const [server, files] of servers)
-      for (const { path, text } of files) {
-        const file = join(temporary, server, path);
-        await makeFolder(dirname(file));
-        await writeFile(file, text);
-      }
+      await writeFiles(join(temporary, server), new Map(files.map(({ path, text }) => [path, text])));
     await rename(temporary, folder);
   } catch (error) {
     await rm(temporary, { recursive: true, force: true });

@@ -1,10 +1,10 @@
 import { exitCode, messageOf } from '../../util/errors.ts';
-import { neededMemoryMib } from '../../machines/host/capacity.ts';
+import { capacityOf, kvmDevice, neededMemoryMib } from '../../machines/host/capacity.ts';
 import { diagnose, type Diagnosis } from '../../machines/host/diagnose.ts';
-import { finishedKernel, gatherFindings, type Findings } from '../../machines/host/findings.ts';
+import { finishedKernel, imageIsBuilt, type Findings } from '../../machines/host/findings.ts';
 import { cacheFolder } from '../../machines/host/folders.ts';
 import { ensureHostPackages } from '../../machines/host/install.ts';
-import { thisHost } from '../../machines/host/programs.ts';
+import { findRequirements, thisHost } from '../../machines/host/programs.ts';
 import {
   compilerRequirements,
   mendCommand,
@@ -58,23 +58,43 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     });
 }
 
-function inspectHost(context: CliContext, progress: Progress): Promise<Findings> {
-  const cache = cacheFolder(context.env);
+export async function inspectHost(
+  { env, cwd }: Pick<CliContext, 'env' | 'cwd'>,
+  progress: Progress,
+): Promise<Findings> {
+  const host = thisHost(env);
+  const cache = cacheFolder(env);
+  const folders = { cache, labs: labsHome(cwd) };
   const nodes = stacks[0]?.topology('current').nodes ?? [];
-  const host = thisHost(context.env);
-  return gatherFindings({
+  const [found, candidates, kvm] = await Promise.all([
+    findRequirements(host),
+    vagrantCandidates(env),
+    kvmDevice(),
+  ]);
+  const isInstalled = (name: string): boolean =>
+    found.every((each) => each.requirement.name !== name || each.where !== undefined);
+  const hasQemu = isInstalled('qemu-system-x86_64');
+  const canTryNamespaces = isInstalled('unshare') && isInstalled('newuidmap');
+  return {
     host,
-    folders: { cache, labs: labsHome(context.cwd) },
+    nodeVersion: process.versions.node,
+    requirements: found,
+    capacity: capacityOf(folders),
+    folders,
     neededMemoryMib: neededMemoryMib(nodes.map((node) => node.memoryMib)),
-    namespaceRefusal: () => namespaceRefusal(host),
-    prove: () => testAccelerator(cache, progress),
-    virtualTimeRefusal: async () => {
-      const { proveGate } = await import('../../providers/qemu/virtual-time/prove.ts');
-      const gate = await proveGate();
-      return 'why' in gate ? gate.why : undefined;
-    },
-    candidates: () => vagrantCandidates(context.env),
-  });
+    imageIsBuilt: imageIsBuilt(cache),
+    namespaces: canTryNamespaces ? ((await namespaceRefusal(host)) ?? 'allowed') : 'not tested',
+    kvm,
+    accelerator: hasQemu ? await testAccelerator(cache, progress) : { name: null, why: 'QEMU is missing' },
+    virtualTimeRefusal: hasQemu ? await virtualTimeRefusal() : 'QEMU is missing',
+    candidates,
+  };
+}
+
+async function virtualTimeRefusal(): Promise<string | undefined> {
+  const { proveGate } = await import('../../providers/qemu/virtual-time/prove.ts');
+  const gate = await proveGate();
+  return 'why' in gate ? gate.why : undefined;
 }
 
 /** Tests the accelerator by booting the kernel of a system image, if an image has been built already. */

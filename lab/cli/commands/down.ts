@@ -94,13 +94,9 @@ async function takeOneDown(context: CliContext, options: GlobalOptions, purge: b
   const hasFiles =
     named !== undefined &&
     (existsSync(labDirectory(home, named)) || (purge && existsSync(failedLogsDirectory(home, named))));
-  if (hasFiles) {
-    await takeDown(home, named, purge);
-    return [named];
-  }
-  const { description } = await existingLab(context, options);
-  await takeDown(home, description.name, purge);
-  return [description.name];
+  const name = hasFiles ? named : (await existingLab(context, options)).description.name;
+  await takeDown(home, name, purge);
+  return [name];
 }
 
 async function takeDown(home: string, name: string, purge: boolean): Promise<void> {

@@ -8,11 +8,12 @@ import { notifyOption, outOption, reportsOption } from '../options.ts';
 import { tell } from '../output.ts';
 import { exitCodeOf, present, printRuns } from '../results/print-run.ts';
 import { sweepsIn } from '../../results/store/run-folder.ts';
-import { isNoRun, readRuns, runsIn, noRuns, judgedAgain, type KeptRecord } from '../results/records.ts';
+import { isNoRun, readRuns, runsIn, noRuns, judgedAgain } from '../results/records.ts';
 import { drawSweep, printSweep, writeReports } from '../results/run-reports.ts';
 import { drawNight, mergeAndPrint } from '../nights/print-night.ts';
 import { checkedUrl, readNightConfig } from '../../campaigns/nightly/config.ts';
 import { examplesText } from '../help.ts';
+import type { FinishedRun } from '../../run/run-once.ts';
 
 export const examples: Examples = [
   ['lab report', 'the latest run'],
@@ -91,7 +92,7 @@ async function reportRuns(
   const named = asked.length === 1 ? asked : asked.filter((path) => !isNoRun(path));
   const runs = asked.length > 0 ? named : (await runsIn(results)).slice(-1);
   if (runs.length === 0) throw noRuns(results);
-  const judgedRuns: KeptRecord[] = [];
+  const judgedRuns: FinishedRun[] = [];
   const { kept, leftOut } = await readRuns(context, results, runs);
   for (const { record, directory } of kept) {
     const judged = judgedAgain(record);

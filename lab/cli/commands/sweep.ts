@@ -38,7 +38,7 @@ import { stackFrom } from '../load/own-stack.ts';
 import { drawSweep, printSweep } from '../results/run-reports.ts';
 import { jobsOf, withRunner, type Runner } from '../workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
-import { estimateOf, timesFrom } from '../../campaigns/nightly/estimate.ts';
+import { estimateOf } from '../../campaigns/nightly/estimate.ts';
 import { spoken } from '../../util/duration.ts';
 import { summaryOf } from '../../results/summarise.ts';
 import { counted } from '../../util/counted.ts';
@@ -146,7 +146,8 @@ function estimated(
   earlier: readonly RunRecord[],
 ): { seconds: number; basis: string } {
   const known = {
-    ...timesFrom(durationsOf({ cache: cacheFolder(env) })),
+    durations: durationsOf({ cache: cacheFolder(env) }),
+    isVirtual: false,
     runs: earlier.map((record) => summaryOf(record, null)),
     isFrozen: () => false,
   };

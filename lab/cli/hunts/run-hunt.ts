@@ -22,6 +22,7 @@ import { loadScenario } from '../load/own-scenario.ts';
 import { stepsFileText } from '../../campaigns/hunt/steps-file.ts';
 import { saveHunt, writeFindings } from './hunt-folder.ts';
 import type { Runner } from '../workers/runner.ts';
+import { awaitAll } from '../../util/concurrent.ts';
 
 interface HuntedCluster {
   spec: LabSpec;
@@ -107,13 +108,6 @@ export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
     ]),
   );
   hunt.isComplete = true;
-}
-
-/** Like Promise.all, but waits for all promises to settle before it throws, so that no result is lost. */
-async function awaitAll<T>(work: readonly (Promise<T> | undefined)[]): Promise<T[]> {
-  const started = work.filter((each) => each !== undefined);
-  await Promise.allSettled(started);
-  return await Promise.all(started);
 }
 
 const keyOf = (variant: string, steps: readonly Step[]): string =>

@@ -16,7 +16,7 @@ import type { CliContext, GlobalOptions } from '../program.ts';
 import { layoutOf, print, printColoured, printJson, tell } from '../output.ts';
 import { shown } from '../results/print-run.ts';
 import type { Layout } from '../../../reports/shared/terminal-text.ts';
-import { notificationOf, notify } from '../../campaigns/nightly/webhook.ts';
+import { notify } from '../../campaigns/nightly/webhook.ts';
 import { renderNightCsv } from '../../../reports/night/csv.ts';
 import { renderNightHtml } from '../../../reports/night/html.ts';
 import { renderNightJson } from '../../../reports/night/json.ts';
@@ -29,6 +29,7 @@ import { Rules } from '../../results/judgement.ts';
 import type { Merged } from '../../results/store/merge-folders.ts';
 import { openStore } from '../../results/store/open-store.ts';
 import { counted } from '../../util/counted.ts';
+import { missingShards } from '../../campaigns/nightly/regressions/gather-night.ts';
 
 export interface NightParts extends Pick<NightOutputs, 'writers' | 'notify'> {
   renderText: (report: NightReport, layout: Layout) => string;
@@ -45,8 +46,7 @@ export const nightParts: NightParts = {
     { file: dataFile, render: renderNightJson },
   ],
   renderText: renderNightText,
-  notify: (url, { night, judgement }, page, signal) =>
-    notify(url, notificationOf(night, judgement, page), { signal }),
+  notify,
 };
 
 /** Judges a night, writes its reports and prints the result. */
@@ -155,9 +155,7 @@ export async function mergeAndPrint(
 function printMergeProblems(context: CliContext, { joined, setAside }: Merged): void {
   for (const { folder, run, problem } of setAside)
     tell(context, `note: ${shown(context, join(folder, run))} was skipped: ${problem}`);
-  for (const { id, cells, leftOut } of joined) {
-    const known = new Set(cells.map(({ key }) => key));
-    for (const { cell, why } of leftOut)
-      if (!known.has(cell)) tell(context, `note: ${id} is incomplete: ${cell} is missing: ${why}`);
-  }
+  for (const night of joined)
+    for (const { run, problem } of missingShards(night))
+      tell(context, `note: ${night.id} is incomplete: ${run} is missing: ${problem}`);
 }

@@ -13,12 +13,7 @@ import { tell } from '../output.ts';
 import { judgeRun } from '../../run/judge-run.ts';
 import { withProvenPhases } from '../../run/analysis/proven-phases.ts';
 import { scenarios } from '../registry.ts';
-
-/** A record and the folder in which it is stored. */
-export interface KeptRecord {
-  record: RunRecord;
-  directory: string;
-}
+import type { FinishedRun } from '../../run/run-once.ts';
 
 /** Names of the runs in a results folder, oldest first. Unreadable runs come first, so that they are not taken for the latest one. */
 export async function runsIn(results: string): Promise<string[]> {
@@ -31,7 +26,7 @@ export async function runsIn(results: string): Promise<string[]> {
  * @param run its id in the results folder, its folder, or the path of its record.json
  * @throws UsageError for an unknown run, suggesting similar ids; InfrastructureError if the record is invalid
  */
-export async function readRun(cwd: string, results: string, run: string): Promise<KeptRecord> {
+export async function readRun(cwd: string, results: string, run: string): Promise<FinishedRun> {
   const candidates = [resolve(results, run), resolve(cwd, run)].flatMap((path) =>
     path.endsWith('.json') ? [path] : [join(path, 'record.json')],
   );
@@ -81,8 +76,8 @@ export async function readRuns(
   context: CliContext,
   results: string,
   runs: readonly string[],
-): Promise<{ kept: KeptRecord[]; leftOut: string[] }> {
-  const kept: KeptRecord[] = [];
+): Promise<{ kept: FinishedRun[]; leftOut: string[] }> {
+  const kept: FinishedRun[] = [];
   const leftOut: string[] = [];
   for (const run of runs)
     try {

@@ -8,11 +8,11 @@ import { makeFolder } from '../../util/make-folder.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { layoutOf, print, printColoured, printJson, tell } from '../output.ts';
 import { shown } from './print-run.ts';
-import type { KeptRecord } from './records.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { renderSweepHtml } from '../../../reports/sweep/html.ts';
 import { renderSweep } from '../../../reports/sweep/text.ts';
 import { sweepOf } from '../../../reports/sweep/sweep.ts';
+import type { FinishedRun } from '../../run/run-once.ts';
 
 /** File name of the HTML overview of several runs, in the results folder. */
 const runsPage = 'runs.html';
@@ -34,7 +34,7 @@ const writers: readonly { file: string; render: (runs: readonly ListedRun[]) => 
 export async function writeReports(
   context: CliContext,
   options: GlobalOptions & { out: string; reports?: string | undefined },
-  runs: readonly KeptRecord[],
+  runs: readonly FinishedRun[],
 ): Promise<void> {
   if (runs.length === 0) return;
   const write = async (folder: string, formats: typeof writers): Promise<boolean> => {

@@ -18,7 +18,7 @@ import {
   type RequestBody,
 } from './protocol.ts';
 import { takePart } from './time/take-part.ts';
-import { parseJson } from '../json.ts';
+import { validJson } from '../../util/strict-schema.ts';
 
 /** A control connection to a running fabric. */
 export interface FabricConnection extends Fabric {
@@ -59,7 +59,7 @@ export async function connectFabric(
   });
 
   const onLine = (line: string): void => {
-    const message = parseJson(line, messageSchema);
+    const message = validJson(messageSchema, line);
     if (message === undefined) socket.destroy(new Error(`not a message: ${line.slice(0, 200)}`));
     else if ('observer' in message) observers.get(message.observer)?.(message.sighting);
     else if ('error' in message) pending.get(message.reply)?.reject(errorFrom(message.error));

@@ -1,8 +1,9 @@
 import { bestProvider, type Candidate, type ProviderChoice } from './candidates.ts';
 import { imageSpaceMib, labSpaceMib } from './capacity.ts';
-import type { Findings, FoundRequirement } from './findings.ts';
-import { isAtLeast } from './programs.ts';
+import type { Findings } from './findings.ts';
+import { isAtLeast, type FoundRequirement } from './programs.ts';
 import { mendCommand, packageManagerOf, type Requirement } from './requirements.ts';
+import { sizeInWords } from '../../util/disk-usage.ts';
 
 /** One line of the doctor's table. */
 export interface Diagnosed {
@@ -119,10 +120,10 @@ function namespaceRow({ namespaces, imageIsBuilt }: Findings): Diagnosed {
 
 function capacityRows({ capacity, folders, neededMemoryMib, imageIsBuilt }: Findings): Diagnosed[] {
   const enough = (what: string, freeMib: number, neededMib: number, mend: string): Diagnosed => {
-    const found = `${size(freeMib)} free`;
+    const found = `${sizeInWords(freeMib * 2 ** 20)} free`;
     return freeMib >= neededMib
       ? row(what, found, 'ok')
-      : row(what, found, 'missing', `a cluster needs ${size(neededMib)}`, mend);
+      : row(what, found, 'missing', `a cluster needs ${sizeInWords(neededMib * 2 ** 20)}`, mend);
   };
   return [
     enough(
@@ -150,10 +151,6 @@ function capacityRows({ capacity, folders, neededMemoryMib, imageIsBuilt }: Find
       capacity.cores < 2 ? 'four machines share one core, so takeovers take longer' : '',
     ),
   ];
-}
-
-function size(mib: number): string {
-  return mib < 1024 ? `${mib} MiB` : `${(mib / 1024).toFixed(1)} GiB`;
 }
 
 /** A CI job cannot log in again, so it opens the device to everyone. */

@@ -7,7 +7,7 @@ import { lastLines, runProgram } from '../../util/run-program.ts';
 import { pause } from '../../util/wait.ts';
 import { errorOfAll, type Warning } from './candidates.ts';
 import { missingRequirements, type HostKind } from './programs.ts';
-import { debianPackages, mendCommand, packageManagerOf, type Requirement } from './requirements.ts';
+import { mendCommand, packageManagerOf, packagesOf, type Requirement } from './requirements.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import pRetry from 'p-retry';
 
@@ -62,7 +62,7 @@ export function lackOf(missing: readonly Requirement[], host: HostKind): Warning
 }
 
 async function installPackages(missing: readonly Requirement[], options: InstallOptions): Promise<void> {
-  const packages = debianPackages(missing);
+  const packages = packagesOf(missing, 'debian');
   await options.progress.step(`install host packages: ${packages.join(' ')}`, async (progress) => {
     for (const each of missing) progress.note(`${each.name} is missing: it ${each.why}`);
     const apt = aptGet({ ...options, progress });

@@ -49,7 +49,7 @@ export function missingRequirements(
   );
 }
 
-export function isNeeded(requirement: Requirement, host: Pick<HostKind, 'root'>): boolean {
+function isNeeded(requirement: Requirement, host: Pick<HostKind, 'root'>): boolean {
   return requirement.who === 'everyone' || !host.root;
 }
 
@@ -74,22 +74,34 @@ export async function versionOf(program: string, argument: string): Promise<stri
   return /\d+(?:\.\d+)+/.exec(all)?.[0];
 }
 
+export interface FoundRequirement {
+  requirement: Requirement;
+  where: string | undefined;
+  version: string | undefined;
+}
+
+/** Looks for everything that this user needs. Each program gets 5 s to print its version. */
+export function findRequirements(host: HostKind, wanted = requirements): Promise<FoundRequirement[]> {
+  const needed = wanted.filter((each) => isNeeded(each, host));
+  return Promise.all(
+    needed.map(async (requirement) => {
+      const where = whereIs(requirement, host);
+      const version = where && requirement.version && (await versionOf(where, requirement.version.argument));
+      return { requirement, where, version };
+    }),
+  );
+}
+
 /** Returns the programs that are too old. It starts each program to get its version, which is too slow to do in every command. */
 export async function outdatedRequirements(
   host: HostKind,
   wanted: readonly Requirement[] = requirements,
 ): Promise<{ requirement: Requirement; version: string }[]> {
-  const checked = await Promise.all(
-    wanted.map(async (requirement) => {
-      const where = isNeeded(requirement, host) ? whereIs(requirement, host) : undefined;
-      if (where === undefined || requirement.version === undefined) return [];
-      const version = await versionOf(where, requirement.version.argument);
-      return version === undefined || isAtLeast(version, requirement.version.least)
-        ? []
-        : [{ requirement, version }];
-    }),
+  return (await findRequirements(host, wanted)).flatMap(({ requirement, version }) =>
+    version === undefined || isAtLeast(version, requirement.version?.least ?? '0')
+      ? []
+      : { requirement, version },
   );
-  return checked.flat();
 }
 
 /** Compares dotted versions number by number; a missing part counts as 0. */

@@ -110,21 +110,17 @@ export function mendCommand(
 ): string {
   const sudo = options.root ? '' : 'sudo ';
   if (manager === 'apt')
-    return `${sudo}apt-get install -y --no-install-recommends ${debianPackages(missing).join(' ')}`;
-  if (manager === 'dnf') return `${sudo}dnf install ${namesOf(missing, 'fedora').join(' ')}`;
+    return `${sudo}apt-get install -y --no-install-recommends ${packagesOf(missing, 'debian').join(' ')}`;
+  if (manager === 'dnf') return `${sudo}dnf install ${packagesOf(missing, 'fedora').join(' ')}`;
   if (manager === 'homebrew') {
     const unavailable = missing.filter((each) => each.packages.homebrew === null).map((each) => each.name);
     const note =
       unavailable.length === 0 ? '' : ` (Homebrew has no ${unavailable.join(', ')}; use a Linux host)`;
-    return `brew install ${namesOf(missing, 'homebrew').join(' ')}${note}`;
+    return `brew install ${packagesOf(missing, 'homebrew').join(' ')}${note}`;
   }
-  return `install these packages, or what your system calls them: ${debianPackages(missing).join(', ')}`;
+  return `install these packages, or what your system calls them: ${packagesOf(missing, 'debian').join(', ')}`;
 }
 
-export function debianPackages(missing: readonly Requirement[]): string[] {
-  return namesOf(missing, 'debian');
-}
-
-function namesOf(missing: readonly Requirement[], system: keyof Requirement['packages']): string[] {
+export function packagesOf(missing: readonly Requirement[], system: keyof Requirement['packages']): string[] {
   return [...new Set(missing.flatMap((each) => each.packages[system] ?? []))];
 }

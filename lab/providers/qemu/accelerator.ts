@@ -11,7 +11,7 @@ import { diesWithParent } from '../../util/run-program.ts';
 import { processors, type Accelerator } from './arguments.ts';
 import { cacheDirectory, makePrivateFolder } from './paths.ts';
 import { qemuProgram, qemuVersion } from '../../machines/host/qemu-versions.ts';
-import { readJson } from '../../machines/json.ts';
+import { readJson } from '../../util/strict-schema.ts';
 
 export interface ProvenAccelerator extends Accelerator {
   /** What was tried and seen, as a sentence. */

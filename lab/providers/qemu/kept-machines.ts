@@ -7,7 +7,7 @@ import { Machines } from './place.ts';
 import { qemuVersion, savedStateVersion } from '../../machines/host/qemu-versions.ts';
 import type { LabTime } from './virtual-time/choice.ts';
 import { keptHardware, type VirtualHardware } from './virtual-time/hardware.ts';
-import { readJson } from '../../machines/json.ts';
+import { readJson } from '../../util/strict-schema.ts';
 
 /** Where the machines of labs are kept, and the settings that they must have. An undefined setting accepts any value. */
 export interface WantedMachines {

@@ -4,7 +4,7 @@ import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { stateFolder } from '../../machines/host/folders.ts';
 import { makeFolder } from '../../util/make-folder.ts';
-import { readJson } from '../../machines/json.ts';
+import { readJson } from '../../util/strict-schema.ts';
 
 /**
  * Returns the folder that lists all Vagrant labs of this user, wherever they are. Their machines outlive a restart of the host, so the

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import type { Topology } from '../../machines/topology.ts';
 import { replaceFile } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
-import { readJson } from '../../machines/json.ts';
+import { readJson } from '../../util/strict-schema.ts';
 
 const Endpoint = z.strictObject({ host: z.string(), port: z.int().min(1).max(65535) });
 

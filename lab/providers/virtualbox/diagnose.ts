@@ -21,14 +21,14 @@ export interface VirtualBoxDiagnosis {
 
 const versionTimeoutMs = 20_000;
 
-export function noVirtualbox(platform = process.platform): Warning {
+export function noVirtualbox(): Warning {
   const commands: Partial<Record<NodeJS.Platform, string>> = {
     darwin: 'brew install --cask virtualbox',
     win32: 'winget install Oracle.VirtualBox',
   };
   return {
     why: 'VirtualBox is not installed (VBoxManage was not found)',
-    hint: `${commands[platform] ?? 'install it from your system'} (or see https://www.virtualbox.org/wiki/Downloads)`,
+    hint: `${commands[process.platform] ?? 'install it from your system'} (or see https://www.virtualbox.org/wiki/Downloads)`,
   };
 }
 

@@ -5,6 +5,7 @@ import type { SnapshotInfo } from './machine-info.ts';
 import { infoOf, knownInfo, powerOff, resume, stateOf, until, whileRefused } from './machines.ts';
 import { VBoxManageRefusal, reconnecting, refusalOf } from './refusal.ts';
 import type { VirtualBoxTools } from './tools.ts';
+import { awaitAll } from '../../util/concurrent.ts';
 
 /**
  * In VirtualBox, several snapshots can have the same name. So the snapshots that are taken together get a common id, the "moment", in their
@@ -34,7 +35,7 @@ export async function takeSnapshot(
   name: string,
 ): Promise<void> {
   const wereRunning: MachineId[] = [];
-  const states = await all(
+  const states = await awaitAll(
     machines.map(async (machine) => [machine, await stateOf(tools, machine.id)] as const),
   );
   for (const [machine, state] of states) {
@@ -49,14 +50,14 @@ export async function takeSnapshot(
   try {
     await pauseTogether(tools, wereRunning);
     try {
-      await all(machines.map(({ id }) => take(tools, id, name, moment)));
+      await awaitAll(machines.map(({ id }) => take(tools, id, name, moment)));
     } catch (error) {
-      await all(machines.map(({ id }) => discard(tools, id, name, (each) => momentOf(each) === moment)));
+      await awaitAll(machines.map(({ id }) => discard(tools, id, name, (each) => momentOf(each) === moment)));
       throw error;
     }
-    await all(machines.map(({ id }) => discard(tools, id, name, (each) => momentOf(each) !== moment)));
+    await awaitAll(machines.map(({ id }) => discard(tools, id, name, (each) => momentOf(each) !== moment)));
   } finally {
-    await all(wereRunning.map(({ id }) => resume(tools, id)));
+    await awaitAll(wereRunning.map(({ id }) => resume(tools, id)));
   }
 }
 
@@ -99,8 +100,8 @@ async function restoreOnce(
   name: string,
   snapshotUuids: ReadonlyMap<string, string>,
 ): Promise<number> {
-  await all(machines.map(({ id }) => powerOff(tools, id)));
-  await all(
+  await awaitAll(machines.map(({ id }) => powerOff(tools, id)));
+  await awaitAll(
     machines.map(async ({ id, node }) => {
       const uuid = snapshotUuids.get(id) ?? '';
       await whileRefused('locked', () => tools.manage(['snapshot', id, 'restore', uuid], stateTimeoutMs));
@@ -112,15 +113,15 @@ async function restoreOnce(
     }),
   );
   try {
-    const infos = await all(machines.map(({ id }) => knownInfo(tools, id)));
+    const infos = await awaitAll(machines.map(({ id }) => knownInfo(tools, id)));
     for (const isSerialClient of [false, true]) {
       const group = machines.filter((_, i) => infos[i]?.callsSerialPeer === isSerialClient);
-      await all(group.map(({ id }) => startPaused(tools, id)));
+      await awaitAll(group.map(({ id }) => startPaused(tools, id)));
     }
     const fromMs = tools.nowMs();
-    await all(machines.map(({ id }) => tools.manage(['controlvm', id, 'resume'])));
+    await awaitAll(machines.map(({ id }) => tools.manage(['controlvm', id, 'resume'])));
     const apartMs = tools.nowMs() - fromMs;
-    await all(machines.map(({ id }) => until(tools, id, 'running')));
+    await awaitAll(machines.map(({ id }) => until(tools, id, 'running')));
     return apartMs;
   } catch (error) {
     await Promise.allSettled(machines.map(({ id }) => powerOff(tools, id)));
@@ -132,12 +133,12 @@ async function restoreOnce(
 async function pauseTogether(tools: VirtualBoxTools, machines: readonly MachineId[]): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     const fromMs = tools.nowMs();
-    await all(machines.map(({ id }) => tools.manage(['controlvm', id, 'pause'])));
+    await awaitAll(machines.map(({ id }) => tools.manage(['controlvm', id, 'pause'])));
     const apartMs = tools.nowMs() - fromMs;
-    await all(machines.map(({ id }) => until(tools, id, 'paused')));
+    await awaitAll(machines.map(({ id }) => until(tools, id, 'paused')));
     if (apartMs <= maxApartMs) return;
     if (attempt === maxAttempts) throw notTogether('pause', apartMs);
-    await all(machines.map(({ id }) => resume(tools, id)));
+    await awaitAll(machines.map(({ id }) => resume(tools, id)));
   }
 }
 
@@ -208,7 +209,7 @@ async function commonSnapshots(
   machines: readonly MachineId[],
   name: string,
 ): Promise<ReadonlyMap<string, string> | undefined> {
-  const kept = await all(
+  const kept = await awaitAll(
     machines.map(async ({ id }) => {
       const snapshots = (await infoOf(tools, id))?.snapshots ?? [];
       const byMoment = new Map<string, string>();
@@ -229,13 +230,4 @@ async function commonSnapshots(
 
 function momentOf({ description }: SnapshotInfo): string | undefined {
   return description.startsWith(momentMark) ? description.slice(momentMark.length).trim() : undefined;
-}
-
-/** Like Promise.all, but waits until all promises have settled before it throws the first error. */
-async function all<T>(works: readonly Promise<T>[]): Promise<T[]> {
-  const results = await Promise.allSettled(works);
-  return results.map((result) => {
-    if (result.status === 'rejected') throw result.reason;
-    return result.value;
-  });
 }

@@ -32,10 +32,10 @@ export async function readBaseline(folder: string): Promise<Baseline> {
 export async function changeBaseline(
   folder: string,
   change: (baseline: Baseline) => Baseline,
-): Promise<Baseline> {
+): Promise<void> {
   const file = join(folder, baselineFile);
   await makeFolder(folder);
-  return await withIndexLock(folder, 'changing the accepted runs', async () => {
+  await withIndexLock(folder, 'changing the accepted runs', async () => {
     const changed = change(await readBaseline(folder));
     try {
       await replaceFile(file, `${JSON.stringify(changed, null, 2)}\n`);
@@ -43,6 +43,5 @@ export async function changeBaseline(
       const hint = 'free some disk space and try again; nothing has changed';
       throw hostFailure(`cannot write ${file}`, error, hint);
     }
-    return changed;
   });
 }

@@ -19,8 +19,6 @@ export interface Merged {
   present: string[];
   /** Nights that were joined from shards. */
   joined: Night[];
-  /** Other nights. */
-  nights: Night[];
   /** Unreadable records, which are copied, and unreadable nights, which are not. */
   setAside: (SetAside & { folder: string })[];
 }
@@ -65,7 +63,7 @@ export async function mergeFolders(into: string, folders: readonly string[]): Pr
   await store.read();
   for (const night of allNights) await keepNight(into, night);
   const setAside = sources.flatMap(({ folder, setAside: own }) => own.map((each) => ({ ...each, folder })));
-  const merged: Merged = { copied: [], present: [], joined, nights, setAside };
+  const merged: Merged = { copied: [], present: [], joined, setAside };
   for (const [i, { id, from, files, summary, present }] of inOrderOfNights(runs, allNights).entries()) {
     if (!present) {
       const entry = summary && { sequence: i + 1, ...summary, night: nightOf.get(id) ?? summary.night };

@@ -1,13 +1,13 @@
 import { statSync } from 'node:fs';
-import { mkdir, rm, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { mkdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { z } from 'zod';
 import { hostFailure } from '../../util/errors.ts';
 import { worstOf, type RunRecord } from '../record.ts';
 import { RunSummary } from '../run-summary.ts';
 import type { IndexEntry } from './index-file.ts';
 import { recordFile, writeRecord } from './record-files.ts';
-import { renameWhenFree, replaceFile, foldersIn, readOrEmpty } from '../../util/files.ts';
+import { foldersIn, readOrEmpty, renameWhenFree, replaceFile, writeFiles } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import { validJson } from '../../util/strict-schema.ts';
 import { idTime } from '../../util/id-time.ts';
@@ -45,10 +45,7 @@ export async function writeRun(
     await makeFolder(folder);
     await mkdir(tempFolder);
     made = true;
-    for (const [name, text] of files) {
-      await makeFolder(dirname(join(tempFolder, name)));
-      await writeFile(join(tempFolder, name), text);
-    }
+    await writeFiles(tempFolder, files);
     await writeRecord(tempFolder, record);
     await renameWhenFree(tempFolder, directory);
     return directory;

@@ -92,12 +92,12 @@ describe('the labs of a folder', () => {
 
   it('are dirty from a scenario on until they are restored', async () => {
     const directory = folderOf('one');
-    expect(await isDirty(directory)).to.equal(false);
+    expect(isDirty(directory)).to.equal(false);
     await markDirty(directory, 'hard-halt');
-    expect(await isDirty(directory)).to.equal(true);
+    expect(isDirty(directory)).to.equal(true);
     await markClean(directory);
     await markClean(directory);
-    expect(await isDirty(directory)).to.equal(false);
+    expect(isDirty(directory)).to.equal(false);
   });
 
   it('are listed by name with their state; what was never finished is not among them', async () => {

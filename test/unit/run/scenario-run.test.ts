@@ -127,7 +127,7 @@ describe('a run of a scenario', () => {
     expect(fake.machine('nfs01').streams.every((stream) => stream.stopped)).to.equal(true);
     expect(fake.done).to.include('stop observing');
     expect(fake.closed).to.equal(true);
-    expect(await isDirty(labDirectory(spec.home, spec.name))).to.equal(true);
+    expect(isDirty(labDirectory(spec.home, spec.name))).to.equal(true);
     expect(told).to.deep.equal(['heal nfs01']);
   });
 

@@ -87,7 +87,7 @@ describe('bringing a lab up', () => {
     await markDirty(dirty.directory, 'hard-halt');
     expect((await dirty.up()).how).to.equal('restored');
     expect(dirty.asked).to.deep.equal(['restore']);
-    expect(await isDirty(dirty.directory)).to.equal(false);
+    expect(isDirty(dirty.directory)).to.equal(false);
 
     const pristine = await rig({ provider });
     expect((await pristine.up({ pristine: true })).how).to.equal('restored');

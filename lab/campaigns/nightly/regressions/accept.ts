@@ -114,19 +114,13 @@ interface HistoryQuery {
   before?: string;
 }
 
-/** Returns the accepted runs by the key of the cell, oldest first. */
-export function historyOf(asked: HistoryQuery): Map<string, RunSummary[]> {
-  return runsOf(asked, ({ runs }) => runs);
-}
-
-/** Returns the runs that slow growth is measured against, by the key of the cell. */
-export function anchorsOf(asked: HistoryQuery): Map<string, RunSummary[]> {
-  return runsOf(asked, ({ anchor }) => anchor);
-}
-
-function runsOf(
+/**
+ * Returns the accepted runs by the key of the cell, oldest first.
+ * @param which `anchor` for the runs that slow growth is measured against
+ */
+export function historyOf(
   { baseline, runs, before }: HistoryQuery,
-  choose: (accepted: AcceptedRuns) => readonly string[],
+  which: 'runs' | 'anchor' = 'runs',
 ): Map<string, RunSummary[]> {
   const nightStart = before === undefined ? -1 : runs.findIndex(({ night }) => night === before);
   const earlier = nightStart === -1 ? runs : runs.slice(0, nightStart);
@@ -134,7 +128,7 @@ function runsOf(
   for (const [cell, byHostClass] of Object.entries(baseline.cells)) {
     const hostClassByRun = new Map(
       Object.entries(byHostClass).flatMap(([hostClass, accepted]) =>
-        choose(accepted).map((id) => [id, hostClass] as const),
+        accepted[which].map((id) => [id, hostClass] as const),
       ),
     );
     const wanted = earlier.filter((run) => hostClassByRun.get(run.id) === run.hostClass);
@@ -164,7 +158,11 @@ export async function acceptByHand(
   let acceptance: Acceptance = { baseline: emptyBaseline, accepted: [], left: [] };
   await changeBaseline(folder, (baseline) => {
     const asked = { baseline, runs, before: night.id };
-    const known = { history: historyOf(asked), anchors: anchorsOf(asked), versionsOf: () => undefined };
+    const known = {
+      history: historyOf(asked),
+      anchors: historyOf(asked, 'anchor'),
+      versionsOf: () => undefined,
+    };
     const judgement = judgeNight({ night, runs, rules, ...known });
     acceptance = acceptNight({ baseline, night, runs, judgement, by: 'hand' });
     return acceptance.baseline;

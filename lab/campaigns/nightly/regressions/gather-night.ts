@@ -1,5 +1,5 @@
 import type { Baseline } from '../../../results/baseline.ts';
-import { anchorsOf, historyOf } from './accept.ts';
+import { historyOf } from './accept.ts';
 import { figuresOf } from './night-figures.ts';
 import type { CellJudgement, Judgement, Rules } from '../../../results/judgement.ts';
 import type { NightPoint, NightReport } from '../../../results/night-report.ts';
@@ -59,7 +59,7 @@ export function gatherNight(id: string, sources: NightSources, rules: Rules): Ga
     night,
     runs,
     history,
-    anchors: anchorsOf(accepted),
+    anchors: historyOf(accepted, 'anchor'),
     trend,
     pages: pagesOf([...runs, ...[...history.values()].flat()], sources.drawn),
     setAside: [...sources.setAside, ...missingShards(night), ...missingRuns(night, byId, sources.setAside)],
@@ -121,7 +121,7 @@ function pagesOf(runs: readonly RunSummary[], drawn: ReadonlySet<string>): Map<s
 }
 
 /** Returns the cells that are missing because their shards were not merged. */
-function missingShards({ cells, leftOut }: Night): SetAside[] {
+export function missingShards({ cells, leftOut }: Night): SetAside[] {
   const known = new Set(cells.map(({ key }) => key));
   return leftOut.flatMap(({ cell, why }) => (known.has(cell) ? [] : [{ run: cell, problem: why }]));
 }

@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { CellJudgement, Judgement, Rules } from '../../../results/judgement.ts';
@@ -9,7 +8,7 @@ import type { SetAside, Store } from '../../../results/store.ts';
 import { versionsBehind } from '../../../results/summarise.ts';
 import { nightDirectory, readNights } from '../../../results/store/night-files.ts';
 import type { NightSources } from './gather-night.ts';
-import { reasonOf, validJson } from '../../../util/strict-schema.ts';
+import { readJson, reasonOf } from '../../../util/strict-schema.ts';
 import { replaceFile } from '../../../util/files.ts';
 import { inOrderOfHistory, type Night } from '../../../results/night.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
@@ -26,8 +25,7 @@ type KeptJudgement = z.infer<typeof KeptJudgement>;
 
 /** Returns the stored judgement; undefined if it is missing or unreadable. */
 export async function readJudgement(folder: string, night: string): Promise<KeptJudgement | undefined> {
-  const text = await readFile(join(nightDirectory(folder, night), judgementFile), 'utf8').catch(() => '');
-  return validJson(KeptJudgement, text);
+  return await readJson(join(nightDirectory(folder, night), judgementFile), KeptJudgement);
 }
 
 export async function keepJudgement(folder: string, judgement: Judgement): Promise<void> {

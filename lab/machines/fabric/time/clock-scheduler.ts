@@ -4,13 +4,12 @@ import type { LabClock } from '../../../util/lab-clock.ts';
 import { createHeap } from './heap.ts';
 import {
   aloneUntilNs,
-  createQueue,
   createGuestClock,
   look,
   nextNs,
   run,
-  type QueuedDelivery,
   type GuestClock,
+  type QueuedDelivery,
 } from './guest-clock.ts';
 
 /** The `lab` commands that use the virtual clock. They decide when the clock runs. */
@@ -93,7 +92,7 @@ export function startClockScheduler({
   // The queues are kept apart from `guests`, because data for a machine can arrive before its gate has connected.
   const queues = new Map<string, GuestClock['queue']>();
   const queueFor = (node: string): GuestClock['queue'] => {
-    const queue = queues.get(node) ?? createQueue();
+    const queue = queues.get(node) ?? createHeap<QueuedDelivery>((a, b) => a.dueNs - b.dueNs);
     queues.set(node, queue);
     return queue;
   };

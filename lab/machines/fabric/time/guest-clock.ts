@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { openGate, type Delivery, type Gate, type Report } from './gate.ts';
-import { createHeap, type Heap } from './heap.ts';
+import type { Heap } from './heap.ts';
 
 /** A delivery that is queued for a guest. `taken` is called when it leaves the fabric. */
 export interface QueuedDelivery extends Delivery {
@@ -28,10 +28,6 @@ const stateAfter = { paused: 'away', coming: 'coming', 'at gate': 'here' } as co
 
 /** The largest number of deliveries in one instruction. */
 const maxDeliveries = 60_000;
-
-export function createQueue(): Heap<QueuedDelivery> {
-  return createHeap((a, b) => a.dueNs - b.dueNs);
-}
 
 /** @param change a callback that runs when the machine has come to its gate by itself, was paused or has ended */
 export function createGuestClock(

@@ -23,28 +23,6 @@ export async function changeFileSystem(
   await runTool(['e2fsck', '-f', '-n', disk], { cwd: folder, signal });
 }
 
-/** Copies a file out of an ext4 file system. */
-export async function extractFile(
-  folder: string,
-  disk: string,
-  path: string,
-  target: string,
-  signal: AbortSignal,
-): Promise<void> {
-  await debugfs(folder, [], disk, [`dump ${path} ${target}`], signal);
-}
-
-/** @throws HostError if an ext4 file system lacks one of these files */
-export async function ensureFiles(
-  folder: string,
-  disk: string,
-  paths: readonly string[],
-  signal: AbortSignal,
-): Promise<void> {
-  const commands = paths.map((path) => `stat ${path}`);
-  await debugfs(folder, [], disk, commands, signal);
-}
-
 /**
  * Returns the debugfs(8) commands for the changes. `write` and `symlink` create names only in the current folder, so each is preceded by a
  * `cd`. Paths must not contain quotes or spaces, which debugfs would interpret.
@@ -84,7 +62,7 @@ export function editCommands(changes: BoxChanges, contents: string): string[] {
 }
 
 /** debugfs always exits with status 0, so any line on standard error other than its version counts as a failure. */
-async function debugfs(
+export async function debugfs(
   folder: string,
   options: readonly string[],
   disk: string,

@@ -32,13 +32,6 @@ const units = '/etc/systemd/system';
  */
 export function boxChanges(hostName: string): BoxChanges {
   const home = `/home/${boxUser.name}`;
-  const replaced = (path: string, content: string) => ({
-    path,
-    mode: 0o644,
-    owner: root,
-    content,
-    replaces: true,
-  });
   const added = (path: string, content: string) => ({
     path,
     mode: 0o644,
@@ -46,6 +39,7 @@ export function boxChanges(hostName: string): BoxChanges {
     content,
     replaces: false,
   });
+  const replaced = (path: string, content: string) => ({ ...added(path, content), replaces: true });
   return {
     removed: [hostKey, '/root/.ssh/authorized_keys'],
     folders: [

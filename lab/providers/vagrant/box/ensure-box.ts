@@ -16,7 +16,7 @@ import { cacheDirectory, makePrivateFolder } from '../../qemu/paths.ts';
 import { boxChanges } from './changes.ts';
 import { boxFormat, type BoxProvider } from './formats.ts';
 import { packBox } from './pack.ts';
-import { readJson } from '../../../machines/json.ts';
+import { readJson } from '../../../util/strict-schema.ts';
 
 /** Raise it when boxes are packed differently, but `boxChanges` and `boxFormat` stay the same. */
 const packerVersion = 1;

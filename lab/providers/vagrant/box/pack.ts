@@ -7,7 +7,7 @@ import { createGzip } from 'node:zlib';
 import { InterruptedError } from '../../../util/errors.ts';
 import type { Progress } from '../../../util/progress.ts';
 import { bootCode } from '../../qemu/image-content.ts';
-import { changeFileSystem, ensureFiles, extractFile } from './change-filesystem.ts';
+import { changeFileSystem, debugfs } from './change-filesystem.ts';
 import { bootLinks, boxChanges } from './changes.ts';
 import { boxFormat, type BoxProvider } from './formats.ts';
 import { beforeFirstPartition, firstSector, sectorBytes } from './partition.ts';
@@ -56,10 +56,12 @@ export async function packBox(packing: Packing, progress: Progress, signal: Abor
 /** Creates a bootable raw disk and returns its size in bytes. The size is rounded up to whole GiB, which vagrant-libvirt requires. */
 async function makeDisk({ image, hostName, work }: Packing, signal: AbortSignal): Promise<number> {
   await runTool(['cp', '--sparse=always', '--reflink=auto', '--', image, partition], { cwd: work, signal });
-  await ensureFiles(work, partition, Object.values(bootLinks), signal);
+  const read = (commands: string[]): Promise<void> => debugfs(work, [], partition, commands, signal);
+  // This fails if a file that GRUB needs is missing.
+  await read(Object.values(bootLinks).map((path) => `stat ${path}`));
   await changeFileSystem(work, partition, boxChanges(hostName), signal);
-  await extractFile(work, partition, bootCode.sector, 'boot.img', signal);
-  await extractFile(work, partition, bootCode.core, 'core.img', signal);
+  await read([`dump ${bootCode.sector} boot.img`]);
+  await read([`dump ${bootCode.core} core.img`]);
   const bootSector = await readFile(join(work, 'boot.img'));
   const core = await readFile(join(work, 'core.img'));
   const { size: partitionBytes } = await stat(join(work, partition));

@@ -12,6 +12,7 @@ import { addressOf, addressesOf, clientsOf, type Node } from '../../../machines/
 import { startCapture, type Capture, type CaptureRequest } from './capture.ts';
 import { duplicates } from './duplicates.ts';
 import { macsOn, nicsOn, type Guests } from './guests.ts';
+import { awaitAll } from '../../../util/concurrent.ts';
 
 /**
  * Observes the network with captures on the clients, for providers without a fabric (lab's virtual switch). The captures see the
@@ -43,7 +44,7 @@ export function guestObserver(
     const listening = {
       stop: async () => {
         open.delete(listening);
-        await stopAll(captures);
+        await awaitAll(captures.map((capture) => capture.stop()));
       },
     };
     open.add(listening);
@@ -77,7 +78,7 @@ async function startCaptures(requests: readonly CaptureRequest[]): Promise<Captu
   const captures = started.flatMap((one) => (one.status === 'fulfilled' ? [one.value] : []));
   const failure = started.find((one) => one.status === 'rejected');
   if (failure === undefined && captures.some((capture) => capture.listening)) return captures;
-  await stopAll(captures);
+  await awaitAll(captures.map((capture) => capture.stop()));
   if (failure !== undefined) throw failure.reason;
   throw new InfrastructureError(
     'no client can observe the network',
@@ -144,9 +145,4 @@ export function expressionFor({ holderOf = [], tcpPort }: NetworkEventFilter): s
     ...(tcpPort === undefined ? [] : [`tcp port ${tcpPort}`]),
     ...holderOf.map((address) => `src host ${address}`),
   ].join(' or ');
-}
-
-async function stopAll(captures: readonly Capture[]): Promise<void> {
-  const stopped = await Promise.allSettled(captures.map((capture) => capture.stop()));
-  for (const one of stopped) if (one.status === 'rejected') throw one.reason;
 }

@@ -1,5 +1,10 @@
 import { expect } from 'chai';
-import { estimateOf, typicalSeconds, type TimesKnown } from '../../../../lab/campaigns/nightly/estimate.ts';
+import {
+  durationKeys,
+  estimateOf,
+  typicalSeconds,
+  type TimesKnown,
+} from '../../../../lab/campaigns/nightly/estimate.ts';
 import { exampleSummary } from '../../../fixtures/runs.ts';
 
 const cell = {
@@ -10,15 +15,14 @@ const cell = {
   all: { deadtime: 10 },
 };
 
-function known(changes: Partial<TimesKnown> = {}): TimesKnown {
-  return {
-    runs: [],
-    provisionSeconds: () => undefined,
-    aroundSeconds: () => undefined,
-    isFrozen: () => false,
-    ...changes,
-  };
+function known(changes: Partial<TimesKnown>, storedMs: Record<string, number> = {}): TimesKnown {
+  const durations = { expectedMs: (key: string) => storedMs[key] };
+  return { runs: [], durations, isVirtual: false, isFrozen: () => false, ...changes };
 }
+
+const around = durationKeys.around(cell.stack);
+const provision = durationKeys.provision(cell.stack);
+const virtualRun = durationKeys.virtualRun(cell.stack, cell.scenario);
 
 const run = (seconds: number, changes: Parameters<typeof exampleSummary>[0] = {}) =>
   exampleSummary({ durationMs: seconds * 1000, settings: { deadtime: 10 }, ...changes });
@@ -26,9 +30,7 @@ const run = (seconds: number, changes: Parameters<typeof exampleSummary>[0] = {}
 describe('how long a cell takes', () => {
   it('is the median of its own runs, and what restoring took', () => {
     const runs = [run(100), run(300), run(120), run(900, { settings: { deadtime: 30 } })];
-    expect(
-      estimateOf(cell, known({ runs, aroundSeconds: () => 12, provisionSeconds: () => 80.4 })),
-    ).to.deep.equal({
+    expect(estimateOf(cell, known({ runs }, { [around]: 12_000, [provision]: 80_400 }))).to.deep.equal({
       runSeconds: 132,
       provisionSeconds: 80,
       from: '3 earlier runs, last provisioning time',
@@ -40,7 +42,7 @@ describe('how long a cell takes', () => {
       ...Array.from({ length: 20 }, () => run(1000)),
       ...Array.from({ length: 10 }, () => run(50)),
     ];
-    expect(estimateOf(cell, known({ runs, aroundSeconds: () => 0 })).runSeconds).to.equal(50);
+    expect(estimateOf(cell, known({ runs }, { [around]: 0 })).runSeconds).to.equal(50);
   });
 
   it('is else that with other settings, else that of its scenario on other stacks', () => {
@@ -54,7 +56,7 @@ describe('how long a cell takes', () => {
 
   it('is in virtual time what a run took on this host', () => {
     const runs = [run(100)];
-    const { runSeconds, from } = estimateOf(cell, known({ runs, virtualRunSeconds: () => 42.4 }));
+    const { runSeconds, from } = estimateOf(cell, known({ runs, isVirtual: true }, { [virtualRun]: 42_400 }));
     expect([runSeconds, from]).to.deep.equal([42, 'last run, typical provisioning time']);
   });
 
@@ -67,7 +69,7 @@ describe('how long a cell takes', () => {
   });
 
   it('counts no provisioning where the lab is frozen already', () => {
-    const estimate = estimateOf(cell, known({ isFrozen: () => true, provisionSeconds: () => 80 }));
+    const estimate = estimateOf(cell, known({ isFrozen: () => true }, { [provision]: 80_000 }));
     expect(estimate.provisionSeconds).to.equal(0);
     expect(estimate.from).to.contain('lab already built');
   });

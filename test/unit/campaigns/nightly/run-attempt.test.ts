@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { durationKeys, timesFrom } from '../../../../lab/campaigns/nightly/estimate.ts';
+import { durationKeys } from '../../../../lab/campaigns/nightly/estimate.ts';
 import type { Durations } from '../../../../lab/util/durations.ts';
 import { rememberTimes, resultOf } from '../../../../lab/campaigns/nightly/run-prepared.ts';
 import { brokenRecord } from '../../../fixtures/bad-records.ts';
@@ -62,9 +62,7 @@ describe('the times of a night', () => {
   it('are in virtual time those of the whole run, by its scenario', () => {
     const kept = durations();
     rememberTimes(kept, { name: 'a' }, [], 9000, durationKeys.virtualRun('a', 'link-cut'));
-    const { virtualRunSeconds } = timesFrom({ expectedMs: (path) => kept.learnt[path] });
-    expect(virtualRunSeconds({ stack: 'a', scenario: 'link-cut' })).to.equal(9);
-    expect(virtualRunSeconds({ stack: 'a', scenario: 'hard-halt' })).to.equal(undefined);
+    expect(kept.learnt).to.deep.equal({ 'nightly > run link-cut on a in virtual time': 9000 });
   });
 
   it('are else those of provisioning, without what is around each run', () => {

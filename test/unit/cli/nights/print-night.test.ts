@@ -132,8 +132,8 @@ describe('the end of a night', () => {
   it('is told to the webhook, with the page; one that does not listen is a note', () =>
     inFolder(async (out) => {
       const told: string[] = [];
-      const notify: NightParts['notify'] = (url, { judgement }, page) => {
-        told.push(`${url} ${judgement.verdict} ${page.slice(out.length)}`);
+      const notify: NightParts['notify'] = (url, { verdict, page }) => {
+        told.push(`${url} ${verdict} ${page?.slice(out.length) ?? ''}`);
         return Promise.resolve('example.org was not told, after 4 tries: it answered 503');
       };
       const asked = { notifyUrl: 'http://example.org/hook', parts: { notify } };

@@ -2,10 +2,11 @@ import { expect } from 'chai';
 import { neededMemoryMib, shortages } from '../../../../lab/machines/host/capacity.ts';
 import { diagnose } from '../../../../lab/machines/host/diagnose.ts';
 import type { Diagnosed } from '../../../../lab/machines/host/diagnose.ts';
-import { gatherFindings } from '../../../../lab/machines/host/findings.ts';
 import type { Findings } from '../../../../lab/machines/host/findings.ts';
 import { requirements } from '../../../../lab/machines/host/requirements.ts';
 import { debian, inFakeHost } from './fake-host.ts';
+import { inspectHost } from '../../../../lab/cli/commands/doctor.ts';
+import { silent } from '../../../../lab/util/progress.ts';
 
 const healthy: Findings = {
   host: { path: '/usr/bin', root: false, platform: 'linux', osRelease: debian },
@@ -156,25 +157,18 @@ describe('the diagnosis of a host', () => {
 describe('the probing of a host', () => {
   it('does not boot anything where QEMU is missing', () =>
     inFakeHost(async (host) => {
-      let boots = 0;
-      const findings = await gatherFindings({
-        host,
-        folders: { cache: host.folder, labs: host.folder },
-        neededMemoryMib: 1,
-        namespaceRefusal: () => Promise.reject(new Error('unshare is missing')),
-        virtualTimeRefusal: () => expect.fail('tried without QEMU'),
-        prove: () => {
-          boots += 1;
-          return Promise.resolve({ name: null, why: 'not tried' });
-        },
-        candidates: () => Promise.resolve(healthy.candidates),
-      });
-      expect(findings.candidates).to.equal(healthy.candidates);
+      const env = { PATH: host.path, XDG_CACHE_HOME: host.folder };
+      const findings = await inspectHost({ env, cwd: host.folder }, silent);
+      expect(findings.candidates.map(({ name }) => name)).to.deep.equal(['virtualbox', 'libvirt']);
       expect(findings.requirements.find((each) => each.requirement.name === 'mmdebstrap')?.where).to.equal(
         undefined,
       );
       expect(findings.capacity.memoryMib).to.be.greaterThan(0);
-      expect(boots).to.equal(0);
+      expect(findings).to.deep.include({
+        namespaces: 'not tested',
+        accelerator: { name: null, why: 'QEMU is missing' },
+        virtualTimeRefusal: 'QEMU is missing',
+      });
     }));
 });
 

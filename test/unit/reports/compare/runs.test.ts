@@ -137,17 +137,6 @@ describe('two runs side by side', () => {
     expect(comparison.warnings).to.have.length(2);
     expect(comparison.warnings[1]).to.contain('no fabric');
   });
-
-  it('are known by their summaries alone where records are gone', () => {
-    const [a, b] = [asIs, slowed(17)].map(({ summary }) => ({ summary, record: null }));
-    if (a === undefined || b === undefined) throw new Error('two');
-    const comparison = compareRuns(a, b);
-    expect(comparison.windows.map(({ name, stall }) => [name, stall.difference])).to.deep.equal([
-      ['first window', 17],
-      ['failback', 0],
-    ]);
-    expect(comparison.versions).to.equal(null);
-  });
 });
 
 describe('two nights side by side', () => {

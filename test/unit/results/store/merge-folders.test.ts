@@ -54,7 +54,7 @@ describe('merging results folders', () => {
     writeFileSync(join(shards[0] ?? '', '20261122T010000Z-a-hard-halt-1', 'report.html'), 'a page');
     const merged = await mergeFolders(into, shards);
     expect(merged.copied).to.have.length(6);
-    expect(merged).to.deep.include({ present: [], nights: [], setAside: [] });
+    expect(merged).to.deep.include({ present: [], setAside: [] });
     expect(merged.joined.map(({ id }) => id)).to.deep.equal(['night-20261122T010000Z']);
     expect(await nights()).to.deep.equal(['night-20261122T010000Z']);
     const { runs: there, setAside } = await openStore(into).read();
@@ -138,7 +138,7 @@ describe('merging results folders', () => {
     );
     await openStore(other).keep(smallRecord({ id: 'by-hand' }));
     const merged = await mergeFolders(into, [other]);
-    expect(merged.nights).to.deep.equal([night]);
+    expect((await readNights(into)).nights).to.deep.equal([night]);
     expect(merged.joined).to.deep.equal([]);
     expect((await openStore(into).summaries()).map(({ id, night: of }) => [id, of])).to.deep.equal([
       ['1-a-hard-halt-1', 'night-1'],

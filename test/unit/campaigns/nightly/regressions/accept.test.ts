@@ -3,7 +3,6 @@ import type { Baseline } from '../../../../../lab/results/baseline.ts';
 import type { CellJudgement, Judgement, NightFinding } from '../../../../../lab/results/judgement.ts';
 import {
   acceptNight,
-  anchorsOf,
   historyOf,
   resetBaseline,
   type Acceptance,
@@ -130,7 +129,7 @@ describe('the history', () => {
       'old-1',
       'old-2',
     ]);
-    expect(idsOf(anchorsOf({ baseline: before, runs }).get(key))).to.deep.equal(['old-1', 'old-2']);
+    expect(idsOf(historyOf({ baseline: before, runs }, 'anchor').get(key))).to.deep.equal(['old-1', 'old-2']);
   });
 
   it('has only runs that were accepted for their own kind of host', () => {
