@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { UsageError } from '../util/errors.ts';
 import { didYouMean } from '../util/did-you-mean.ts';
-import { complaints, oneOf, strictShape } from '../util/strict-schema.ts';
+import { oneOf, strictShape } from '../util/strict-schema.ts';
 
 const name = z
   .string()
@@ -137,18 +137,6 @@ export const Topology = strictShape({
   });
 });
 export type Topology = z.infer<typeof Topology>;
-
-/**
- * Validates a topology from parsed JSON or YAML.
- * @param origin the source of the value, e.g. a file name; error messages begin with it
- * @throws UsageError with one line for each problem: its path, what is wrong, and the nearest allowed value
- */
-export function parseTopology(json: unknown, origin: string): Topology {
-  const parsed = Topology.safeParse(json);
-  if (parsed.success) return parsed.data;
-  const lines = complaints(parsed.error).map((complaint) => `\n  ${complaint}`);
-  throw new UsageError(`${origin}: not a valid topology:${lines.join('')}`);
-}
 
 /** 192.168.33.21/24 -> 192.168.33.21 */
 export function addressOf(value: string): string {

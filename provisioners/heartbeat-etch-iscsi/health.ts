@@ -2,10 +2,10 @@ import type { Health, Settings } from '../../lab/stack.ts';
 import { flagSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { Reachable } from '../model/cluster-model.ts';
 import { ask, serverNames } from '../model/server-state.ts';
-import { bondProblems, parseBond } from '../parts/guest/bonding.ts';
+import { bondProblems } from '../parts/guest/bonding.ts';
 import { condition, unlessWrong } from '../parts/guest/conditions.ts';
-import { mysqlProblems, mysqlQuery, parseMysql } from '../parts/guest/mysql.ts';
-import { parseTarget, showTarget, targetProblems } from '../parts/iscsi/iscsi-target.ts';
+import { mysqlProblems, mysqlQuery } from '../parts/guest/mysql.ts';
+import { showTarget, targetProblems } from '../parts/iscsi/iscsi-target.ts';
 import { layout } from './layout.ts';
 import { mysqlOptions, targetOf } from './settings.ts';
 
@@ -31,22 +31,19 @@ export async function serverHealth(
         unlessWrong(
           `${server}: ${bond.name} is up with ${bond.slaves.join(', ')}`,
           `${bond.name} of ${server} is degraded`,
-          bondProblems(parseBond(answer.output('bond')), bond, textSetting(settings, 'bond.mode')),
+          bondProblems(answer.output('bond'), bond, textSetting(settings, 'bond.mode')),
         ),
       ),
       unlessWrong(
         `${server}: MySQL runs with ${mysql.isolation}, reachable at ${mysql.bindAddress} only`,
         `MySQL on ${server} does not run as configured`,
-        mysqlProblems(parseMysql(answer.output('mysql')), mysql),
+        mysqlProblems(answer.output('mysql'), mysql),
       ),
     ];
   });
   const targets = answers.map((answer) => ({
     server: answer.server,
-    problems:
-      'error' in answer
-        ? ['no answer']
-        : targetProblems(parseTarget(answer.output('target')), targetOf(settings)),
+    problems: 'error' in answer ? ['no answer'] : targetProblems(answer.output('target'), targetOf(settings)),
   }));
   const serving = targets.filter(({ problems }) => problems.length === 0).map(({ server }) => server);
   const luns = layout.lunNames.join(', ');

@@ -148,11 +148,7 @@ const changesMib = 64;
 export async function runOnReplicaCopy(
   lab: Reachable,
   node: string,
-  {
-    dataImage,
-    dataOffsetMib,
-    snapshotMountOptions,
-  }: Pick<Replica, 'dataImage' | 'dataOffsetMib' | 'snapshotMountOptions'>,
+  { dataImage, dataOffsetMib, snapshotMountOptions }: Replica,
   script: string,
   signal: AbortSignal,
 ): Promise<string> {

@@ -53,26 +53,6 @@ export function bondSteps(nodes: readonly Node[], options: BondOptions): PlanSte
   ];
 }
 
-/** The content of /proc/net/bonding/<name>. */
-export interface BondState {
-  mode: string;
-  up: boolean;
-  slaves: readonly { name: string; up: boolean }[];
-}
-
-/** @returns undefined when there is no such bond */
-export function parseBond(text: string): BondState | undefined {
-  const [head = '', ...slaves] = text.split(/^Slave Interface: /m);
-  const mode = /^Bonding Mode: (.+)$/m.exec(head)?.[1];
-  if (mode === undefined) return undefined;
-  const isUp = (part: string): boolean => /^MII Status: up$/m.test(part);
-  return {
-    mode,
-    up: isUp(head),
-    slaves: slaves.map((part) => ({ name: part.split('\n')[0] ?? '', up: isUp(part) })),
-  };
-}
-
 /** The modes that work without link aggregation in the switch, with their names in /proc/net/bonding. */
 const modeTitles: Readonly<Record<string, string>> = {
   'balance-rr': 'load balancing (round-robin)',
@@ -80,19 +60,17 @@ const modeTitles: Readonly<Record<string, string>> = {
 };
 export const bondModes = Object.keys(modeTitles);
 
-/** Returns the problems of a bond; none if it is up in the right mode with all its slaves. */
-export function bondProblems(
-  state: BondState | undefined,
-  bond: Pick<Bond, 'name' | 'slaves'>,
-  mode: string,
-): string[] {
-  if (state === undefined) return [`no ${bond.name}`];
-  const lacking = bond.slaves.filter(
-    (name) => !state.slaves.some((slave) => slave.name === name && slave.up),
-  );
+/** Returns the problems that the text of /proc/net/bonding/<name> shows; none if the bond is up in the right mode with all its slaves. */
+export function bondProblems(text: string, bond: Pick<Bond, 'name' | 'slaves'>, mode: string): string[] {
+  const [head = '', ...slaves] = text.split(/^Slave Interface: /m);
+  const foundMode = /^Bonding Mode: (.+)$/m.exec(head)?.[1];
+  if (foundMode === undefined) return [`no ${bond.name}`];
+  const isUp = (part: string): boolean => /^MII Status: up$/m.test(part);
+  const slavesUp = slaves.filter(isUp).map((part) => part.split('\n')[0]);
+  const lacking = bond.slaves.filter((name) => !slavesUp.includes(name));
   return [
-    ...(state.mode === modeTitles[mode] ? [] : [`mode ${state.mode}`]),
-    ...(state.up ? [] : [`${bond.name} is down`]),
+    ...(foundMode === modeTitles[mode] ? [] : [`mode ${foundMode}`]),
+    ...(isUp(head) ? [] : [`${bond.name} is down`]),
     ...lacking.map((name) => `${name} is not up in ${bond.name}`),
   ];
 }

@@ -40,30 +40,16 @@ export function mysqlSteps(nodes: readonly string[], options: MysqlOptions): Pla
 export const mysqlQuery =
   "mysql -N -B -e 'select @@global.tx_isolation, @@global.bind_address'; ss -H -l -t -n 'sport = :3306'";
 
-export interface MysqlState extends MysqlOptions {
-  /** The addresses on which the server listens, without the port number. */
-  listens: readonly string[];
-}
-
-/** @returns undefined when the server did not answer */
-export function parseMysql(text: string): MysqlState | undefined {
+/** Returns the problems in the output of `mysqlQuery`; none if the server has this isolation level and listens only on this address. */
+export function mysqlProblems(text: string, wanted: MysqlOptions): string[] {
   const [, isolation, bindAddress] = /^([A-Z-]+)\t(\S+)$/m.exec(text) ?? [];
-  if (isolation === undefined || bindAddress === undefined) return undefined;
+  if (isolation === undefined || bindAddress === undefined) return ['no answer'];
   const listens = [...text.matchAll(/^LISTEN +\d+ +\d+ +(\S+):3306 /gm)].map((found) => found[1] ?? '');
-  return { isolation, bindAddress, listens };
-}
-
-/** Returns the problems of a MySQL server; none if it has this isolation level and listens only on this address. */
-export function mysqlProblems(
-  state: MysqlState | undefined,
-  { isolation, bindAddress }: MysqlOptions,
-): string[] {
-  if (state === undefined) return ['no answer'];
   return [
-    ...(state.isolation === isolation ? [] : [`isolation level ${state.isolation}`]),
-    ...(state.bindAddress === bindAddress ? [] : [`bound to ${state.bindAddress}`]),
-    ...(state.listens.length > 0 && state.listens.every((address) => address === bindAddress)
+    ...(isolation === wanted.isolation ? [] : [`isolation level ${isolation}`]),
+    ...(bindAddress === wanted.bindAddress ? [] : [`bound to ${bindAddress}`]),
+    ...(listens.length > 0 && listens.every((address) => address === wanted.bindAddress)
       ? []
-      : [`listens on ${state.listens.length === 0 ? 'nothing' : state.listens.join(', ')}`]),
+      : [`listens on ${listens.length === 0 ? 'nothing' : listens.join(', ')}`]),
   ];
 }

@@ -10,8 +10,7 @@ export function run(
   commands: readonly string[],
   extra: Extra & { timeoutMs?: number } = {},
 ): RunStep {
-  const { timeoutMs = 120_000, ...rest } = extra;
-  return { kind: 'run', title, nodes, commands, timeoutMs, ...rest };
+  return { kind: 'run', title, nodes, commands, timeoutMs: 120_000, ...extra };
 }
 
 export function file(
@@ -20,8 +19,7 @@ export function file(
   content: string,
   extra: Extra & { mode?: number; secret?: boolean; title?: string } = {},
 ): FileStep {
-  const { mode = 0o644, title = `Write ${path}`, ...rest } = extra;
-  return { kind: 'file', title, nodes, path, mode, content, ...rest };
+  return { kind: 'file', title: `Write ${path}`, nodes, path, mode: 0o644, content, ...extra };
 }
 
 export function packages(nodes: readonly string[], names: readonly string[], extra: Extra = {}): PlanStep {
@@ -34,8 +32,7 @@ export function wait(
   until: string,
   extra: Extra & Partial<Pick<WaitStep, 'timeoutMs' | 'hopeless'>> = {},
 ): WaitStep {
-  const { timeoutMs = 120_000, ...rest } = extra;
-  return { kind: 'wait', title: `Wait for ${awaited}`, nodes, awaited, until, timeoutMs, ...rest };
+  return { kind: 'wait', title: `Wait for ${awaited}`, nodes, awaited, until, timeoutMs: 120_000, ...extra };
 }
 
 /** Starts a service with its new configuration, now and at every boot. @param what e.g. `the mail server` */

@@ -59,42 +59,24 @@ export function targetResourceScript(): string {
   return guestProgram(new URL('iscsi-target-resource.sh', import.meta.url));
 }
 
-/** Shell command that prints what `parseTarget` reads. */
+/** Shell command that prints what `targetProblems` reads. */
 export const showTarget = 'tgtadm --lld iscsi --op show --mode target';
 
-export interface TargetState {
-  iqn: string;
-  ready: boolean;
-  /** Disks that are online, with the files behind them. */
-  luns: readonly { lun: number; path: string }[];
-}
-
-/** The first target that tgtadm shows; undefined when there is none. */
-export function parseTarget(text: string): TargetState | undefined {
-  const iqn = /^Target \d+: (\S+)$/m.exec(text)?.[1];
-  if (iqn === undefined) return undefined;
+/** Returns the problems of the first target that tgtadm shows; none if it serves every file as the right LUN. */
+export function targetProblems(text: string, { iqn, files }: FileTarget): string[] {
+  const foundIqn = /^Target \d+: (\S+)$/m.exec(text)?.[1];
+  if (foundIqn === undefined) return ['no target'];
   const [head = '', ...luns] = text.split(/^ +LUN: /m);
-  return {
-    iqn,
-    ready: /^ +State: ready$/m.test(head),
-    luns: luns.flatMap((part) => {
-      const lun = Number(/^\d+/.exec(part)?.[0]);
-      const path = /^ +Backing store path: (\/\S+)$/m.exec(part)?.[1];
-      return path === undefined || !/^ +Online: Yes$/m.test(part) ? [] : [{ lun, path }];
-    }),
-  };
-}
-
-/** Returns the problems of a target; none if it serves every file as the right LUN. */
-export function targetProblems(state: TargetState | undefined, { iqn, files }: FileTarget): string[] {
-  if (state === undefined) return ['no target'];
+  const serves = (lun: number, path: string): boolean =>
+    luns.some(
+      (part) =>
+        Number(/^\d+/.exec(part)?.[0]) === lun &&
+        /^ +Backing store path: (\/\S+)$/m.exec(part)?.[1] === path &&
+        /^ +Online: Yes$/m.test(part),
+    );
   return [
-    ...(state.iqn === iqn ? [] : [`it is called ${state.iqn}`]),
-    ...(state.ready ? [] : ['it is not ready']),
-    ...files.flatMap((path, n) =>
-      state.luns.some((each) => each.lun === firstLun + n && each.path === path)
-        ? []
-        : [`no LUN ${firstLun + n} from ${path}`],
-    ),
+    ...(foundIqn === iqn ? [] : [`it is called ${foundIqn}`]),
+    ...(/^ +State: ready$/m.test(head) ? [] : ['it is not ready']),
+    ...files.flatMap((path, n) => (serves(firstLun + n, path) ? [] : `no LUN ${firstLun + n} from ${path}`)),
   ];
 }

@@ -54,12 +54,9 @@ export function parseStatus(xml: string): ClusterStatus | undefined {
   const parsed = Status.safeParse(tryParse(parser, xml));
   if (!parsed.success) return undefined;
   const { summary, nodes, resources } = parsed.data['pacemaker-result'];
-  const groups = [...resources.group, ...resources.clone.flatMap((clone) => clone.group)];
-  const all = [
-    ...resources.resource,
-    ...resources.clone.flatMap((clone) => clone.resource),
-    ...groups.flatMap((group) => group.resource),
-  ];
+  const parents = [resources, ...resources.clone];
+  const groups = parents.flatMap(({ group }) => group);
+  const all = [...parents, ...groups].flatMap(({ resource }) => resource);
   return {
     online: nodes.node
       .filter((node) => node['@online'] && !node['@pending'] && !node['@standby'])

@@ -1,13 +1,13 @@
 import { expect } from 'chai';
-import { UsageError } from '../../../lab/util/errors.ts';
+import { complaints } from '../../../lab/util/strict-schema.ts';
 import {
   addressOn,
   addressesOf,
   clientsOf,
   linkOf,
-  parseTopology,
   prefixOf,
   serversOf,
+  Topology,
 } from '../../../lab/machines/topology.ts';
 
 function node(name: string, role: string, address: string) {
@@ -26,13 +26,9 @@ function example() {
 type Example = ReturnType<typeof example>;
 
 function complaintOf(json: unknown): string {
-  try {
-    parseTopology(json, 'lab.yaml');
-  } catch (error) {
-    expect(error).to.be.instanceOf(UsageError);
-    return error instanceof Error ? error.message : '';
-  }
-  throw new Error('it was expected to be refused');
+  const { error } = Topology.safeParse(json);
+  if (error === undefined) throw new Error('it was expected to be refused');
+  return complaints(error).join('\n');
 }
 
 const bad: { what: string; change: (topology: Example) => unknown; says: string }[] = [
@@ -123,7 +119,7 @@ const bad: { what: string; change: (topology: Example) => unknown; says: string 
 
 describe('a topology', () => {
   it('is accepted when it holds together', () => {
-    const topology = parseTopology(example(), 'lab.yaml');
+    const topology = Topology.parse(example());
     expect(serversOf(topology).map((each) => each.name)).to.deep.equal(['nfs01']);
     expect(clientsOf(topology).map((each) => each.name)).to.deep.equal(['sv01']);
     expect(addressOn(topology, 'nfs01', 'lan')).to.equal('192.168.33.21');
@@ -133,26 +129,23 @@ describe('a topology', () => {
   it('may have a NIC without an address', () => {
     const topology = example();
     const nics = [{ name: 'eth2', network: 'lan' }];
-    expect(() =>
-      parseTopology({ ...topology, nodes: [{ ...topology.nodes[0], nics }] }, 'lab.yaml'),
-    ).not.to.throw();
+    expect(() => Topology.parse({ ...topology, nodes: [{ ...topology.nodes[0], nics }] })).not.to.throw();
   });
 
   for (const { what, change, says } of bad) {
     it(`is refused with ${what}`, () => {
       const complaint = complaintOf(change(example()));
-      expect(complaint).to.match(/^lab\.yaml: not a valid topology:/);
       expect(complaint).to.include(says);
     });
   }
 
   it('is refused with every complaint at once', () => {
     const complaint = complaintOf({ ...example(), domain: 'A B', nodes: [] });
-    expect(complaint.split('\n')).to.have.length(3);
+    expect(complaint.split('\n')).to.have.length(2);
   });
 
   it('has no address for a node that is not on a network', () => {
-    const topology = parseTopology(example(), 'lab.yaml');
+    const topology = Topology.parse(example());
     expect(() => addressOn(topology, 'nfs01', 'san')).to.throw(TypeError, 'nfs01 has no address on san');
   });
 });
@@ -190,7 +183,7 @@ describe('a bond', () => {
   }
 
   it('has the address of its node on its network', () => {
-    const topology = parseTopology(bonded(), 'lab.yaml');
+    const topology = Topology.parse(bonded());
     expect(addressOn(topology, 'nfs01', 'lan')).to.equal('192.168.33.21');
     expect(serversOf(topology).map(addressesOf)).to.deep.equal([
       [
@@ -201,7 +194,7 @@ describe('a bond', () => {
   });
 
   it('loses its link with all of its cables, a NIC outside with its own', () => {
-    const [server] = serversOf(parseTopology(bonded(), 'lab.yaml'));
+    const [server] = serversOf(Topology.parse(bonded()));
     if (server === undefined) throw new Error('no server');
     expect(linkOf(server, 'eth2')).to.deep.equal(['eth1', 'eth2']);
     expect(linkOf(server, 'eth3')).to.deep.equal(['eth3']);

@@ -1,10 +1,5 @@
 import { expect } from 'chai';
-import {
-  bondProblems,
-  bondInterface,
-  bondSteps,
-  parseBond,
-} from '../../../../../provisioners/parts/guest/bonding.ts';
+import { bondProblems, bondInterface, bondSteps } from '../../../../../provisioners/parts/guest/bonding.ts';
 
 const bond = {
   name: 'bond0',
@@ -73,7 +68,7 @@ describe('a bond', () => {
   });
 
   it('is well when it is up in its mode with every card', () => {
-    expect(bondProblems(parseBond(shown()), bond, 'balance-rr')).to.deep.equal([]);
+    expect(bondProblems(shown(), bond, 'balance-rr')).to.deep.equal([]);
   });
 
   const ill: [string, string, string[]][] = [
@@ -89,15 +84,15 @@ describe('a bond', () => {
   ];
   for (const [what, text, faults] of ill)
     it(`is not well with ${what}`, () => {
-      expect(bondProblems(parseBond(text), bond, 'balance-rr')).to.deep.equal(faults);
+      expect(bondProblems(text, bond, 'balance-rr')).to.deep.equal(faults);
     });
 
   it('lacks a card that was never joined', () => {
     const three = { ...bond, slaves: [...bond.slaves, 'eth3'] };
-    expect(bondProblems(parseBond(shown()), three, 'balance-rr')).to.deep.equal(['eth3 is not up in bond0']);
+    expect(bondProblems(shown(), three, 'balance-rr')).to.deep.equal(['eth3 is not up in bond0']);
   });
 
   it('is in no mode that is not known', () => {
-    expect(bondProblems(parseBond(shown()), bond, 'toString')).to.have.length(1);
+    expect(bondProblems(shown(), bond, 'toString')).to.have.length(1);
   });
 });

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { mysqlConf, mysqlProblems, parseMysql } from '../../../../../provisioners/parts/guest/mysql.ts';
+import { mysqlConf, mysqlProblems } from '../../../../../provisioners/parts/guest/mysql.ts';
 
 const wanted = { isolation: 'READ-COMMITTED', bindAddress: '127.0.0.1' };
 
@@ -21,7 +21,7 @@ describe('MySQL', () => {
   });
 
   it('is well when the server says both and listens nowhere else', () => {
-    expect(mysqlProblems(parseMysql(answer()), wanted)).to.deep.equal([]);
+    expect(mysqlProblems(answer(), wanted)).to.deep.equal([]);
   });
 
   const ill: [string, string, string][] = [
@@ -41,6 +41,6 @@ describe('MySQL', () => {
   ];
   for (const [what, text, says] of ill)
     it(`is not well with ${what}`, () => {
-      expect(mysqlProblems(parseMysql(text), wanted).join(', ')).to.equal(says);
+      expect(mysqlProblems(text, wanted).join(', ')).to.equal(says);
     });
 });

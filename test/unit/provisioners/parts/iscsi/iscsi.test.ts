@@ -5,7 +5,6 @@ import {
   iscsidConf,
 } from '../../../../../provisioners/parts/iscsi/iscsi-initiator.ts';
 import {
-  parseTarget,
   targetConf,
   targetDropIn,
   targetProblems,
@@ -69,7 +68,7 @@ describe('an iSCSI target', () => {
   });
 
   it('is well when it is ready with every file under its number', () => {
-    expect(targetProblems(parseTarget(shown()), target)).to.deep.equal([]);
+    expect(targetProblems(shown(), target)).to.deep.equal([]);
   });
 
   const ill: [string, string, string][] = [
@@ -89,7 +88,7 @@ describe('an iSCSI target', () => {
   ];
   for (const [what, text, says] of ill)
     it(`is not well with ${what}`, () => {
-      expect(targetProblems(parseTarget(text), target)).to.deep.equal([says]);
+      expect(targetProblems(text, target)).to.deep.equal([says]);
     });
 
   it('listens for clients last, and ends at once', () => {
