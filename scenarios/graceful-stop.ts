@@ -9,7 +9,7 @@ import { usualChecks } from './parts/usual-checks.ts';
  */
 export const gracefulStop: Scenario = {
   name: 'graceful-stop',
-  title: 'The cluster service of the active server is stopped, then started again',
+  title: 'The cluster manager of the active server is stopped, then started again',
   question: 'How long do clients wait when a server leaves the cluster cleanly, and when it returns?',
   needs: [],
   unsuited: withoutFaultTargets,

@@ -36,7 +36,7 @@ export function printResult(context: CliContext, { json }: GlobalOptions, data: 
 }
 
 export function layoutOf({ stdout, env }: CliContext, options: GlobalOptions): Layout {
-  return { colour: isLively(stdout, env, options), width: stdout.columns ?? 100 };
+  return { colour: allowsAnimation(stdout, env, options), width: stdout.columns ?? 100 };
 }
 
 /** Prints a note or an error on stderr. Escape sequences in it do not reach the terminal. */
@@ -51,7 +51,7 @@ export function healthLines(health: Health): string[] {
 }
 
 /** Whether a stream gets colour and animation (https://no-color.org: any non-empty NO_COLOR). */
-export function isLively(
+export function allowsAnimation(
   stream: OutputStream,
   env: NodeJS.ProcessEnv,
   options: { colour: boolean },

@@ -33,7 +33,7 @@ export function interfaceDown(nic: string, limits?: FaultTimeLimits): Fault {
 
 function faultForInterface(name: string, limits: FaultTimeLimits | undefined): Fault {
   const id = `interface-down-${name}`;
-  const [device, kept] = [shellQuote(name), shellQuote(`${faultFolder}/${id}.batch`)];
+  const [device, restoreFile] = [shellQuote(name), shellQuote(`${faultFolder}/${id}.batch`)];
   const command = `[ -n "$(ip -o link show up dev ${device})" ] && echo up || echo down`;
   return guestFault(
     {
@@ -41,11 +41,11 @@ function faultForInterface(name: string, limits: FaultTimeLimits | undefined): F
       title: `${name} taken down`,
       id,
       inject: [
-        `ip -4 -o address show dev ${device} | awk 'NR == 1 { print "address replace", $4, "broadcast + dev", $2 }' > ${kept}`,
-        `ip -4 route show dev ${device} proto boot | awk -v device=${device} '{ print "route replace", $0, "dev", device }' >> ${kept}`,
+        `ip -4 -o address show dev ${device} | awk 'NR == 1 { print "address replace", $4, "broadcast + dev", $2 }' > ${restoreFile}`,
+        `ip -4 route show dev ${device} proto boot | awk -v device=${device} '{ print "route replace", $0, "dev", device }' >> ${restoreFile}`,
         `ip link set ${device} down && ip -4 address flush dev ${device}`,
       ].join('\n'),
-      heal: `[ ! -e ${kept} ] || { ip link set ${device} up && ip -batch ${kept} && rm -f ${kept}; }`,
+      heal: `[ ! -e ${restoreFile} ] || { ip link set ${device} up && ip -batch ${restoreFile} && rm -f ${restoreFile}; }`,
       proven: { until: `${name} to be down`, command, accepts: (output) => output === 'down' },
       proof: () => `${name} is down`,
       healed: { until: `${name} to be up`, command, accepts: (output) => output === 'up' },

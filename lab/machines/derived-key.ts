@@ -7,7 +7,7 @@ const publicBytes = 32;
 
 /**
  * Returns the ed25519 key pair, in the format of OpenSSH, that is derived from a secret and a purpose. A cluster that is built twice from
- * one image then gets the same keys. Other keys would cost sshd a different number of instructions, and so shift runs in virtual time.
+ * one image then gets the same keys. With random keys, sshd would execute a different number of instructions, which changes the timing in virtual time.
  */
 export function deriveKeyPair(secret: string, purpose: string): { privateKey: string; publicKey: string } {
   const seed = createHash('sha256').update(`${secret}\0${purpose}`).digest();

@@ -6,7 +6,7 @@ export const clientTimers = {
   notReset: 'the back-off of TCP; portblock did not reset this connection',
   connecting: 'the back-off of TCP for a new connection',
   refused: 'a fixed pause of 3 s after a refused connection',
-  silence: (timeo: string) => `timeo=${timeo}: the lost server had the request`,
+  silence: (timeo: string) => `timeo=${timeo}: the request arrived, but got no answer`,
   gaveUp: (timeo: string) => `timeo=${timeo} and retrans: the client opened a new connection`,
 } as const;
 

@@ -15,14 +15,16 @@ const logPatterns = {
   'monitor-result':
     /Result of monitor operation for (?<resource>\S+) on (?<server>[^\s:]+): (?!ok|promoted$|master$|Cancelled)/,
   'script-failed': /Return code \d+ from \S*\/(?<resource>[^/\s]+)/,
+  'resource-group': /(?:Acquiring|Releasing) resource group: \S+ (?<value>.*)/,
   barred: /(?<resource>[^\s:]+)(?::\d+)? cannot run on (?<server>\S+) due to reaching migration threshold/,
   decided:
-    /Actions: (?:Stop|Demote|Restart|Recover|Move|Start|Promote) +(?<resource>[\w.-]+)(?:.* due to required (?<value>[\w.-]+))?/,
+    /Actions: (?:Stop|Demote|Restart|Recover|Move|Start|Promote) +(?<resource>[\w.-]+)(?:[^)]* (?<server>\S+) \))?(?:.* due to required (?<value>[\w.-]+))?/,
   // Excludes Pacemaker's internal attributes, and an attribute's first value after a boot (unless it is red, yellow or negative).
   'attribute-changed':
     /Setting (?!master-|fail-count|last-failure|shutdown|terminate|#(?!health))(?<resource>[^\s[]+)\[(?<server>[^\]]+)\].*: (?!\(unset\) -> (?!red|yellow|-))\S+ -> (?<value>\S+)/,
   unmanaged: /Unmanaged (?:instance|resource) (?<resource>[^\s:]+)/,
   'manager-begun': /^systemd: Started (?<resource>heartbeat|keepalived|pacemaker)\.service/,
+  'no-dc-found': /Input I_DC_TIMEOUT/,
   'failure-expired': /Clearing failure of (?<resource>[^\s:]+)\S* on (?<server>\S+) because it expired/,
   'to-be-fenced': /node (?<server>\S+) will be fenced/i,
   'fence-delayed': /Delaying '\w+' action targeting (?<server>\S+) using (?<resource>\S+)/,

@@ -43,6 +43,16 @@ const StoredMoment = z.object({
 const Moment = StoredMoment.transform(addMissingServers);
 export type Moment = z.infer<typeof Moment>;
 
+/** The moment before the first step of a try, when the cluster is healthy. */
+export const healthyStart: Moment = {
+  when: {},
+  state: 'active | standby',
+  servers: { words: 'active | standby', situations: ['whole'], diskless: [] },
+  isAtRest: true,
+  down: [],
+  behind: [],
+};
+
 /** What a hunt keeps of a run. `run` is its id, and `digest` the hash of its events, writes and lock requests. */
 export const Outcome = z.object({
   run: z.string(),

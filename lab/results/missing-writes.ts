@@ -26,6 +26,13 @@ export function independentReads({ name, readBacks }: ClientResult): ReadBack[] 
   return readBacks.filter(({ reader, cutOff }) => reader !== clientReader(name) && cutOff !== true);
 }
 
+/** Counts the lost writes that another client could still read, e.g. from the memory of the server. */
+export function lostOnlyOnDisk(client: ClientResult): number {
+  const reads = independentReads(client);
+  const read = reads.find(({ reader }) => reader.startsWith(clientReader('')));
+  return read?.damaged === client.damaged ? Math.max(...reads.map(({ lost }) => lost)) - read.lost : 0;
+}
+
 /** Returns why acknowledged writes of a client may be lost without being counted; undefined if all were checked. */
 export function whyUnchecked(client: ClientResult): string | undefined {
   const writes = `${client.acknowledged} acknowledged writes of ${client.name}`;

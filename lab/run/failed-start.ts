@@ -1,6 +1,13 @@
 import { serversOf } from '../machines/topology.ts';
 import type { Lab } from '../provider.ts';
-import { parseLog, reasonsIn, reportsTrouble, syslogLine, type LogLine } from '../results/log-lines.ts';
+import {
+  parseLog,
+  reasonOf,
+  reasonsIn,
+  reportsTrouble,
+  syslogLine,
+  type LogLine,
+} from '../results/log-lines.ts';
 import { StartError, TimeoutError, type LabError } from '../util/errors.ts';
 import { labClock } from '../util/lab-clock.ts';
 import { withoutSecrets } from '../util/secrets.ts';
@@ -128,8 +135,8 @@ function quotesOf(lines: readonly LogLine[], resource: string | undefined): stri
     return !/Result of probe .*: (?:not running|ok)/.test(result ? result.text : line.text);
   });
   // A cluster manager repeats an agent's error in several forms, so prefer the original message.
-  const last = resource === undefined ? lastErrorsOfUnit(relevant) : [];
-  const reasons = reasonsIn(last.length > 0 ? last : relevant, Infinity, resource);
+  const last = resource === undefined ? lastLinesOfUnit(relevant, lines) : [];
+  const reasons = last.length > 0 ? last.map(reasonOf) : reasonsIn(relevant, Infinity, resource);
   const hasOwnWords = reasons.some(({ program }) => program.endsWith(`(${resource ?? ''})`));
   return reasons
     .filter(({ program }) => !hasOwnWords || !/^(?:pacemaker|corosync)/.test(program))
@@ -138,18 +145,17 @@ function quotesOf(lines: readonly LogLine[], resource: string | undefined): stri
     .map(({ node, program, text }) => `${node} logged: ${program === '' ? '' : `${program}: `}${text}`);
 }
 
-/** If a unit has failed, returns the errors that its program logged in the second before that. Earlier errors were not fatal. */
-function lastErrorsOfUnit(lines: readonly LogLine[]): LogLine[] {
-  return lines.flatMap((failure) => {
+/** If a unit has failed, returns what its program logged in the second before: its errors, or else its last two lines. */
+function lastLinesOfUnit(errors: readonly LogLine[], all: readonly LogLine[]): LogLine[] {
+  return errors.flatMap((failure) => {
     const [, unit] = /^systemd: (\S+)\.service: Failed with result/.exec(failure.text) ?? [];
     if (unit === undefined) return [];
-    const last = lines.filter(
-      ({ node, atMs, text }) =>
-        node === failure.node &&
-        Math.abs(failure.atMs - atMs) < 1000 &&
-        text.startsWith(`${unit}: `) &&
-        !/\bwarning:/.test(text),
-    );
+    const isNear = ({ node, atMs, text }: LogLine): boolean =>
+      node === failure.node &&
+      Math.abs(failure.atMs - atMs) < 1000 &&
+      text.startsWith(`${unit}: `) &&
+      !/\bwarning:/.test(text);
+    const last = errors.some(isNear) ? errors.filter(isNear) : all.filter(isNear).slice(-2);
     return last.length === 0 ? [] : [...last, failure];
   });
 }

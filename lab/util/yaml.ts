@@ -32,7 +32,7 @@ export function readYaml(text: string, file: string): { value: unknown; lineOf: 
   try {
     return { value: document.toJS() ?? {}, lineOf };
   } catch (error) {
-    // Aliases would expand a small file to a huge value.
+    // toJS throws if an alias is undefined, or if aliases expand to a huge value.
     throw new UsageError(`${file}: ${messageOf(error)}`);
   }
 }
@@ -46,8 +46,8 @@ function refuseOddSpaces(text: string, file: string): void {
     if (odd === null) continue;
     const code = odd[0].charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
     throw new UsageError(
-      `${file}, line ${i + 1}: contains a special space (U+${code})`,
-      'type the spaces of this line again',
+      `${file}, line ${i + 1}: contains a special space or invisible character (U+${code})`,
+      'type this line again',
     );
   }
 }

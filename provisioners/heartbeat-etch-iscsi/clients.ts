@@ -22,7 +22,7 @@ const mountPoint = layout.clientMountPoint;
 const enableHa: Advice = {
   change: 'iscsi.ha=on: the target moves with the service, so clients need not wait for the failed server',
   risk: 'the LUNs then share the bandwidth and the space of the replicated device',
-  source: 'the description of the setting',
+  source: 'iscsi.ha in docs/reference.md',
 };
 
 /** A term of the stall budget that adds no time, and only shows this explanation. */
@@ -40,8 +40,8 @@ export function lunClients(settings: Settings): Clients {
   const usual = initiators(initiatorTimes(settings), ha ? undefined : [enableHa]);
   return {
     ...usual,
-    terms: (awaySeconds, takeover) => [
-      ...usual.terms(awaySeconds, takeover),
+    terms: (outageSeconds, takeover) => [
+      ...usual.terms(outageSeconds, takeover),
       ...(ha ? [] : [noFailoverTerm]),
     ],
     workload: {
@@ -65,7 +65,7 @@ export function lunClients(settings: Settings): Clients {
         ...writers.map(({ client }) => awaitDisk(diskOf(client, ha))),
         printRecords(writers, (client) => diskOf(client, ha)),
       ].join('\n'),
-    // Only one client may mount the file system on a LUN. Logging out and in again empties all caches.
+    // Before one client reads the LUN of another, all clients unmount, and log out and in again to drop their cached blocks.
     whileReading: async (lab, signal, work) => {
       const onAll = (command: string): Promise<unknown> =>
         Promise.all(clients.map((name) => lab.machine(name).exec(command, { timeoutMs: 120_000, signal })));

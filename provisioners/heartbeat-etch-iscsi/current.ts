@@ -37,7 +37,7 @@ export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
   return {
     title: `Highly available NFS and iSCSI on DRBD over LVM, with heartbeat and bonded cards, on ${systemTitle(settings)}`,
     introduction: [
-      'DRBD mirrors a logical volume between two servers. heartbeat starts the service address, an NFS server and an iSCSI target on ' +
+      'DRBD mirrors a logical volume between two servers. heartbeat starts the service address, an NFS server and, by default, an iSCSI target on ' +
         'one of them. The sections follow the article, except that bonding comes first, because everything else uses the bond.',
       'The article prepares the servers for openQRM, which is no longer packaged. This plan includes the preparations, such as MySQL, ' +
         'but not openQRM.',
@@ -156,7 +156,7 @@ function target(settings: Settings): PlanSection {
     steps: [
       packages(where, ['tgt']),
       file(where, '/etc/tgt/conf.d/lab.conf', targetConf(targetOf(settings)), {
-        why: 'Without write-cache off, a failover could lose writes that were already confirmed.',
+        why: 'The write cache is off by default, because a failover could otherwise lose acknowledged writes.',
       }),
       ...(ha
         ? [

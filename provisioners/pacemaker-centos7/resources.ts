@@ -16,7 +16,7 @@ import { layout } from './layout.ts';
 import { fencingDelaySeconds, hasNfsdcld, hasPortblock } from './settings.ts';
 
 export function cibOf(settings: Settings): string {
-  const { resources, constraints } = inGroups(settings);
+  const { resources, constraints } = serviceResources(settings);
   const delay = fencingDelaySeconds(settings);
   return nfsCib(settings, {
     firstServerScore: '100',
@@ -45,7 +45,7 @@ export function groupOrder(settings: Settings): string[] {
   return hasPortblock(settings) ? ['block', ...members, 'unblock'] : members;
 }
 
-function inGroups(settings: Settings): Pick<ClusterConfiguration, 'resources' | 'constraints'> {
+function serviceResources(settings: Settings): Pick<ClusterConfiguration, 'resources' | 'constraints'> {
   const member = (id: string, agent: string, timeout: number, params: Record<string, string>): Element =>
     primitive(id, agent, { params, operations: [...startStop(timeout), monitor(settings, timeout)] });
   const { device, mountPoint, service, nic } = layout;
@@ -58,7 +58,7 @@ function inGroups(settings: Settings): Pick<ClusterConfiguration, 'resources' | 
   ];
   const members = groupOrder(settings).flatMap((id) => all.filter((each) => attribute(each, 'id') === id));
   const moving = group('group-nfs', members);
-  const onBoth = (id: string, resource: Element): ReturnType<typeof inGroups> => ({
+  const onBoth = (id: string, resource: Element): ReturnType<typeof serviceResources> => ({
     resources: [clone(id, resource), moving],
     constraints: follows('group-nfs', id, 'start'),
   });

@@ -16,7 +16,7 @@ import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import { versionsOf } from '../../lab/own-cluster/versions.ts';
 import { isUnknownStorage, selfReplicating } from '../../lab/own-cluster/audit/needs.ts';
 import { clusterFileSystems } from '../../lab/own-cluster/audit/storage.ts';
-import { withGiven } from './given.ts';
+import { withAddressAndExport } from './address-and-export.ts';
 import { heartbeatManager } from './heartbeat/manager.ts';
 import { NoTwinError, type Input } from './input.ts';
 import { keepalivedManager } from './keepalived/manager.ts';
@@ -44,7 +44,7 @@ export function designOf(given: OwnCluster, options: TwinOptions, standIn: Input
   if (unread !== undefined) throw new NoTwinError(unread.at, unread.reason, unread.hint ?? '');
   for (const { text, at } of given.unchecked)
     standIn(at, `${text}, so the twin may differ from your cluster.`);
-  const cluster = withGiven(given, options, standIn);
+  const cluster = withAddressAndExport(given, options, standIn);
   const [configuration] = cluster.configurations;
   const { cib, haresources, keepalived, sources } = configuration;
   const start = {

@@ -66,7 +66,9 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
     sectionsOf(reporting, values, { authkeys: 'none' });
     return [...found.values()];
   };
-  const lines = settingLines(design.configuration);
+  const lines = Object.fromEntries(
+    design.servers.toReversed().flatMap((each) => Object.entries(settingLines(each.configuration))),
+  );
   let findings: AuditFinding[] | undefined;
   let audited: Promise<void> | undefined;
   const stack = stackOf({

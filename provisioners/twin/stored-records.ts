@@ -30,6 +30,7 @@ export function storedRecords(layout: Layout, records: Records): Stored {
         snapshotMountOptions: mount.type === 'xfs' ? '-t xfs -o nouuid' : `-t ${mount.type}`,
       }),
     };
+    // The script's working directory is the mounted snapshot. For a raw device, it reads the snapshot's block device, `$snapshot`.
     const place =
       mount === undefined ? '$snapshot' : `"$PWD"/${shellQuote(posix.relative(mount.directory, path))}`;
     const read = replicaReader(replica, () => records.fromReplica(place, writers));
@@ -45,7 +46,8 @@ export function mountOf(
   const [mount] = mounts
     .filter(({ directory }) => isBelow(path, directory))
     .sort((a, b) => b.directory.length - a.directory.length);
-  if (mount?.type !== 'none') return { mount, path };
+  const isBindMount = mount?.type === 'none';
+  if (!isBindMount) return { mount, path };
   const others = mounts.filter((each) => each !== mount);
   return mountOf(others, posix.join(mount.device, posix.relative(mount.directory, path)));
 }

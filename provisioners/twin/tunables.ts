@@ -5,7 +5,8 @@ import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { isOn, optionOf, secondsOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
 import { isOlderThan } from '../../lab/own-cluster/versions.ts';
 import type { SettingValue } from '../../lab/stack/plans/plan.ts';
-import type { Setting } from '../../lab/stack.ts';
+import { keepsFileValues } from '../../lab/results/implied-settings.ts';
+import type { Setting, Settings } from '../../lab/stack.ts';
 import { secretStandIn } from '../../lab/util/secrets.ts';
 import {
   both,
@@ -53,14 +54,24 @@ export function asWrittenSetting(settings: readonly Setting[], ofServers: readon
   const differing = settings.flatMap(({ name, defaults: { current } }) => {
     const tunables = servers.map((each) => each.get(name));
     const values = new Set(tunables.map((each) => each?.setting.defaults.current));
-    return current !== '' && (values.size > 1 || tunables.some(isMixed)) ? `${name}=${current}` : [];
+    return current !== '' && (values.size > 1 || tunables.some(hasSeveralValues)) ? `${name}=${current}` : [];
   });
   const description = 'Your files differ in these settings. Each keeps its value, unless you set one.';
   const setting = { name: 'asWritten', description, schema: z.string() };
   return differing.length === 0 ? [] : [withDefault(setting, differing.join('; '))];
 }
 
-export const isMixed = (one?: Tunable): boolean => new Set(one?.written.map(({ value }) => value)).size > 1;
+/** Returns the settings of one server. Where the servers differ and `--set` gave no value, its own files apply. */
+export function serverSettings(configuration: Configuration, settings: Settings): Settings {
+  const own = tunablesOf(configuration).map(
+    ({ setting }) => [setting.name, setting.defaults.current] as const,
+  );
+  const shared = Object.entries(settings).filter(([name]) => !keepsFileValues(settings, name));
+  return Object.fromEntries([...own, ...shared]);
+}
+
+export const hasSeveralValues = (one?: Tunable): boolean =>
+  new Set(one?.written.map(({ value }) => value)).size > 1;
 
 export function withDefault(setting: Omit<Setting, 'defaults'>, value: SettingValue): Setting {
   return { ...setting, defaults: both(value) };
@@ -119,16 +130,19 @@ function heartbeatTunables({ haCf }: Configuration): Tunable[] {
 }
 
 function keepalivedTunables({ keepalived }: Configuration): Tunable[] {
-  const written = (keepalived?.instances ?? []).flatMap(
-    ({ options }) => optionOf(options, 'advert_int') ?? [],
-  );
+  const written = (name: string): Option[] =>
+    (keepalived?.instances ?? []).flatMap(({ options }) => optionOf(options, name) ?? []);
   const checkTunables = (keepalived?.checks ?? []).flatMap(({ name, options }) =>
     options
       .filter((each) => ['interval', 'timeout', 'fall', 'rise'].includes(each.name))
       .flatMap((each) => plain(`${name}.${each.name}`, 'An option of a vrrp_script.', each)),
   );
   const description = 'Seconds between two advertisements of VRRP; the standby takes over after three.';
-  return [...plain('advert_int', description, ...written), ...checkTunables];
+  return [
+    ...plain('advert_int', description, ...written('advert_int')),
+    ...plain('preempt_delay', 'An option of keepalived.', ...written('preempt_delay')),
+    ...checkTunables,
+  ];
 }
 
 /** The default token timeout since Corosync 3.1. */

@@ -12,7 +12,7 @@ import { keepsFileValues } from '../../lab/results/implied-settings.ts';
 import type { SettingLine, TwinFacts } from '../../lab/results/twin-facts.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { addedOptions, corosyncSections, drbdSections, sectionOf } from './additions.ts';
-import { isMixed, tunablesOf, type Tunable } from './tunables.ts';
+import { hasSeveralValues, tunablesOf, type Tunable } from './tunables.ts';
 
 /** Returns the tunables (values in the user's files that --set can change) that were changed. `text` is the new value. */
 export function changedTunables(
@@ -21,9 +21,10 @@ export function changedTunables(
 ): (Tunable & { text: string })[] {
   return tunablesOf(configuration).flatMap((each) => {
     const value = settings[each.setting.name];
+    // If the files disagree on an option and --set does not override it, each keeps its own value.
     if (value === undefined || keepsFileValues(settings, each.setting.name)) return [];
-    // Here the value applies to all lines. If those disagree, some need rewriting even if the last one already has it.
-    if (value === each.setting.defaults.current && !isMixed(each)) return [];
+    // The default of a setting is its value in the files. Nothing changes if every line with this option already has the value.
+    if (value === each.setting.defaults.current && !hasSeveralValues(each)) return [];
     // The setting warntime=0 stands for heartbeat's default, which is half of deadtime.
     if (each.setting.name === 'warntime' && value === 0)
       return [{ ...each, text: String(Number(settings['deadtime']) / 2) }];
@@ -43,7 +44,8 @@ function splitLine(line: string, { name, value }: Option): Pick<SettingLine, 'be
 /** Returns the text of a file, with the changed settings written into it. Lines keep their numbers, unless an option is added. */
 export function tunedText(source: Source, configuration: Configuration, settings: Settings): string {
   const lines = source.text.split('\n');
-  // The here-documents of a script share its file name. Each is a source in which all other lines are blank, so check the line too.
+  // Each here-document of a setup script is a separate Source with the script's file name. All other lines are blanked, to keep the
+  // line numbers. So also check that this source has text at the option's line.
   const isInSource = ({ at }: Option): boolean => at.file === source.file && lines[at.line - 1] !== '';
   for (const { written: optionsInFiles, text } of changedTunables(configuration, settings))
     for (const option of optionsInFiles.filter(isInSource)) {

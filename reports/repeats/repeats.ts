@@ -48,6 +48,7 @@ export function summariseRepeats(records: readonly RunRecord[]): RepeatSummary[]
 }
 
 function summaryOf(records: readonly [RunRecord, ...RunRecord[]], hostClass: string): RepeatSummary {
+  // A run that broke before its machines started has the accelerator 'none', so prefer another run.
   const first = records.find((record) => record.accelerator !== 'none') ?? records[0];
   const judged = records.filter((record) => shownVerdict(record) !== 'unknown');
   const windows = groupBy(

@@ -76,18 +76,16 @@ export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] 
       /^: /,
       '',
     );
-  return story.flatMap((happening, n) => {
+  return story.flatMap((happening) => {
     const { atMs, text, setting = '', quotes = [], weight } = happening;
     const same = story.filter((each) => isSame(each, happening));
     const at = (ms: number): number => Math.round(ms - zeroMs) / 1000;
-    if (same.length > 2 && same[0] !== story[n]) return [];
+    if (same.length > 2 && same[0] !== happening) return [];
     const count =
       same.length > 2 ? ` (${same.length} times, until ${at(same.at(-1)?.atMs ?? 0).toFixed(1)} s)` : '';
-    const isRepeated =
-      weight === 'trigger' && quotes.length > 0 && quotes[0]?.text === story[n - 1]?.quotes?.[0]?.text;
-    const lines = isRepeated
-      ? ['# the same']
-      : quotes.filter((each) => weight === 'trigger' || isNew(each.text)).map((each) => quoted(each, text));
+    const lines = quotes
+      .filter((each) => weight === 'trigger' || isNew(each.text))
+      .map((each) => quoted(each, text));
     return { at: at(atMs), event: text + count, note: isNew(setting) ? setting : '', quotes: lines, weight };
   });
 }
@@ -151,9 +149,14 @@ export function storyLines({ title, rows }: Story, most: number, width: number, 
     return timelineLines(kept, width, paint, wraps);
   });
   const [room, shortest = []] = [Math.max(most - 1, 6), versions.at(-1)];
+  // Keep the last command, because it may be what ended the outage.
+  const command = rows.findLast(({ weight, quotes = [] }) => weight === 'trigger' && quotes.length > 0);
+  const commandLines = timelineLines(command ? [command] : [], width, paint, false);
+  const end = shortest.lastIndexOf(commandLines.at(-1) ?? '') < room - 1 ? [] : commandLines;
   const lines = versions.find(({ length }) => length <= room) ?? [
-    ...shortest.slice(0, room - 1),
+    ...shortest.slice(0, room - 1 - end.length),
     `${' '.repeat(11)}lab explain has the rest`,
+    ...end,
   ];
   return [paint('bold', printable(title)), ...lines];
 }

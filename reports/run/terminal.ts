@@ -121,8 +121,8 @@ function adviceLines(record: RunRecord, width: number, isClean: boolean): string
   const { name, stallSeconds } = worstOf(record.windows) ?? {};
   // If data was lost, advice on a shorter stall would distract.
   const changes = hasLoss(record.clients) ? [] : changesOf(record);
-  // Beside a story, a small saving would distract from the cause.
-  const least = isClean ? 0 : (stallSeconds ?? 0) / 4;
+  // Beside a story or a failure, a small saving would distract from the cause.
+  const least = (stallSeconds ?? 0) * (!isClean ? 0.25 : isTooLong(record) ? 0.1 : 0);
   // Advice in words comes first if it is about most of the stall.
   const change =
     changes.find(

@@ -1,4 +1,4 @@
-import { unreadReplicas, whyUnchecked } from '../../lab/results/missing-writes.ts';
+import { lostOnlyOnDisk, unreadReplicas, whyUnchecked } from '../../lab/results/missing-writes.ts';
 import { overlapsOf } from '../../lab/results/overlaps.ts';
 import { longestLockWait } from '../../lab/results/lock-wait.ts';
 import {
@@ -152,8 +152,10 @@ function incidentSentences(record: RunRecord, summarySoFar: string): string[] {
 function harmSentences(record: RunRecord): string[] {
   const were = (n: number, what: string): string[] =>
     n === 0 ? [] : [`${counted(n, 'acknowledged write')} ${n === 1 ? 'was' : 'were'} ${what}`];
+  const readable = sum(record.clients.map(lostOnlyOnDisk));
   const loss = [
-    ...were(sum(record.clients.map(({ lost }) => lost ?? 0)), 'lost'),
+    ...were(sum(record.clients.map(({ lost }) => lost ?? 0)) - readable, 'lost'),
+    ...were(readable, 'still readable but missing on the disk of a server'),
     ...were(sum(record.clients.map(({ damaged }) => damaged ?? 0)), 'damaged'),
   ].join(', and ');
   const seconds = splitSeconds(record);
@@ -181,11 +183,15 @@ function harmSentences(record: RunRecord): string[] {
   ].map(sentence);
 }
 
+const skipsFlushes = /(?:fsync|synchronous.commit|flush[\w-]*)=(?:off|no|[02])\b|nobarrier/;
+
 /** Says where to look for a loss that no event explains. */
 function lossHint(record: RunRecord): string {
   const protocol = record.settings['drbd.protocol'];
   if (protocol === 'A')
     return `${settingOf(record, ['drbd.protocol']) ?? ''} acknowledges writes before the peer has them`;
+  const [unsafe] = Object.entries(record.settings).find((each) => skipsFlushes.test(each.join('='))) ?? [];
+  if (unsafe !== undefined) return `the events do not show why. See ${settingOf(record, [unsafe]) ?? ''}`;
   const isNfs = 'nfs.mountOptions' in record.settings;
   const suspect = isNfs ? 'a cache, such as an async export' : 'a cache, or a script that replaces data';
   const hint =

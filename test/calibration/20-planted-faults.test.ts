@@ -72,7 +72,7 @@ for (const [writer, { settings, ...rest }] of Object.entries(writers))
         ]);
       }
       expect(verdictSentence(planted)).to.include(
-        '98 acknowledged writes were lost, and 1 acknowledged write was damaged',
+        '92 acknowledged writes were lost, and 6 acknowledged writes were still readable but missing on the disk of a server, and 1 acknowledged write was damaged',
       );
     });
 

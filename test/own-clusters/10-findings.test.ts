@@ -146,6 +146,10 @@ const bad: [Files, ...string[]][] = [
   [edited(heartbeat, 'ha.cf', /$/, 'crm on\n'), 'ignored-file haresources:1'],
   [{ ...heartbeat, ...drbd }, 'ignored-file orders.res:1'],
   [twoPrimaries, 'two-primaries drbd.conf:3'],
+  ...['disk-flushes no', 'no-disk-flushes'].map((option): [Files, string] => [
+    edited(filesOf('sbd'), 'app.res', /device [^]*?internal;/, `volume 0 { $& disk { ${option}; } }`),
+    'no-flushes app.res:4',
+  ]),
   [edited(heartbeat, 'drbd.conf', 'resource-only', 'dont-care'), 'handler-never-called drbd.conf:6'],
   [edited(drbd, 'orders.res', 'peer.sh', 'peer.9.sh'), 'handler-of-other-version orders.res:8'],
   [drbd9, 'handler-of-other-version orders.res:8', 'handler-of-other-version orders.res:9'],

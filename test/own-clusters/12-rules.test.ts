@@ -201,6 +201,9 @@ const cases: Record<string, [Files, ...string[]]> = {
     voting('provider', 'auto_tie_breaker: 1\n$&'),
     'rejected! corosync.conf:27',
   ],
+  'a ban that no handler lifts': [res(/after-resync-target[^;]*;/, ''), 'never-unfenced! orders.res:8'],
+  'a cipher without a hash': [voting('crypto_hash: sha256', ''), 'rejected! corosync.conf:1'],
+  'a token of 3 ms, with encryption': [voting('token: 3000', 'token: 3'), 'rejected! corosync.conf:1'],
   'a quorum device with two_node': [voting('provider', 'two_node: 1\n$&'), 'rejected! corosync.conf:27'],
   'a wait that is shorter than the watchdog': [withoutDisk, 'watchdog-without-sbd! crm.txt:26'],
   'a disk of SBD, and a slow quorum device': [

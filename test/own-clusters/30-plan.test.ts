@@ -7,6 +7,7 @@ import { cellsOf } from '../../lab/stack/settings-grid.ts';
 import { resolveSettings } from '../../lab/stack/settings.ts';
 import { twinOf } from '../../provisioners/twin/stack.ts';
 import {
+  below,
   edited,
   filesOf,
   folderWith,
@@ -97,6 +98,27 @@ describe('the plan of a twin', () => {
       expect(await planned(`${set}=${first}`)).to.deep.equal([first, first]);
     });
 
+  const voting = filesOf('quorum-device');
+  const multicast = edited(voting, 'corosync.conf', 'knet', 'udp');
+  for (const [files, name, host, from, to] of [
+    [filesOf('sbd'), 'etc/default/sbd', 'app', 'SBD_PACEMAKER=yes', 'SBD_PACEMAKER=no'],
+    [voting, 'corosync.conf', 'nfs', 'votes: 1', 'sync_timeout: 9000'],
+    [multicast, 'corosync.conf', 'nfs', 'token: 3000', 'token: 7000'],
+    [multicast, 'corosync.conf', 'nfs', 'version: 2', 'consensus: 9000'],
+  ] as const)
+    for (const [own, other] of [
+      [1, 2],
+      [2, 1],
+    ] as const)
+      it(`gives '${to}' only to server ${own}, if only its files have it`, async () => {
+        const changed = edited(files, name, from, to);
+        const file = await planOf({ ...below(`${host}${own}`, changed), ...below(`${host}${other}`, files) });
+        expect(file(`${host}${own}`, name)).to.contain(to);
+        expect(file(`${host}${other}`, name))
+          .to.contain(from)
+          .and.not.contain(to);
+      });
+
   it('gives both servers each value of a sweep, and leaves their other differences', async () => {
     const times = (text: string) =>
       nfs['ha.cf']?.replace(/^(?:keepalive|deadtime|initdead).*\n/gm, '').concat(text) ?? '';
@@ -131,6 +153,36 @@ describe('the plan of a twin', () => {
     expect([changed.match(/(?<=protocol )./g), changed.match(/ fence-peer /g)?.length]).to.deep.equal([
       ['C', 'C'],
       2,
+    ]);
+  });
+
+  it('cannot fence a server whose name is mistyped in the list of its device', async () => {
+    const file = await planOf(edited(voting, 'crm.txt', /pcmk_host_list="?nfs1"?/, 'pcmk_host_list=nfs-1'));
+    expect(file('nfs1', '.xml')).to.contain('nfs2:nfs2').and.not.contain('nfs1:nfs1');
+  });
+
+  it('changes a preempt_delay that the files have', async () => {
+    const files = edited(filesOf('keepalived'), 'keepalived.conf', /^ *nopreempt/m, 'preempt_delay 5');
+    expect((await planOf(files, 'preempt_delay=9'))('web1', 'keepalived.conf')).to.contain('preempt_delay 9');
+  });
+
+  it('finds and changes an option in each volume', async () => {
+    const volumes = ['detach', 'call-local-io-error'].map(
+      (value, n) => `volume ${n} { device minor ${4 + n}; disk /dev/vdc${4 + n}; meta-disk internal;
+          disk { on-io-error ${value}; } }`,
+    );
+    const text = `resource orders { ${volumes.join('\n')}
+        on DB_1.example.com { address 172.16.9.1:7784; } on DB_2.example.com { address 172.16.9.2:7784; } }\n`;
+    const cluster = await readCluster(await collect(folderWith({ 'orders.res': text })), await tools());
+    const { options = [] } = cluster.configurations[0].drbd?.resources[0] ?? {};
+    expect([...new Set(options.map(({ value, at }) => `${value}:${at.line}`))]).to.deep.equal([
+      'detach:2',
+      'call-local-io-error:4',
+    ]);
+    const file = await planOf({ ...pacemaker, 'orders.res': text }, 'drbd.on-io-error=pass_on');
+    expect(file('db-1', 'orders.res').match(/(?<=on-io-error )[\w-]+/g)).to.deep.equal([
+      'pass_on',
+      'pass_on',
     ]);
   });
 

@@ -222,7 +222,9 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
     await stage.clientsWrite({ timeoutMs: stage.timeouts.takeoverMs + targets.bootAlone.waitMs });
     await stage.redundant();
     // heartbeat has no ban that could be removed, and does not fail back after an operator's move. So move the service back explicitly.
-    if ((await stage.settled()) !== active && moved.has(active) && stage.failsBack) {
+    const wasMoved =
+      moved.has(active) || steps.some(({ command = '' }) => /hb_(?:standby|takeover)/.test(command));
+    if ((await stage.settled()) !== active && wasMoved && stage.failsBack) {
       await stage.runCommand(targets.moves.takeover(active, servers.standby)).catch(rethrowAsClusterFailure);
       await stage.serviceOn(active);
       await stage.clientsWrite();

@@ -1,5 +1,5 @@
 import type { Step } from '../../results/hunt-steps.ts';
-import type { Hunt, Moment, Outcome, Try } from '../../results/hunt.ts';
+import { healthyStart, type Hunt, type Moment, type Outcome, type Try } from '../../results/hunt.ts';
 import { drawn } from '../../util/seeded-random.ts';
 import { actions, fits } from './actions.ts';
 import { openingsFor } from './openings.ts';
@@ -7,15 +7,6 @@ import { openingsFor } from './openings.ts';
 const mostSteps = 4;
 /** One try in this many is chosen at random. */
 const randomEvery = 5;
-/** The cluster before any fault. `state` and `words` both read `<first server> | <second server>`; `whole` means healthy. */
-const healthy: Moment = {
-  when: {},
-  state: 'active | standby',
-  servers: { words: 'active | standby', situations: ['whole'], diskless: [] },
-  isAtRest: true,
-  down: [],
-  behind: [],
-};
 
 type Planned = Omit<Try, 'outcome'>;
 export type Setup = Pick<Hunt, 'seed' | 'actions' | 'lag' | 'shard' | 'isRandom' | 'suspects'>;
@@ -71,23 +62,29 @@ function nextTry(
   const openings = isRandom === true ? [] : openingsFor(suspects, allowed);
   const opening = openings.filter((_, n) => isInThisShard(n))[planned.length];
   if (opening !== undefined) {
-    const { steps, situation = 'whole' } = opening;
-    return { steps, state: healthy.state, servers: { ...healthy.servers, situations: [situation] } };
+    // `situations` are the categories in the report's list of what the hunt has covered, e.g. both servers down.
+    const situations = opening.situation ? [opening.situation] : healthyStart.servers.situations;
+    return {
+      steps: opening.steps,
+      state: healthyStart.state,
+      servers: { ...healthyStart.servers, situations },
+    };
   }
   // Identifies a try by the cluster's state and the last step, to avoid duplicates. A cluster that looks healthy may have a hidden fault,
   // such as a broken fence device, so in that state the key includes the previous step, too.
   const keyOf = (state: string, steps: readonly Step[]): string =>
     JSON.stringify([
       state,
-      steps.slice(state === healthy.state ? -2 : -1).map((step) => [step.do, step.on, step.with]),
+      steps.slice(state === healthyStart.state ? -2 : -1).map((step) => [step.do, step.on, step.with]),
     ]);
   const tried = new Set([
     ...planned.map(({ state, steps }) => keyOf(state, steps)),
-    ...openings.map(({ steps }) => keyOf(healthy.state, steps)),
+    ...openings.map(({ steps }) => keyOf(healthyStart.state, steps)),
   ]);
   const allowedActions = actions.filter((each) => allowed.includes(each.do));
+  // A new step is appended to a finished try at one of its `moments`: just before or after a change of state, or at rest.
   const starts = [
-    { steps: [], moments: [healthy] },
+    { steps: [], moments: [healthyStart] },
     ...known.flatMap((each) =>
       each === undefined || each.steps.length >= mostSteps
         ? []
@@ -100,8 +97,9 @@ function nextTry(
         const isInOtherShard = steps.length === 0 && !isInThisShard(n);
         const all = [...steps, { ...moment.when, ...action }];
         if (isInOtherShard || !fits(action, steps, moment) || tried.has(keyOf(moment.state, all))) return [];
-        // `danger` scores from 1 to 8. Single faults are listed by priority, and score from 5.5 downwards. After 20 tries, the score of
-        // untried single faults rises, so that long sequences do not crowd them out.
+        // The highest score is tried next. A step that extends an earlier try is scored by `danger`, and a single fault by its position in
+        // `actions`, which lists the most promising faults first. After 20 tries, the score of single faults rises,
+        // so that long sequences do not crowd them out.
         const score =
           steps.length === 0
             ? 5.5 - n / 4 + Math.max(0, planned.length - 20) / 3

@@ -64,19 +64,19 @@ export function forecast(
   }: { ready?: ReadonlySet<string>; budgetSeconds?: number | undefined; fits: Fits },
 ): Forecast {
   const pending = [...tasks];
-  const known = new Set(ready);
+  const provisioned = new Set(ready);
   const running = new Map<Task, number>();
   const result: Forecast = { seconds: 0, starts: [], leftOut: [] };
   let now = 0;
   for (;;) {
     const leftSeconds = budgetSeconds === undefined ? undefined : Math.max(0, budgetSeconds - now);
     const labs = [...running.keys()].map(({ lab }) => lab);
-    const step = nextStep(pending, { ready: known, running: labs, leftSeconds }, fits);
+    const step = nextStep(pending, { ready: provisioned, running: labs, leftSeconds }, fits);
     if (step.kind === 'wait') {
       const [task, ends] = [...running].sort((a, b) => a[1] - b[1])[0] ?? [];
       if (task === undefined || ends === undefined) return result;
       running.delete(task);
-      known.add(task.lab);
+      provisioned.add(task.lab);
       now = ends;
       result.seconds = Math.max(result.seconds, now);
       continue;
@@ -87,7 +87,7 @@ export function forecast(
       continue;
     }
     result.starts.push({ task: step.task, atSeconds: now });
-    running.set(step.task, now + secondsOf(step.task, known));
+    running.set(step.task, now + secondsOf(step.task, provisioned));
   }
 }
 

@@ -11,8 +11,8 @@ export function parseShard(text: string): Shard {
   const [, index = 0, of = 0] = (/^(\d{1,3})\/(\d{1,3})$/.exec(text) ?? []).map(Number);
   if (index >= 1 && index <= of && of <= mostShards) return { index, of };
   throw new UsageError(
-    `--shard: ${inQuotes(text)} is not of the form N/M, with N from 1 to M`,
-    `write e.g. 1/3 for the first of three parts; there can be up to ${mostShards}`,
+    `--shard: ${inQuotes(text)} is not of the form N/M, with N from 1 to M, and M at most ${mostShards}`,
+    'write e.g. 1/3 for the first of three parts',
   );
 }
 

@@ -4,7 +4,7 @@ import { silent, type Progress } from '../../util/progress.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { durationsIn, type Durations } from '../../util/durations.ts';
 import { openScreen, type ScreenOptions } from './screen.ts';
-import { isLively, painter } from '../output.ts';
+import { allowsAnimation, painter } from '../output.ts';
 import { printable, printableLines } from '../../util/printable.ts';
 
 /** A progress display on the terminal. `end` clears it and saves the durations of the steps. */
@@ -38,13 +38,10 @@ export async function withProgress<T>(
 }
 
 export function styleOf({ stderr, env }: CliContext, options: GlobalOptions): ScreenOptions['style'] {
-  return isLively(stderr, env, options) ? 'live' : 'plain';
+  return allowsAnimation(stderr, env, options) ? 'live' : 'plain';
 }
 
-/**
- * A section is a step that leaves a permanent line when it ends. Steps up to this depth are sections, and so are steps with substeps. Other
- * steps leave a line only if they fail.
- */
+/** Top-level steps and steps with substeps are sections: they leave a permanent line when they end. Other steps do so only if they fail. */
 const sectionDepth = 1;
 
 /**
@@ -113,7 +110,7 @@ export function drawProgress({
   };
 }
 
-/** Returns progress that fits in one line: it reports the path of each step when the step begins. */
+/** Returns a `Progress` for a one-line display. When a step begins, it reports 'parent › step'. */
 export function flatSteps(onBegin: (step: string) => void, note: (text: string) => void): Progress {
   const progressAt = (path: readonly string[]): Progress => ({
     note: (text) => {

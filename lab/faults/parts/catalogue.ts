@@ -238,7 +238,7 @@ export const namedFaults: readonly NamedFault[] = [
   ),
   faultOf(
     'fence-device',
-    'make the fence device fail when this node uses it; the options make it slow instead',
+    'make the fence device fail when this node uses it; with the option act= or answer=, it works, but slowly',
     'the fence agent reports it',
     {
       act: amount(0.1, 3600).optional().describe('seconds until it cuts the power'),
@@ -269,7 +269,7 @@ export const namedFaults: readonly NamedFault[] = [
   faultOf(
     'cpu-limit',
     'give the services too little CPU time; the kernel and real-time processes keep theirs',
-    'the share that a busy service gets',
+    'the CPU time that a test process gets',
     {
       percent: amount(1, 80).transform(Math.floor).default(5).describe('share of one processor (default: 5)'),
     },

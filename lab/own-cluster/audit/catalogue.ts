@@ -121,6 +121,10 @@ const entries = {
     finds: 'pri-on-incon-degr syncs the disks before it stops the server',
     source: 'halt(8), --no-sync',
   },
+  'never-unfenced': {
+    finds: 'crm-fence-peer.sh without crm-unfence-peer.sh',
+    source: 'drbd.conf(5), unfence-peer',
+  },
   'racy-unfencing': {
     finds: 'after-resync-target lifts the fence, instead of unfence-peer',
     source: 'Linux, commit 26a96110abf7',

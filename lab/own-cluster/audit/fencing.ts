@@ -99,8 +99,9 @@ export const noFencing: Rule = (configuration, { simulations }) => {
       remedy,
     });
   const waits = 'When it fails, the others wait for its fencing, and nothing takes over.';
+  const usable = `${realDevice} No location constraint may ban the device from the server that has to use it.`;
   if (about.length > 0)
-    return blockedFinding({ message: unfenced, consequence: waits, remedy: realDevice, about });
+    return blockedFinding({ message: unfenced, consequence: waits, remedy: usable, about });
   const takeoverWithoutFencing = simulations?.byNode.find(
     ({ isFenced, loss }) => !isFenced && loss.some(({ resource }) => !resource.agent.startsWith('stonith:')),
   );

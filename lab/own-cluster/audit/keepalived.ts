@@ -8,24 +8,25 @@ export const forcedPromotion: Rule = (configuration) =>
     .filter(({ agent, params }) => agent.startsWith('script:') && valueOf(params, 'force') !== undefined)
     .map(({ id, at }) =>
       finding('forced-promotion', 'serious', at, {
-        message: `${id} is promoted by force, without fencing.`,
-        consequence: 'A replica with old or half-copied data becomes active too.',
+        message: `${id} is promoted by force.`,
+        consequence: 'The replica is promoted even with old or half-copied data.',
         remedy: 'Remove --force, and let the script retry for a while if DRBD refuses.',
       }),
     );
 
-/** A weighted check only changes the priority, which a standby with nopreempt ignores. Checks that stop keepalived are not reported. */
+/** A weighted check only changes the priority, which a standby with nopreempt ignores. */
 export const weightWithoutPreemption: Rule = ({ keepalived }) =>
   (keepalived?.instances ?? [])
     .filter(({ options }) => optionOf(options, 'nopreempt') && valueOf(options, 'state') !== 'MASTER')
     .flatMap(({ options }) => weightedChecks(keepalived, options))
+    // Skip a script that stops keepalived, because that does cause a takeover.
     .filter(
       ({ text }) => !/^[^#\n]*(?:(?:stop|kill(?!\w* +-0\b))[^#\n]*keepalived|keepalived +stop)/m.test(text),
     )
     .map(({ name, isMissing, at }) =>
       finding('no-takeover', isMissing ? 'warning' : 'serious', at, {
         message: `The check ${name} has a weight, so it only changes the priority, and nopreempt ignores that.`,
-        consequence: 'When the check fails, nothing takes over.',
+        consequence: `When the check fails, nothing takes over${isMissing ? ', unless its script, which is not among these files, stops keepalived' : ''}.`,
         remedy: 'Remove the weight, so that the server gives up the address.',
         isNotReproducedByTwin: true,
       }),

@@ -69,11 +69,12 @@ export const unknownNode: Rule = (configuration) => {
         isSure: !mayBeAcceptedByDrbd9,
       },
     ]
+      // Report a host name that almost matches, e.g. one that differs only in its domain or case.
       .filter(({ names, own: name }) => !names.includes(name) && names.some((each) => isSameNode(each, name)))
       .map(({ program, names, isSure }) =>
         finding('unknown-node', seriousIf(isSure), startOf(hostNameFile?.file), {
           message: `The host name is ${hostName}, but ${program} knows only ${[...new Set(names)].join(' and ')}.`,
-          consequence: `${isSure ? '' : 'Unless it has version 9, '}${program} does not find this server in its file, and does not start.`,
+          consequence: `${isSure ? '' : 'Unless you run version 9, '}${program} does not find this server in its file, and does not start.`,
           remedy,
         }),
       ),

@@ -87,7 +87,8 @@ export const rejectedByCorosync: Rule = (configuration, { corosyncSaid = '' }) =
     const { at } = quorum.options.find(({ name }) => quorumError.includes(name)) ?? quorum;
     return refusal('serious', at, quorumError, "See votequorum(5); 'corosync -t' does not notice this.");
   }
-  const [, line, reason] =
+  const lastError = /error +\[MAIN *\] (.*)\n+.*Engine exiting with status 8/.exec(corosyncSaid)?.[1];
+  const [, line, reason = lastError] =
     /parser? error(?: in config)?: (?:\/tmp\/corosync\.conf:(\d+): )?(.*)/.exec(corosyncSaid) ?? [];
   // The finding unknown-option reports the lines without a colon.
   if (

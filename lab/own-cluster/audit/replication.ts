@@ -50,6 +50,17 @@ export const protection: Rule = (configuration) =>
           settable(`${name}=/usr/lib/drbd/crm-${name}.sh`),
         ),
       });
+    if (
+      policy &&
+      handler?.value.includes('crm-fence-peer') &&
+      !optionOf(options, 'unfence-peer', 'after-resync-target')
+    )
+      return finding('never-unfenced', seriousIf(hasAllFiles), handler.at, {
+        message: 'This handler bans the peer when replication fails, and no handler lifts the ban.',
+        consequence: 'At the next failure nothing takes over, even if the replicas are in sync again.',
+        remedy: 'Add the handler unfence-peer, with crm-unfence-peer.sh (crm-unfence-peer.9.sh for DRBD 9).',
+        set: settable('unfence-peer=/usr/lib/drbd/crm-unfence-peer.sh'),
+      });
     if (policy === undefined && handler !== undefined)
       return finding(
         'handler-never-called',

@@ -26,25 +26,27 @@ export const twoPrimaries: Rule = (configuration) =>
     if (allowed === undefined || !isOn(allowed.value)) return [];
     const name = configuration.drbd?.resources[n]?.name;
     const needs = storageNeedsOf(configuration);
-    const needsOf = (each: Resource): Resource[] => (needs.get(each) ?? []).flatMap(({ anyOf }) => anyOf);
-    const isOnThisResource = (mount: Resource): boolean => {
+    const storageBelow = (each: Resource): Resource[] =>
+      (needs.get(each) ?? []).flatMap(({ anyOf }) => anyOf);
+    // A file system may be on the DRBD device directly, or through an LVM volume group (the kind `volumes`).
+    const isOnThisDevice = (mount: Resource): boolean => {
       if (minorOf(configuration, deviceOf(mount)) !== undefined)
         return name === undefined || replicatedName(configuration, deviceOf(mount)) === name;
-      const layers = needsOf(mount).flatMap((one) =>
-        kindOf(one) === 'volumes' ? [one, ...needsOf(one)] : one,
+      const layers = storageBelow(mount).flatMap((one) =>
+        kindOf(one) === 'volumes' ? [one, ...storageBelow(one)] : one,
       );
       return layers.some(({ params }) => valueOf(params, 'drbd_resource') === name);
     };
-    const mounts = resourcesOf(configuration, 'filesystem').filter(isOnThisResource);
+    const mounts = resourcesOf(configuration, 'filesystem').filter(isOnThisDevice);
     const typeOf = ({ params }: Resource): string => valueOf(params, 'fstype') ?? 'auto';
     const exclusive = mounts.find((each) => ![...clusterFileSystems, 'auto'].includes(typeOf(each)));
     if (mounts.length > 0 && mounts.every((each) => clusterFileSystems.includes(typeOf(each)))) return [];
     return finding('two-primaries', exclusive === undefined ? 'warning' : 'serious', allowed.at, {
       message:
         exclusive === undefined
-          ? 'DRBD allows two primaries, and these files do not say what is on the device.'
+          ? 'DRBD allows two primaries, and these files do not say which file system is on the device.'
           : `DRBD allows two primaries, but only one machine may mount ${typeOf(exclusive)} (${placeText(exclusive.at)}).`,
-      consequence: `DRBD no longer prevents a mount on both servers, which destroys ${exclusive === undefined ? 'a file system unless it is made for that' : typeOf(exclusive)}.`,
+      consequence: `DRBD no longer prevents a mount on both servers, which destroys ${exclusive === undefined ? 'the file system, unless it is a cluster file system' : typeOf(exclusive)}.`,
       remedy:
         "Remove allow-two-primaries and 'become-primary-on both', unless you use GFS2, OCFS2 or live migration.",
     });
@@ -75,7 +77,7 @@ export function neverPromoted(configuration: Configuration): AuditFinding[] {
     ...(versions.includes('8.4') ? unpromoted : []).map((each) =>
       finding('never-promoted', seriousIf(isSurely84 && isCibComplete), each.at, {
         message: `Nothing promotes ${deviceOf(each) ?? ''} before ${each.id} uses it.`,
-        consequence: 'Unless DRBD has version 9, which promotes itself, the start fails.',
+        consequence: 'The start fails with DRBD 8. Only DRBD 9 promotes itself.',
         remedy:
           'Let the cluster manager promote DRBD. If you run DRBD 9, copy /proc/drbd into the audited folder.',
       }),
@@ -139,7 +141,7 @@ export const runsTwice = (configuration: Configuration, { simulations }: Answers
         message: `${each.id} is cloned, so it runs on every server.`,
         consequence:
           kindOf(each) === 'address'
-            ? 'Clients reach whichever server answers first, also one without the service.'
+            ? 'Clients reach whichever server answers first, even one without the service.'
             : 'Two mounts of one disk destroy its file system, so the agent refuses to start without force_clones.',
         remedy: 'Put it into the group of the service instead.',
       }),

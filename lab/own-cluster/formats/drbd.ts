@@ -16,9 +16,9 @@ import { joinDrbdFiles, type DrbdFiles } from './drbd-includes.ts';
 export interface Drbd extends DrbdFiles {
   /** The versions that accept the files. */
   versions: ('8.4' | '9')[];
-  /** The first line that version 8.4 refuses, if any. */
+  /** The first error message of version 8.4, if any, and the line that it is about. */
   refusedBy84?: Line;
-  /** The first line that 8.4 refuses even after translation to 8.4 syntax, because the feature exists only in DRBD 9. */
+  /** The error of 8.4 that remains after translation to 8.4 syntax, because the feature exists only in DRBD 9. */
   needs9?: Line;
   common: Option[];
   resources: DrbdResource[];
@@ -91,10 +91,11 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
   const resources = childrenOf(config, 'resource').map((resource) => {
     const name = attribute(resource, 'name');
     const own = linesFrom(`resource\\s*"?${wordPattern(name)}`, lines);
-    const ends = childrenOf(resource, 'connection').flatMap((each) => descendantsOf(each, 'host'));
+    // DRBD 9 prints the addresses under `connection`, and 8.4 under `host`.
+    const peers = childrenOf(resource, 'connection').flatMap((each) => descendantsOf(each, 'host'));
     const addressOf = (host: Element): Element | undefined => {
-      const end = ends.find((each) => attribute(each, 'name') === attribute(host, 'name'));
-      return childrenOf(end ?? host, 'address')[0];
+      const peer = peers.find((each) => attribute(each, 'name') === attribute(host, 'name'));
+      return childrenOf(peer ?? host, 'address')[0];
     };
     const hosts = childrenOf(resource, 'host').map((host) => ({
       name: attribute(host, 'name'),
@@ -103,7 +104,8 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
       volumes: childrenOf(host, 'volume').map(volumeOf),
       at: linesFrom(`(?<!-)on\\s*"?${wordPattern(attribute(host, 'name'))}`, own)[0]?.at ?? start,
     }));
-    return { name, hosts, options: [...common, ...optionsOf(resource, own)], at: own[0]?.at ?? start };
+    const options = [...common, ...optionsOf(resource, own), ...volumeOptions(own)];
+    return { name, hosts, options, at: own[0]?.at ?? start };
   });
   return {
     lines,
@@ -117,7 +119,24 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
   };
 }
 
-/** The configuration as one version of drbdadm has parsed it, or else the line that this version refuses. */
+/** Returns the disk options of single volumes or hosts, which drbdadm leaves out of its XML. `lines` begins with the resource. */
+function volumeOptions(lines: readonly Line[]): Option[] {
+  const found: Option[] = [];
+  const sections: string[] = [];
+  let words: string[] = [];
+  for (const { text, at } of lines)
+    for (const token of text.match(/"[^"]*"|[{};]|[^\s{};"]+/g) ?? []) {
+      const [name = '', value = name.startsWith('no-') ? 'no' : 'yes'] = words;
+      if (token === '{') sections.push(name);
+      if (token === '}' && sections.pop() === 'resource') return found;
+      if (token === ';' && sections.length > 2 && sections.at(-1) === 'disk')
+        found.push({ name: name.replace(/^no-/, ''), value, at });
+      words = '{};'.includes(token) ? [] : [...words, token.replaceAll('"', '')];
+    }
+  return found;
+}
+
+/** The configuration as one version of drbdadm has parsed it, or else its error message. */
 interface Reading {
   config: Element | undefined;
   refusal: Line;

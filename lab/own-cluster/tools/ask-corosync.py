@@ -2,11 +2,14 @@
 import re
 
 names = {}
-text = re.sub(r'(?m)^[ \t]*(logfile|to_logfile|keyfile|state_dir|uid|gid)[ \t]*:.*', '', request['text'])
+text = re.sub(r'(?m)^[ \t]*(logfile|to_logfile|key|keyfile|state_dir|uid|gid)[ \t]*:.*', '', request['text'])
 text = re.sub(r'(?m)^([ \t]*(?:ring\d_addr|memberaddr)[ \t]*:[ \t]*)(?![\d.]+\s*$)([\w.-]+)[ \t]*$',
               lambda found: f'{found[1]}198.18.0.{names.setdefault(found[2], len(names) + 1)}', text)
 text = re.sub(r'(nodelist\s*\{.*?\bnode\s*\{[^}]*?\n[ \t]*name[ \t]*:[ \t]*)[^\s]+', lambda found: found[1] + os.uname().nodename, text, 1, re.S)
-write('/tmp/corosync.conf', text)
+# Without a key, Corosync would give up before most of its checks.
+write('/tmp/authkey', 'x' * 256)
+key = '\ntotem {\nkeyfile: /tmp/authkey\n}\n' if text.count('{') == text.count('}') else ''
+write('/tmp/corosync.conf', text + key)
 end = run('corosync', '-t', '-c', '/tmp/corosync.conf')
 said = '' if end.returncode == 0 else end.stdout + end.stderr
 # Corosync looks at its quorum options only when it starts. So it starts with them and the votes, alone in the sandbox.

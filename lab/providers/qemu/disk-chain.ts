@@ -25,7 +25,7 @@ async function backingFile(disk: string): Promise<string | undefined> {
     await file.read(header, 0, header.length, 0);
     if (header.toString('latin1', 0, 4) !== 'QFI\xfb') return undefined;
     const nameOffset = Number(header.readBigUInt64BE(8));
-    const name = Buffer.alloc(Math.min(header.readUInt32BE(16), 1023)); // The format allows no longer name.
+    const name = Buffer.alloc(Math.min(header.readUInt32BE(16), 1023)); // qcow2 limits the name to 1023 bytes.
     if (nameOffset === 0 || name.length === 0) return undefined;
     await file.read(name, 0, name.length, nameOffset);
     const backing = resolve(dirname(disk), name.toString('utf8'));

@@ -28,7 +28,9 @@ export async function startMachine(spec: MachineSpec, { incoming, outgoing }: St
   await endMachine(files);
   const args = qemuArguments({ ...spec, loadsState: incoming !== undefined });
   const { gateVersion } = spec.accelerator;
-  await startQemu(args, gateVersion === undefined ? dirname(files.disk) : await pluginFolder(), name, {
+  // In virtual time, QEMU loads the clock plugin, called the gate, from its working directory.
+  const workingDirectory = gateVersion === undefined ? dirname(files.disk) : await pluginFolder();
+  await startQemu(args, workingDirectory, name, {
     ...savedState.environment({ incoming, outgoing }),
     ...gateEnvironment(gateVersion),
   });

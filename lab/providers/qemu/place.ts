@@ -24,7 +24,7 @@ export const Machines = z.strictObject({
   accelerator: z.strictObject({
     name: z.enum(['kvm', 'tcg']),
     threads: z.enum(['multi', 'single']),
-    /** The version of the QEMU plugin; set only in virtual time. */
+    /** The version of QEMU's plugin API; set only in virtual time. */
     gateVersion: z.number().optional(),
     ...VirtualHardware.shape,
   }),

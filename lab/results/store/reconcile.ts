@@ -21,6 +21,7 @@ export interface Reconciled {
   needSummaryFile: IndexEntry[];
   /** Entries that the index lacks. */
   fresh: IndexEntry[];
+  /** The runs whose record cannot be read. */
   setAside: SetAside[];
 }
 

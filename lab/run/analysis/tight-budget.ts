@@ -42,7 +42,7 @@ export function tightBudget(
         seconds: retries,
         from: 'at their longest, if the cluster does what it is set up to do',
       },
-      { name: 'margin', seconds: explained, from: 'as much again, because virtual time has no noise' },
+      { name: 'margin', seconds: explained, from: 'a safety margin of 100 %' },
     ],
   };
 }

@@ -25,7 +25,7 @@ export async function readClientFiles(settings: Settings, cwd: string): Promise<
     const found = await stat(from).catch(refuse);
     if (++entries > most.entries || (bytes += found.isFile() ? found.size : 0) > most.mib * 2 ** 20)
       throw new UsageError(
-        `client.files: with ${inQuotes(from)}, there are more than ${most.entries} files or ${most.mib} MiB`,
+        `client.files: with ${inQuotes(from)}, there are more than ${most.entries} files and folders or ${most.mib} MiB`,
         'name only what the client needs, and get programs with client.packages',
       );
     if (found.isDirectory())

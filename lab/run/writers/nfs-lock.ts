@@ -90,7 +90,7 @@ function outcomeOf(facts: LockFacts, stolen: LockTry | undefined): Pick<NfsLock,
   const unknown = (reason: string): Pick<NfsLock, 'outcome' | 'reason'> => ({ outcome: 'unknown', reason });
   const local = localLocking(facts.mountOptions);
   if (local !== undefined)
-    return { outcome: 'local', reason: `not held on the server: ${holder} has it mounted with ${local}` };
+    return { outcome: 'local', reason: `not held on the server: ${holder} mounts the export with ${local}` };
   if (takenMs === null) return unknown(`${holder} did not get it: ${refusal ?? 'no answer came'}`);
   if (stolen !== undefined)
     return {
@@ -109,7 +109,7 @@ function outcomeOf(facts: LockFacts, stolen: LockTry | undefined): Pick<NfsLock,
     return unknown(`the last try of ${contender} ended with ${lastTry.result}`);
   if (released === null) return unknown(`${holder} did not answer the request to release it`);
   if (released.error !== null)
-    return { outcome: 'lost', reason: `${holder} could not give it back: ${released.error}` };
+    return { outcome: 'lost', reason: `${holder} could not release it: ${released.error}` };
   if (tryAfterRelease?.result !== 'granted')
     return unknown(
       `the second client did not get it even after the first one had released it (${tryAfterRelease?.result ?? 'no answer'})`,
@@ -117,7 +117,7 @@ function outcomeOf(facts: LockFacts, stolen: LockTry | undefined): Pick<NfsLock,
   const refused = tries.filter((each) => each.result === 'refused').length;
   return {
     outcome: 'kept',
-    reason: `${contender} was refused ${refused} times, last at ${inSeconds(lastTry.endMs)}, and got it once ${holder} had given it back`,
+    reason: `${contender} was refused ${refused} times, last at ${inSeconds(lastTry.endMs)}, and got it once ${holder} had released it`,
   };
 }
 

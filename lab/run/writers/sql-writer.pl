@@ -1,5 +1,6 @@
 # Commits each record as a row of the table "records", with the path as its writer. After an error it connects again.
-# A lost connection is ECONNRESET, no connection ECONNREFUSED, and an error of a database that still answers EIO.
+# A lost connection is ECONNRESET, no connection ECONNREFUSED, and an error of a database that still answers EIO. The drivers give no errno,
+# so a failure that took over half of the time limit counts as ETIMEDOUT.
 #
 # Its own arguments: mariadb or postgresql, IPv4 address, port, time limit of an operation in ms.
 
@@ -18,9 +19,10 @@ $begin = now();
 sub operate {
   my ($n, $record) = @_;
   chomp $record;
-  $database ||= log_in() or return Errno::ECONNREFUSED();
+  my $late = now() + $timeout / 2;
+  $database ||= log_in() or return now() > $late ? Errno::ETIMEDOUT() : DBI->errstr =~ /No route|\(113\)/ ? Errno::EHOSTUNREACH() : Errno::ECONNREFUSED();
   return 0 if $database->do('INSERT INTO records VALUES (?, ?)', undef, $path, $record);
   return Errno::EIO() if $database->do('SELECT 1');
   undef $database;
-  return Errno::ECONNRESET();
+  return now() > $late ? Errno::ETIMEDOUT() : Errno::ECONNRESET();
 }

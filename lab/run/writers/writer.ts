@@ -58,8 +58,8 @@ export async function startWriterProgram(
   let lastAcknowledgedMs: number | undefined;
   let behindMs: number | undefined;
   let running: RunningCommand | undefined;
-  let ended = false;
-  let mayEnd = false;
+  let hasExited = false;
+  let isExitExpected = false;
 
   const begin = async (): Promise<void> => {
     const reported = runs.flatMap(({ samples }) => samples.map(({ sequence }) => sequence));
@@ -86,9 +86,9 @@ export async function startWriterProgram(
     });
     runs.push(run);
     running = started;
-    ended = false;
+    hasExited = false;
     void started.ended.then(() => {
-      if (running === started) ended = true;
+      if (running === started) hasExited = true;
     });
   };
   await begin();
@@ -115,25 +115,27 @@ export async function startWriterProgram(
       const mapped = any === undefined ? undefined : run?.clock.toHost(any.dueMs - any.sequence * intervalMs);
       return mapped === undefined ? undefined : mapped.hostMs - zeroMs;
     },
+    // The program has exited, although no fault has taken its client down.
     get ended() {
-      return ended && !mayEnd;
+      return hasExited && !isExitExpected;
     },
-    // `leave` announces a fault on the client. An exit of the program is then expected, and is reported as `away`, not `ended`.
+    // The program is not running, because the scenario has taken the client down.
     get away() {
-      return ended && mayEnd;
+      return hasExited && isExitExpected;
     },
     tell: (text) => {
-      if (!ended) running?.write(text);
+      if (!hasExited) running?.write(text);
     },
+    // Called just before a fault takes the client down.
     leave: () => {
-      mayEnd = true;
+      isExitExpected = true;
       const run = runs.at(-1);
       // The fault may reset the client's clock, so save the present mapping to host time for the samples taken so far.
       if (run !== undefined) run.clock = machine.monotonicClock.copy();
     },
     restart: async () => {
-      if (ended) await begin();
-      mayEnd = false;
+      if (hasExited) await begin();
+      isExitExpected = false;
     },
     stop: async (): Promise<WriterData> => {
       await running?.stop(15_000 + operationMs);

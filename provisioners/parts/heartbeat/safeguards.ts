@@ -14,17 +14,17 @@ const programs = '/usr/libexec/heartbeat';
 export const safeguardSettings: readonly Setting[] = [
   onOffSetting(
     'heartbeat.dopd',
-    'Whether a standby that lost its replication refuses to take over, since its data is old. Needs heartbeat.media=eth+serial. ' +
+    'Whether the primary marks the standby as outdated when replication breaks, so that it cannot take over with old data. Needs heartbeat.media=eth+serial. ' +
       'The period edition ignores it.',
   ),
   onOffSetting(
     'heartbeat.ipfail',
-    'Whether the service moves away from a server that cannot reach the clients. Needs heartbeat.media=eth+serial. The period ' +
+    'Whether the service moves away from a server that cannot ping the first client. Needs heartbeat.media=eth+serial. The period ' +
       'edition ignores it.',
   ),
 ];
 
-/** These settings prevent a split brain, stale data, an active server that clients cannot reach, and a second outage at failback. */
+/** These settings guard against a split brain, stale data, an active server that clients cannot reach, and a second outage at failback. */
 export const safeSettings: Settings = {
   'heartbeat.media': 'eth+serial',
   'heartbeat.dopd': true,
@@ -36,15 +36,15 @@ function hasDopd(settings: Settings): boolean {
   return settings['heartbeat.dopd'] === true;
 }
 
-/** Checks that another connection is left when the network fails. */
-export function brokenSafeguards(settings: Settings): string[] {
+/** Returns an error message for dopd or ipfail if it is on without a serial line. */
+export function safeguardProblems(settings: Settings): string[] {
   if (hasSerialLine(settings)) return [];
   return ['heartbeat.dopd', 'heartbeat.ipfail']
     .filter((name) => settings[name] === true)
     .map(
       (name) =>
         contradiction(settings, name, 'heartbeat.media') +
-        'it needs a serial line, over which the servers speak when the network fails',
+        'it needs a serial line, so that the servers can still communicate when the network fails',
     );
 }
 

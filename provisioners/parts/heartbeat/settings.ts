@@ -3,7 +3,7 @@ import { numberSetting } from '../../../lab/stack/settings.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
 import { both, onOffSetting, secondsBetween } from '../guest/setting-values.ts';
 import { brokenMedia, defaultBaud } from './heartbeat-media.ts';
-import { brokenSafeguards } from './safeguards.ts';
+import { safeguardProblems } from './safeguards.ts';
 
 const times = {
   keepalive: { description: 'Interval between heartbeats.', schema: secondsBetween(0.1, 60) },
@@ -40,7 +40,7 @@ export function autoFailbackSetting(value: boolean, note = ''): Setting {
 }
 
 export function heartbeatProblems(values: Settings, baud = defaultBaud): string[] {
-  return [...timerProblems(values), ...brokenMedia(values, baud), ...brokenSafeguards(values)];
+  return [...timerProblems(values), ...brokenMedia(values, baud), ...safeguardProblems(values)];
 }
 
 export function timerProblems(values: Settings): string[] {

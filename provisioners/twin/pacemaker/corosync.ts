@@ -1,14 +1,13 @@
 import { quorumDeviceOf } from '../../../lab/own-cluster/fencing.ts';
 import { isOn, optionOf, valueOf, type Line } from '../../../lab/own-cluster/source.ts';
 import { versionsOf } from '../../../lab/own-cluster/versions.ts';
-import { keepsFileValues } from '../../../lab/results/implied-settings.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { corosyncConf } from '../../parts/pacemaker/corosync.ts';
 import { corosyncSections } from '../additions.ts';
 import type { Layout } from '../layout.ts';
 import { entryName, type Server } from '../servers.ts';
-import { defaultTokenMs, quorumDeviceDefaults } from '../tunables.ts';
+import { defaultTokenMs, quorumDeviceDefaults, serverSettings } from '../tunables.ts';
 import { tunedText } from '../tuned-files.ts';
 
 /** Returns why Corosync 3 cannot use the user's file in a twin; undefined if it can. */
@@ -47,7 +46,8 @@ export function nodeIdOf({ servers }: Layout, server: Server): number {
 }
 
 /** Returns the corosync.conf of a server: the user's, or else a new one with the user's addresses and timers. */
-export function corosyncConfOf(layout: Layout, { configuration }: Server, settings: Settings): string {
+export function corosyncConfOf(layout: Layout, { configuration }: Server, given: Settings): string {
+  const settings = serverSettings(configuration, given);
   const source = configuration.sources.find(({ kind }) => kind === 'corosync');
   const obstacle = obstacleOf(layout);
   const lines = (names: readonly string[]): string =>
@@ -58,10 +58,11 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, settin
       { file: source.file, line: 1 },
       'token has its default of 3000 ms. For a Corosync older than 3.1, use --set token=1000.',
     );
-  const text = source && withQuorumDevice(layout, tunedText(source, configuration, settings), settings);
+  const text =
+    source &&
+    withQuorumDevice({ ...layout, configuration }, tunedText(source, configuration, given), settings);
   if (text !== undefined && obstacle === undefined) {
-    const addsToken =
-      !hasToken && settings['token'] !== defaultTokenMs && !keepsFileValues(settings, 'token');
+    const addsToken = !hasToken && settings['token'] !== defaultTokenMs;
     return `${text.replace(/^[ \t]*totem\s*\{/m, `$&${addsToken ? lines(['token']) : ''}`).trimEnd()}\n`;
   }
   const own = optionOf(configuration.corosync?.options, 'quorum.provider') && quorumSection(text ?? '');
@@ -86,9 +87,7 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, settin
   }).replace('totem {', `$&${lines(corosyncSections.totem)}`);
 }
 
-/**
- * Adapts the quorum device in corosync.conf: turns TLS off, because the twin has no certificates, and adds timeouts that settings changed.
- */
+/** Adapts the quorum device: turns TLS off, because the twin has no certificates, and adds timeouts that settings changed. */
 function withQuorumDevice({ configuration, standIn }: Layout, text: string, settings: Settings): string {
   const device = quorumDeviceOf(configuration);
   if (device === undefined) return text;

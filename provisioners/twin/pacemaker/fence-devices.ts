@@ -1,3 +1,4 @@
+import { unfenceable } from '../../../lab/own-cluster/audit/fencing.ts';
 import type { Resource } from '../../../lab/own-cluster/cluster.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { isOn, secondsOf, valueOf } from '../../../lab/own-cluster/source.ts';
@@ -16,7 +17,7 @@ export function fences(settings: Settings): boolean {
 }
 
 /** Returns the servers that a device can switch off; all servers if its parameters name none. */
-function targetsOf({ servers }: Layout, device: Resource | undefined): readonly Server[] {
+function targetsOf({ servers, configuration }: Layout, device: Resource | undefined): readonly Server[] {
   const named = ['pcmk_host_list', 'pcmk_host_map', 'hostlist', 'hostname', 'plug', 'port']
     .map((name) =>
       (valueOf(device?.params, name) ?? '')
@@ -24,7 +25,13 @@ function targetsOf({ servers }: Layout, device: Resource | undefined): readonly 
         .flatMap((each) => serverNamed(servers, each.replace(/[:=].*/, '')) ?? []),
     )
     .find((found) => found.length > 0);
-  return named ?? servers;
+  // Keep a mistake in the list of hosts, if it leaves a server without any device.
+  const listed = valueOf(device?.params, 'pcmk_host_list', 'pcmk_host_map')
+    ?.toLowerCase()
+    .split(/[\s,;:=]+/);
+  const isLeftOut = ({ member }: Server): boolean =>
+    listed?.includes(member.toLowerCase()) === false && unfenceable(configuration).includes(member);
+  return (named ?? servers).filter((each) => !isLeftOut(each));
 }
 
 /** Returns the parameters that connect a fence device to the lab's power switch. */

@@ -9,7 +9,7 @@ export function setPairs(
   const id = `lab-${attribute(owner, 'id') || owner.tag}-${tag}`;
   for (const [name, value] of Object.entries(values)) {
     removePairs(owner, (each) => each === name, tag);
-    // A set with a rule applies only at some times or on some nodes.
+    // Use a set without a rule, so that the pair applies always and on every node.
     const set = childrenOf(owner, tag).find((each) => !childrenOf(each, 'rule')[0]) ?? element(tag, { id });
     if (!owner.children.includes(set)) owner.children.push(set);
     set.children.push(element('nvpair', { id: `${id}-${name}`, name, value }));

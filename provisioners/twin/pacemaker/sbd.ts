@@ -1,3 +1,4 @@
+import type { Configuration } from '../../../lab/own-cluster/cluster.ts';
 import { sbdOf } from '../../../lab/own-cluster/fencing.ts';
 import { optionOf } from '../../../lab/own-cluster/source.ts';
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
@@ -8,6 +9,7 @@ import { file, run } from '../../parts/guest/steps.ts';
 import { plainWord } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import { sbdDisks, storageHelper } from '../shared-disks.ts';
+import { serverSettings } from '../tunables.ts';
 
 /** The variables that the twin takes from the user's file, with the defaults of Debian. */
 const kept = { SBD_PACEMAKER: 'yes', SBD_STARTMODE: 'always', SBD_DELAY_START: 'no' };
@@ -28,19 +30,21 @@ export function sbdSteps(layout: Layout, settings: Settings): PlanStep[] {
       sbd.at,
       `The files do not show the timeouts of SBD, so they have their defaults. Add ${paths.length > 0 ? "the output of 'sbd -d <disk> dump' as sbd.txt" : '/etc/sysconfig/sbd'}.`,
     );
-  const variables = [
+  const variables = (server: Configuration): string[] => [
     ...Object.entries(kept).map(([name, otherwise]) => {
-      const own = optionOf(configuration.sbd, name);
+      const own = optionOf(server.sbd, name);
       return `${name}=${own === undefined ? otherwise : plainWord(own.value, name, own.at)}`;
     }),
     ...(paths.length > 0 ? [`SBD_DEVICE="${paths.join(';')}"`] : []),
-    `SBD_WATCHDOG_TIMEOUT=${watchdog}`,
+    `SBD_WATCHDOG_TIMEOUT=${serverSettings(server, settings)['sbd.watchdogTimeout'] ?? watchdog}`,
     'SBD_WATCHDOG_DEV=/dev/watchdog',
     'SBD_TIMEOUT_ACTION=flush,reboot',
     'SBD_SYNC_RESOURCE_STARTUP=yes',
   ];
   return [
-    file(nodes, '/etc/default/sbd', `${variables.join('\n')}\n`),
+    ...layout.servers.map((each) =>
+      file([each.node], '/etc/default/sbd', `${variables(each.configuration).join('\n')}\n`),
+    ),
     ...paths.map((path) =>
       run(nodes.slice(0, 1), `Prepare ${path} for SBD`, [
         `sbd -d ${path} -1 ${watchdog} -4 ${numberSetting(settings, 'sbd.msgwait')} create`,

@@ -55,7 +55,7 @@ export function prepareDatabases(layout: Layout): Preparation[] {
     if (resource === undefined) return [];
     layout.standIn(
       resource.at,
-      `${resource.id} is an empty ${kind === 'mariadb' ? 'MariaDB' : 'PostgreSQL'} ${layout.system.databases[kind]} that flushes each commit. A large database takes longer to recover.`,
+      `${resource.id} is an empty ${kind === 'mariadb' ? 'MariaDB' : 'PostgreSQL'} ${layout.system.databases[kind]} that flushes each commit, unless the parameters of the resource turn that off. A large database takes longer to recover.`,
     );
     return (kind === 'mariadb' ? mariadb : postgresql)(
       layout,

@@ -58,10 +58,10 @@ export function predictionSentences(window: Window): string[] {
   const why = terms.map((term) => `${shortSeconds(term.seconds)} ${term.name}: ${term.from}`).join('; ');
   const range = `${shortSeconds(band.fromSeconds)} to ${shortSeconds(band.toSeconds)}`;
   const outcomes: Partial<Record<Standing, string>> = {
-    'above the band': `Unexpected: the stall is ${shortSeconds(stallSeconds - band.toSeconds)} longer than the expected ${range}.`,
-    'below the band': `Unexpected: the stall is ${shortSeconds(band.fromSeconds - stallSeconds)} shorter than the expected ${range}.`,
+    'above the band': `Unexpected: the stall is longer than the expected ${range}.`,
+    'below the band': `Unexpected: the stall is shorter than the expected ${range}.`,
     'below the floor': belowFloor,
-    open: 'The stall had not ended with the window, so it cannot be compared.',
+    open: 'The stall had not ended when the window closed, so it cannot be compared.',
   };
   return [
     floor,

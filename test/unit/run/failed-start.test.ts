@@ -70,6 +70,17 @@ describe('a cluster that does not start', () => {
     );
   });
 
+  it('quotes the last lines of a unit that failed, even if they do not look like errors', async () => {
+    const log = [
+      '30.94+00:00 a corosync[781]:   [MAIN  ] Corosync Cluster Engine 3.1.7 starting up',
+      '30.95+00:00 a corosync[781]:   [MAIN  ] crypto_cipher requires crypto_hash with value other than none',
+      '30.96+00:00 a corosync[781]:   [MAIN  ] Corosync Cluster Engine exiting with status 8 at main.c:1417.',
+      "30.97+00:00 a systemd[1]: corosync.service: Failed with result 'exit-code'.",
+    ].map((line) => `2035-01-01T00:00:${line}\n`);
+    const { lines } = await start(serviceRuns(undefined, 20), logging(log.join('')));
+    expect(lines[1]).to.match(/^nfs01 logged: corosync: .*crypto_cipher requires crypto_hash/);
+  });
+
   it('names no cause if the logs are those of a healthy start', async () => {
     const healthy = noFsid.slice(0, noFsid.lastIndexOf('\n', noFsid.indexOf('exportfs(share)')));
     expect((await start(serviceRuns(undefined, 20), logging(healthy))).lines.slice(0, 2)).to.deep.equal([

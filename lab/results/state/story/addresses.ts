@@ -1,11 +1,20 @@
 import { serversThat } from '../cluster-state.ts';
-import { after, before, nextMs, serverAt, stateAt, triggers, type Pattern } from './find-events.ts';
+import {
+  after,
+  before,
+  matches,
+  nextMs,
+  serverAt,
+  stateAt,
+  faultOrCommand,
+  type Pattern,
+} from './find-events.ts';
 import { longMs, type Teller, type Wait } from './happening.ts';
 import { linesWith, managerOf, namesLike, settingOf, settingsOf, together } from './name-settings.ts';
 
-/** Events that can make a server give up the service. The return of its peer is matched separately. */
+/** Events that can make a server give up the service. */
 const releaseCauses: Pattern[] = [
-  triggers,
+  faultOrCommand,
   {
     kind: [
       'fault-healed',
@@ -16,6 +25,7 @@ const releaseCauses: Pattern[] = [
       'shutdown-begun',
     ],
   },
+  // Log lines that show a failed monitor or check, keepalived's FAULT state, or a changed node attribute.
   { shows: ['monitor-failed', 'check-failed', 'fault-state', 'attribute-changed'] },
 ];
 
@@ -26,23 +36,18 @@ const addressRemoved: Teller = (event, run) => {
   if (!holders.includes(node)) return [];
   // The other server may take the address a moment before this one drops it, so the searches here allow a second of overlap.
   const newHolder = after(run, atMs - 1000, { kind: 'address-added', subject })?.node ?? node;
-  // It is a failback if the last event was the return or repair of the new holder, and not a fault or an operator's command (`order`).
-  const cause = before(
-    run,
-    atMs,
-    ...releaseCauses,
-    (each) => each.kind === 'peer-active' && each.subject !== node,
-  );
-  const affectedServer = cause?.kind === 'peer-active' ? cause.subject : (cause?.server ?? cause?.node);
+  // Find the latest event that could explain the move.
+  const peerRejoins: Pattern = (each) => each.kind === 'peer-active' && each.subject !== node;
+  const cause = before(run, atMs, ...releaseCauses, peerRejoins);
+  // The server that the event is about, which may not be the node that logged it.
+  const serverOfCause = cause?.kind === 'peer-active' ? cause.subject : (cause?.server ?? cause?.node);
   const hadAddressBefore =
     before(run, atMs - 1000, { kind: 'address-added', subject, node: newHolder }) !== undefined;
-  if (
-    newHolder === node ||
-    affectedServer !== newHolder ||
-    !hadAddressBefore ||
-    cause?.kind === 'order' ||
-    cause?.kind === 'fault-injected'
-  )
+  const isCausedByScenario = cause !== undefined && matches(cause, faultOrCommand);
+  // If the cause lies with the old holder, this is a failover. If it lies with the new one, e.g. its return, this is a failback.
+  const isFailback =
+    newHolder !== node && hadAddressBefore && serverOfCause === newHolder && !isCausedByScenario;
+  if (!isFailback)
     return [
       { text: `${node} no longer has the service address`, weight: 'detail' },
       ...(holders.length > 1 ? staleArp(event, run) : []),
@@ -56,7 +61,7 @@ const addressRemoved: Teller = (event, run) => {
       : (settingOf(run, ['autoFailback']) ??
         together('priority, without nopreempt', linesWith(run, 'preempt_delay', newHolder)));
   const text = `the service moves back to ${newHolder}`;
-  return [{ text, weight: 'step', setting, stopsService: true, isFailback: true }];
+  return [{ text, weight: 'step', setting, stopsService: true, isFailback }];
 };
 
 /**
@@ -82,7 +87,7 @@ const staleArp: Teller = ({ node, subject, atMs }, run) => {
  * address before it broadcasts one.
  */
 const addressAdded: Teller = ({ node, subject, atMs }, run) => {
-  // A monitor's first report only lists the existing addresses, so ignore it.
+  // When lab starts to watch a server, its existing addresses are reported as added. Ignore those.
   if (serverAt(run, node, atMs)?.watched !== true || atMs < 1000) return [];
   const because = `the clients miss the announcement of ${node}, and keep sending to the old MAC address`;
   const goneMs = nextMs(run, atMs, { kind: 'address-removed', node, subject });

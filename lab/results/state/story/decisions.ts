@@ -7,8 +7,8 @@ import {
   before,
   clientsStillWrite,
   lastMs,
+  lastTriggerMs,
   nextMs,
-  triggers,
   work,
   isServed,
   hadService,
@@ -55,7 +55,7 @@ function restarted(all: readonly TimelineEvent[], run: Run): Happening[] {
       weight: 'step',
       setting,
       quotes: [...problems, reasonOf(first)],
-      stopsService: !isRecovery,
+      stopsService: !isRecovery && all.every(({ action }) => action !== 'promote'),
     },
   ];
 }
@@ -71,35 +71,66 @@ function stopped(all: readonly TimelineEvent[], run: Run): Happening[] {
     ? nextMs(run, atMs, { kind: 'resource-stopping', node: serversThat(stateAt(run, atMs), isActive) }) <
       nextMs(run, atMs, { kind: 'resource-stopping' }) + 1000
     : before(run, atMs - sameMs, { shows, action: 'stop' }, { kind: 'peer-dead' })?.shows !== shows;
-  if (!isRelevant) return [];
+  const standbys = isServed(run, atMs) ? serversThat(stateAt(run, atMs), (each) => !isActive(each)) : [];
+  if (!isRelevant || stops.every(({ server = '' }) => standbys.includes(server))) return [];
   const toMs = Math.min(...resourcesIn(stops).map((each) => restartedMs(each, atMs, run)));
+  // The wait begins when the stops have ended. Later stops, after an operator has stepped in, do not count.
+  const commandMs = lastTriggerMs(run, toMs);
   const fromMs = Math.max(
     atMs,
-    lastMs(run, toMs, { kind: ['resource-stopped', 'resource-failed', 'fence-confirmed'] }),
+    lastMs(run, commandMs > atMs + longMs ? commandMs : toMs, {
+      kind: ['resource-stopped', 'resource-failed', 'fence-confirmed'],
+    }),
   );
   // If other resources are being moved, the stop only matters if the address is not added until the stopped resources restart.
   const matters =
     others.length === 0 || (toMs < Infinity && nextMs(run, atMs, { kind: 'address-added' }) > toMs);
   if (!matters || toMs - fromMs < longMs || isServed(run, toMs)) return [];
   const text = `Pacemaker ${isServed(run, atMs) ? 'stops the service and plans no start' : 'plans no start of the service'} on another server`;
-  // The scheduler does not log which rule has decided, so these are only candidates.
-  const strategies = ['placement-strategy', 'node-health-strategy', 'symmetric-cluster'];
-  const isLeaving = all.some(({ action, resource = '' }) => action === 'stop' && others.includes(resource));
-  const hasLock = /^(?:true|on|yes|1)$/.test(String(run.settings['property.shutdown-lock']));
-  const candidates = together(
-    isLeaving && hasLock ? settingOf(run, ['property.shutdown-lock']) : undefined,
-    bansOf(run, resourcesIn(stops)),
-    ...strategies.map((name) => settingOf(run, [`property.${name}`])),
-    colocationsOf(run, stops, others),
-  );
-  const setting = together(candidates && `possibly ${candidates}`, timerOfWait(run, atMs, toMs));
+  const candidates = candidatesOf(run, first, all, stops);
+  // The timers in scripts and units have no part in a decision of the scheduler.
+  const timer = timerOfWait({ ...run, twin: run.twin && { ...run.twin, statements: [] } }, atMs, toMs);
+  const setting = together(candidates && `possibly ${candidates}`, timer);
   // Pacemaker often plans the start only after a promotion. If it plans none even then, the promotion is not what the clients wait for.
   const planned = stops.map(({ resource }) => nextMs(run, atMs, { shows, action: 'start', resource }));
   const plannedMs = Math.max(...planned.filter((ms) => ms < nextMs(run, atMs, { kind: 'address-added' })));
   const isRough = plannedMs - nextMs(run, atMs, { kind: 'promoted' }) < longMs;
   const span = isRough ? { fromMs: atMs, toMs } : { fromMs, toMs: plannedMs };
+  // The decision no longer counts once the Pacemaker that made it has restarted.
+  span.toMs = Math.min(span.toMs, nextMs(run, atMs, { shows: 'manager-begun', node: first.node }));
   const waits = [{ ...span, because: text, isRough }];
   return [{ atMs, text, weight: 'trouble', setting, quotes: [reasonOf(first)], waits }];
+}
+
+/** Cites the settings that may have made the scheduler stop resources. It does not log which one has decided. */
+function candidatesOf(
+  run: Run,
+  { atMs, node }: TimelineEvent,
+  all: readonly TimelineEvent[],
+  stops: readonly TimelineEvent[],
+): string | undefined {
+  if (before(run, atMs, { kind: ['quorum-lost', 'quorum-acquired'], node })?.kind === 'quorum-lost')
+    return undefined;
+  const others = all.filter((each) => !stops.includes(each));
+  const hasLock = /^(?:true|on|yes|1)$/.test(String(run.settings['property.shutdown-lock']));
+  if (hasLock && others.some(({ action }) => action === 'stop'))
+    return settingOf(run, ['property.shutdown-lock']);
+  const isUnhealthy = Object.keys(stateAt(run, atMs).servers).map((name) => {
+    const health = before(
+      run,
+      atMs,
+      ({ resource = '', server }) => server === name && resource.startsWith('#health'),
+    );
+    return /^(?:red|yellow|-)/.test(health?.value ?? '');
+  });
+  const strategy = settingOf(run, ['property.node-health-strategy']);
+  if (strategy !== undefined && isUnhealthy.every(Boolean)) return strategy;
+  return together(
+    bansOf(run, resourcesIn(stops)),
+    settingsOf(run, ['property.placement-strategy', 'property.symmetric-cluster']),
+    isUnhealthy.includes(true) ? strategy : undefined,
+    colocationsOf(run, stops, resourcesIn(others)),
+  );
 }
 
 /** Cites the constraints that keep these resources, or their group, off a server. */
@@ -108,7 +139,9 @@ function bansOf(run: Run, resources: readonly string[]): string | undefined {
     const [word, id = '', ...members] = text.split(' ');
     return word === 'group' && members.some((each) => resources.includes(each)) ? id : [];
   });
-  const ids = [...resources, ...groups].filter((id) => /^[\w-]+$/.test(id)).join('|');
+  const ids = [...resources, ...groups]
+    .filter((id) => /^[\w-]+$/.test(id) && !linesWith(run, new RegExp(` ${id} stonith:`)))
+    .join('|');
   return linesWith(run, new RegExp(`(?<!co)location.*[ "](?:${ids})[ "].*(?:-inf|avoids)`, 'i'));
 }
 
@@ -128,9 +161,11 @@ function colocationsOf(
 
 /** Reports a changed node attribute (e.g. from a ping resource) if nothing else explains Pacemaker's next action. */
 const attributeChanged: Teller = ({ atMs, resource = '', server = '', value = '' }, run) => {
-  const next = after(run, atMs, work, triggers, { shows: 'monitor-failed' });
+  const next = after(run, atMs, work, { shows: 'monitor-failed' });
+  if (next?.action === undefined || next.kind === 'log' || lastTriggerMs(run, next.atMs) > atMs + 500)
+    return [];
   // Ignore a change just after an action of the cluster: resources clear their attributes when they stop.
-  if (next?.action === undefined || next.kind === 'log' || lastMs(run, atMs, work) > atMs - 1000) return [];
+  if (lastMs(run, atMs, work) > atMs - 1000) return [];
   const isDelayed =
     next.kind === 'resource-stopping' && next.atMs - atMs > longMs && !clientsStillWrite(run, next.atMs);
   const delay = isDelayed
@@ -139,7 +174,7 @@ const attributeChanged: Teller = ({ atMs, resource = '', server = '', value = ''
   const setting = together(
     linesWith(run, resource),
     delay,
-    settingOf(run, ['property.node-health-strategy']),
+    resource.startsWith('#health') ? settingOf(run, ['property.node-health-strategy']) : undefined,
   );
   const text = `the attribute ${resource} of ${server} becomes ${value}`;
   const stopsService = next.kind === 'resource-stopping' && hadService(run, server, atMs);
@@ -172,7 +207,15 @@ const barred: Teller = ({ resource = '', server = '', atMs, shows }, run) => {
     failure.action === 'start'
       ? settingOf(run, ['property.start-failure-is-fatal'], 'true')
       : metaOf(run, resource, 'migration-threshold');
-  const text = `Pacemaker bans ${resource} from ${server} after its failure`;
+  // The scheduler repeats every ban that still holds.
+  const other = before(
+    run,
+    atMs + sameMs,
+    (each) => each.shows === shows && each.resource === resource && each.server !== server,
+  );
+  const also =
+    other !== undefined && other.atMs > atMs - sameMs ? ` (it is banned from ${other.server ?? ''} too)` : '';
+  const text = `Pacemaker bans ${resource} from ${server} after its failure${also}`;
   const waits = [{ fromMs: atMs, toMs: restartedMs(resource, atMs, run), because: text }];
   return [{ text, weight: 'trouble', setting, waits }];
 };

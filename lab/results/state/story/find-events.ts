@@ -30,7 +30,7 @@ export const nextMs = (...query: Parameters<typeof after>): number => after(...q
 export const lastMs = (...query: Parameters<typeof before>): number => before(...query)?.atMs ?? -Infinity;
 
 /** Matches the scenario's actions: an injected fault, or an operator command (`order`). */
-export const triggers: Pattern = { kind: ['fault-injected', 'order'] };
+export const faultOrCommand: Pattern = { kind: ['fault-injected', 'order'] };
 
 /** Returns when a fault or a command began. The `order` event marks the end of a command, and a `step` with the same text its start. */
 export const begunMsOf = (run: Run, { kind, atMs, text }: TimelineEvent): number =>
@@ -38,7 +38,7 @@ export const begunMsOf = (run: Run, { kind, atMs, text }: TimelineEvent): number
 
 /** Returns when the last fault or command before a moment began; 0 if there was none. */
 export function lastTriggerMs(run: Run, atMs: number): number {
-  const begun = run.events.flatMap((each) => (matches(each, triggers) ? begunMsOf(run, each) : []));
+  const begun = run.events.flatMap((each) => (matches(each, faultOrCommand) ? begunMsOf(run, each) : []));
   return Math.max(0, ...begun.filter((ms) => ms < atMs));
 }
 

@@ -47,5 +47,16 @@ function buildStory(record: RunRecord): RunWithStory {
         .slice(Math.max(0, n - 10), n)
         .some((earlier) => isSame(earlier, each) && each.atMs - earlier.atMs < 500),
   );
-  return { ...run, happenings };
+  return { ...run, happenings: happenings.reduce(withCommandMerged, []) };
+}
+
+/** Appends a line to a story. A command that runs on several machines at once gets a single line. */
+function withCommandMerged(story: Happening[], next: Happening): Happening[] {
+  const last = story.at(-1);
+  const [[one] = [], [other] = []] = [last?.quotes, next.quotes];
+  const isAtOnce = next.weight === 'trigger' && last !== undefined && next.atMs - last.atMs < 500;
+  if (isAtOnce && one && one.text === other?.text && last.text.endsWith(` on ${one.node}`))
+    last.text += ` and ${other.node}`;
+  else story.push(next);
+  return story;
 }

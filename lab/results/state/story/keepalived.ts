@@ -37,7 +37,8 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
     const text = `${node} accepts no advertisement of ${rival} and becomes a second master`;
     const quotes = quotesOf(run, undefined, [lastTriggerMs(run, atMs), atMs + 1000]);
     const waits = [{ fromMs: atMs, toMs: nextMs(run, atMs, { kind: 'address-removed' }), because: text }];
-    return [{ text, weight: 'serious', setting, quotes, waits }];
+    const hint = `check the network, the firewall, virtual_router_id, authentication and ${setting ?? 'advert_int'}`;
+    return [{ text, weight: 'serious', setting: hint, quotes, waits }];
   }
   const master = { text: `${node} becomes master`, weight: 'step', setting } as const;
   // Blame the service only if it refuses connections or its disk is not mounted. The clients may simply not reach the server.

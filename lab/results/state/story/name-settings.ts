@@ -39,7 +39,7 @@ export function settingOf(
   const name = names.find((each) => twin?.lines[each]) ?? names.find((each) => each in settings);
   if (name === undefined) return twin && defaultValue && `${names.at(-1) ?? ''}=${defaultValue} (default)`;
   const option = name.replace(/.*\./, '');
-  if (keepsFileValues(settings, name))
+  if (keepsFileValues(settings, name) || !(name in settings))
     return together(`${name} differs in your files`, linesWith({ settings, twin }, option));
   const [value, line] = [settings[name], twin?.lines[name]];
   const isSet = twin?.set?.some((each) => each.startsWith(`${name}=`)) === true;

@@ -155,8 +155,15 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
         ? last.governedBy
         : undefined,
   };
+  // The phase `outage` only says that the clients waited for a fault to end. Add why the cluster did not react.
+  const ignored = phases.flatMap(({ name, startMs: from, endMs: to }): Happening[] => {
+    if (name !== 'outage' || from === null || to === null || to - from < longMs || waits.length > 0)
+      return [];
+    const line = silentWait(run, gap, { startMs: from, endMs: to }, to - from);
+    return line.waits === undefined ? [] : [{ ...line, weight: 'step' }];
+  });
   const { story, unexplainedMs } = withLongWaits(
-    withPhaseEnds([...relevant, end], phases, run),
+    withPhaseEnds([...relevant, ...ignored, end], phases, run),
     gap,
     waits,
     phases,

@@ -200,7 +200,11 @@ const constraintPlaced: Teller = ({ node, atMs }, run) => {
     nextMs(run, fromMs, { kind: 'promoted' }),
   );
   const waits = toMs - fromMs > longMs ? [{ fromMs, toMs, because: text }] : [];
-  return [{ text, weight: 'step', setting: settingOf(run, ['drbd.fencing']), waits }];
+  const isStale = waits.length > 0 && nextMs(run, atMs, { kind: 'resync-finished' }) < fromMs - 1000;
+  const setting = isStale
+    ? 'no unfence-peer handler lifts this after the resync'
+    : settingOf(run, ['drbd.fencing']);
+  return [{ text, weight: 'step', setting, waits }];
 };
 
 /** The story lines for DRBD events, keyed by an event's `shows` or `kind`. */

@@ -7,6 +7,7 @@ import {
   clientsStillWrite,
   downAfter,
   hadService,
+  isServed,
   lastMs,
   matches,
   nextMs,
@@ -97,9 +98,10 @@ const action: Teller = (begun, run) => {
   // An agent's last line before a long wait says more than its report of success.
   const early = quotesOf(run, node, [atMs, endMs - 1000], { resource: subject });
   const quotes = isFailed || early.length === 0 || all.some(({ isTrouble }) => isTrouble) ? all : early;
-  const [first] = quotes.filter(
-    (each) => isOf(subject, each.program, each.text) && (isSlow || each.isTrouble),
-  );
+  // What an agent keeps repeating is what it waits for.
+  const [first] = quotes
+    .toSorted((a, b) => Number(b.times > 2) - Number(a.times > 2))
+    .filter((each) => isOf(subject, each.program, each.text) && (isSlow || each.isTrouble));
   const reason = first === undefined ? '' : ` (“${first.text}”)`;
   const start = { text: `${node} begins to ${action} ${subject}`, quotes, setting: placeOf(run, subject) };
   if (!isFailed) {
@@ -117,11 +119,20 @@ const action: Teller = (begun, run) => {
   // Pacemaker starts nothing until the server that cannot stop is fenced.
   const fencedMs = nextMs(run, endMs, { kind: 'fence-confirmed', subject: node });
   const isFenced = isStop && fencedMs < Infinity && fencedMs <= restartedMs(subject, atMs, run);
+  // If no server ever starts this resource again, the clients wait for the next takeover instead.
+  const againMs = restartedMs(subject, atMs, run, isStop ? undefined : action);
   const waits: Wait[] = [
     { fromMs: atMs, toMs: endMs, because, phase: isStop ? 'failed-stop' : 'failed-start' },
     isFenced
       ? { fromMs: endMs, toMs: fencedMs, because, phase: 'fence' }
-      : { fromMs: endMs, toMs: restartedMs(subject, atMs, run, isStop ? undefined : action), because },
+      : {
+          fromMs: endMs,
+          toMs:
+            againMs < Infinity || isServed(run, endMs)
+              ? againMs
+              : nextMs(run, endMs, { kind: 'takeover-begun' }),
+          because,
+        },
   ];
   const setting = together(
     end?.timedOut === true ? limitOf(run, subject, action, end.ms) : undefined,
@@ -140,7 +151,9 @@ const action: Teller = (begun, run) => {
 /** Reports when Pacemaker first notices a failed resource. The scheduler repeats the line with each decision. */
 const monitor: Teller = (event, run) => {
   const { resource = '', server = '', timedOut, ms = 0, atMs: decidedMs } = event;
-  if (before(run, decidedMs, { text: event.text }) !== undefined) return [];
+  // The number of a clone's instance can change between decisions.
+  const plain = ({ text }: TimelineEvent): string => text.replace(/:\d+ on /, ' on ');
+  if (before(run, decidedMs, (each) => each.shows === event.shows && plain(each) === plain(event))) return [];
   // The scheduler may run long after the monitor has failed.
   const result = before(run, decidedMs, { shows: ['monitor-result', 'monitor-failed'], resource, server });
   const isLate = result?.shows === 'monitor-result' && decidedMs - result.atMs > longMs;
@@ -195,6 +208,45 @@ function lateReaction(run: Run, fromMs: number, toMs: number): Happening {
   };
 }
 
+/** Reports that heartbeat takes a group over with other arguments than its peer has released it with. */
+const differentGroup: Teller = ({ node, subject, atMs, value = '' }, run) => {
+  const released = before(run, atMs, { kind: 'release-begun', subject });
+  const entries = value
+    .split(' ')
+    .filter((each) => each !== '' && released?.value?.split(' ').includes(each) === false);
+  const text = `haresources of ${node} has ${entries.join(' ')}, unlike that of ${released?.node ?? ''}`;
+  return entries.length > 0 && released?.node !== node ? [{ text, weight: 'step' }] : [];
+};
+
+/** Reports a resource that heartbeat leaves out of a takeover, although it did not run on that server. */
+const skipped: Teller = ({ node, subject, atMs, value }, run) => {
+  const end = after(run, atMs, hasFailed, { node, kind: ['takeover-complete', 'takeover-failed'] });
+  const server = serverAt(run, node, atMs);
+  if (value === undefined || end?.kind !== 'takeover-complete' || !server || isPrimary(server)) return [];
+  const toMs = nextMs(run, atMs, { kind: ['service-holder', 'connection-accepted'] });
+  if (toMs - end.atMs < longMs) return [];
+  const scriptsIn = (group = ''): string[] => group.match(/(?<!\S)[a-z][\w.-]*/gi) ?? [];
+  const own = scriptsIn(value);
+  const released = scriptsIn(before(run, atMs, { kind: 'release-begun', subject })?.value);
+  return [...new Set([...own, ...released])]
+    .filter((script) => nextMs(run, atMs, { kind: 'resource-starting', node, subject: script }) > end.atMs)
+    .map((script) => {
+      const why = own.includes(script)
+        ? 'whose status action says that it runs'
+        : 'which its haresources lacks';
+      const text = `heartbeat on ${node} does not start ${script}, ${why}`;
+      const isRefusing = lastMs(run, toMs, { kind: 'connection-refused', node }) > atMs;
+      const waits = isRefusing ? [{ fromMs: end.atMs, toMs, because: text }] : [];
+      return {
+        atMs: end.atMs,
+        text,
+        weight: isRefusing ? 'trouble' : 'detail',
+        setting: placeOf(run, script),
+        waits,
+      };
+    });
+};
+
 /** Reports only the first error of a file system, and its first mount with errors, because both replicas show the same errors. */
 const fileSystem: Teller = (event, run) => {
   const { node, resource = '', atMs, shows } = event;
@@ -221,6 +273,7 @@ export const ofResources: Record<string, Teller> = {
   'resource-starting': action,
   'resource-stopping': action,
   'monitor-failed': monitor,
+  'takeover-begun': (event, run) => [...differentGroup(event, run), ...skipped(event, run)],
   'takeover-failed': ({ node }) => [{ text: `${node} gives up its takeover`, weight: 'trouble' }],
   'standby-requested': ({ node, subject, atMs, kind }, run) => {
     const last = before(run, atMs, { kind: ['takeover-failed', kind], node });

@@ -77,7 +77,9 @@ const peerDead: Teller = ({ node, subject, atMs }, run) => {
   // Different timers apply to a peer that has not been seen since startup, so no timer is cited in that case.
   const begunMs = lastMs(run, atMs, { shows: 'manager-begun', node }, { kind: 'manager-started', node });
   const isNew =
-    serverAt(run, node, atMs)?.joining === 'alone' || serverAt(run, subject, begunMs)?.power === 'down';
+    serverAt(run, node, atMs)?.joining === 'alone' ||
+    serverAt(run, subject, begunMs)?.power === 'down' ||
+    (managerOf(run) === 'heartbeat' && lastMs(run, atMs, { kind: 'peer-active', node, subject }) < begunMs);
   const consensus =
     managerOf(run) === 'pacemaker' ? `then ${settingOf(run, ['consensus']) ?? 'consensus'}` : undefined;
   const setting = isNew ? undefined : together(settingsOf(run, ['deadtime', 'token']), consensus);
@@ -102,7 +104,11 @@ const managerBegun: Teller = ({ node, atMs, resource = '' }, run) => {
   if (hasBooted || toMs === Infinity || toMs - atMs < 2 * longMs || isServed(run, toMs)) return [];
   const text = `${resource} on ${node} has just started, and takes nothing over for ${((toMs - atMs) / 1000).toFixed(1)} s`;
   const waits = [{ fromMs: atMs, toMs, because: text, isRough: true }];
-  return [{ text, weight: 'trouble', setting: timerOfWait(run, atMs, toMs, node), waits }];
+  const setting =
+    nextMs(run, atMs, { shows: 'no-dc-found' }) < toMs
+      ? (settingOf(run, ['property.dc-deadtime'], '20s') ?? 'dc-deadtime')
+      : timerOfWait(run, atMs, toMs, node);
+  return [{ text, weight: 'trouble', setting, waits }];
 };
 
 /** Names the delays of the fence device that acted on a server, and `fence.actSeconds` if the device is set to be slow. */

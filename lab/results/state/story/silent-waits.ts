@@ -1,10 +1,11 @@
 import type { Stall } from '../../stall.ts';
-import { isActive, isInSync, serversThat } from '../cluster-state.ts';
+import { isActive, isInSync, isPrimary, serversThat } from '../cluster-state.ts';
 import { busyMs } from '../history.ts';
 import {
   before,
   clientsStillWrite,
   lastMs,
+  matches,
   nextMs,
   quotesOf,
   stateAt,
@@ -148,23 +149,43 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
   if (actions !== undefined)
     return { ...explained(`Pacemaker takes ${length} to ${actions}`), weight: 'step' };
 
-  const [server, other] = serversThat(stateAt(run, endMs - 1000), isActive);
+  const [server, other] = serversThat(
+    stateAt(run, endMs - 1000),
+    (each) => isActive(each) || (isPrimary(each) && each.addresses.length > 0),
+  );
   const isPartly = unexplainedMs < endMs - startMs;
   // The last steps of a takeover may reach into the beginning of the wait.
   const graceMs = unexplainedMs > 2 * longMs ? longMs : Number(isPartly) * 1000;
   const isIdle =
     server !== undefined &&
     other === undefined &&
-    nextMs(run, endMs - unexplainedMs + graceMs, work) > endMs - 1000;
+    nextMs(
+      run,
+      endMs - unexplainedMs + graceMs,
+      (each) => matches(each, work) && !each.kind.startsWith('link-'),
+    ) >
+      endMs - 1000;
   const clients = run.clients.filter(({ service }) => service === outage.service);
   const servesOthers = clientsStillWrite({ ...run, clients }, endMs - 1000);
-  const part = isPartly ? `about ${Math.round(unexplainedMs / 1000)} s of ` : '';
+  const part =
+    unexplainedMs < endMs - startMs - 1000 ? `about ${Math.round(unexplainedMs / 1000)} s of ` : '';
   const text = `nothing that lab saw explains ${part}the next ${length}${isIdle ? `, in which ${server} ${servesOthers ? `serves other clients than ${outage.client}` : 'keeps the service'}` : ''}`;
   const blindSpot = isIdle && !servesOthers ? blindSpotOf(run, outage, true) : undefined;
   const setting = timerOfWait(run, startMs, endMs) ?? blindSpot;
   const unknown = { ...line, text, setting, isUnnoticed: isIdle };
+  const state = stateAt(run, endMs - 1000);
+  const [primary] = serversThat(state, isPrimary);
+  const [holder, ...further] = serversThat(state, ({ addresses }) => addresses.length > 0);
+  const isApart = holder && further.length === 0 && !serversThat(state, isPrimary).includes(holder);
+  if (isApart && primary && nextMs(run, startMs + 1000, work) > endMs - 1000) {
+    const apart = explained(`${holder} has the service address, but ${primary} has the data`);
+    return { ...apart, setting: linesWith(run, /^colocation \S+ \d/), isUnnoticed: true };
+  }
   if (!isIdle) return unknown;
 
+  const removed = before(run, endMs - 1000, { kind: ['address-added', 'address-removed'] });
+  if (removed?.kind === 'address-removed' && holder === undefined)
+    return { ...explained(`no server has the service address ${removed.subject ?? ''}`), isUnnoticed: true };
   const noReaction = 'the cluster neither restarts nor moves the service';
   const [answers, fault] = [
     answersOf(run, server, outage.client, time),
@@ -173,15 +194,17 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
   if (answers !== undefined) {
     const during = outage.endMs - endMs > longMs ? `for ${length} ` : '';
     return {
-      ...explained(`${server} has the service but ${answers}, and ${during}${noReaction}`),
+      ...explained(
+        `${server} ${servesOthers ? `serves other clients, but for ${outage.client}` : 'has the service but'} ${answers}, and ${during}${noReaction}`,
+      ),
       // The wait may begin while the server is still starting the service.
       atMs: Math.max(
         startMs,
         lastMs(run, startMs + longMs, { kind: ['serving', 'first-reply'], node: server }),
       ),
-      setting: fault?.setting ?? blindSpotOf(run, outage, false),
+      setting: fault?.setting ?? (servesOthers ? undefined : blindSpotOf(run, outage, false)),
       isUnnoticed: true,
-      isRefusing: answers === refuses,
+      isRefusing: answers === refuses && !servesOthers,
     };
   }
   if (fault !== undefined)

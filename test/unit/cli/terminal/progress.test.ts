@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { stripVTControlCharacters } from 'node:util';
 import type { Durations } from '../../../../lab/util/durations.ts';
-import { isLively } from '../../../../lab/cli/output.ts';
+import { allowsAnimation } from '../../../../lab/cli/output.ts';
 import { drawProgress } from '../../../../lab/cli/terminal/progress.ts';
 import { collector } from '../run-lab.ts';
 
@@ -111,12 +111,12 @@ describe('colour and animation', () => {
   const terminal = Object.assign(collector().stream, { isTTY: true });
 
   it('are for a terminal that nobody asked to be plain', () => {
-    expect(isLively(terminal, {}, { colour: true })).to.equal(true);
-    expect(isLively(terminal, { NO_COLOR: '' }, { colour: true })).to.equal(true);
-    expect(isLively(terminal, { NO_COLOR: '1' }, { colour: true })).to.equal(false);
-    expect(isLively(terminal, { CI: 'true' }, { colour: true })).to.equal(false);
-    expect(isLively(terminal, { TERM: 'dumb' }, { colour: true })).to.equal(false);
-    expect(isLively(terminal, {}, { colour: false })).to.equal(false);
-    expect(isLively(collector().stream, {}, { colour: true })).to.equal(false);
+    expect(allowsAnimation(terminal, {}, { colour: true })).to.equal(true);
+    expect(allowsAnimation(terminal, { NO_COLOR: '' }, { colour: true })).to.equal(true);
+    expect(allowsAnimation(terminal, { NO_COLOR: '1' }, { colour: true })).to.equal(false);
+    expect(allowsAnimation(terminal, { CI: 'true' }, { colour: true })).to.equal(false);
+    expect(allowsAnimation(terminal, { TERM: 'dumb' }, { colour: true })).to.equal(false);
+    expect(allowsAnimation(terminal, {}, { colour: false })).to.equal(false);
+    expect(allowsAnimation(collector().stream, {}, { colour: true })).to.equal(false);
   });
 });

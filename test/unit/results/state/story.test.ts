@@ -260,10 +260,13 @@ describe('the cause of an outage', () => {
     const move = [event(10, 'nfs01', 'address-removed', 'vip'), event(11, 'nfs02', 'address-added', 'vip')];
     const earlier = [event(1, 'nfs02', 'address-added', 'vip'), event(2, 'nfs02', 'address-removed', 'vip')];
     const back = [...earlier, event(8, 'nfs01', 'peer-active', 'nfs02')];
-    expect(outage([...back, ...move]).causes).to.deep.equal(['the service moves back to nfs02']);
+    expect(outage([...back, ...move]).causes).to.deep.equal([
+      'the service moves back to nfs02',
+      'nfs02 has the service address, but nfs01 has the data',
+    ]);
     expect(
       outage([...back, { ...event(9, 'nfs01', 'order'), title: 'a move' }, ...move]).causes,
-    ).to.deep.equal([]);
+    ).to.deep.equal(['nfs02 has the service address, but nfs01 has the data']);
   });
 
   const serving = event(1, 'nfs01', 'service-holder');

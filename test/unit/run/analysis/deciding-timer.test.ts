@@ -50,8 +50,8 @@ describe('the timer that ended the wait of a client', () => {
     ['syn 10, reset 10.01, syn 13', 'a fixed pause of 3 s'],
     ['syn 8, syn 9, syn 15', 'the back-off of TCP for a new connection'],
     ['again 6.6, syn 60', 'timeo=600 and retrans'],
-    ['reset 60.08, syn 60.081', 'timeo=600: the lost server had the request'],
-    ['ask 60, reset 60.001, syn 60.002', 'timeo=600: the lost server had the request'],
+    ['reset 60.08, syn 60.081', 'timeo=600: the request arrived, but got no answer'],
+    ['ask 60, reset 60.001, syn 60.002', 'timeo=600: the request arrived, but got no answer'],
   ] as const)
     it(`is "${expected}" after ${segments}`, () => {
       expect(timer(segments)).to.include(expected);

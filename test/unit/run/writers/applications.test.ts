@@ -200,7 +200,7 @@ describe('an application on the clients', function () {
     writeFileSync(join(root, 'large'), Buffer.alloc(17 * 2 ** 20));
     for (const [files, message] of [
       ['gone', /cannot read .*gone.*ENOENT/],
-      ['large', /more than 200 files or 16 MiB/],
+      ['large', /more than 200 files and folders or 16 MiB/],
       ['loop', /ELOOP|more than 200/],
     ] as const)
       expect((await failureOf(readClientFiles({ 'client.files': files }, root))).message).to.match(message);

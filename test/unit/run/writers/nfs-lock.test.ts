@@ -15,7 +15,7 @@ describe('a lock', () => {
       holder: 'sv01',
       contender: 'sv02',
       outcome: 'kept',
-      reason: 'sv02 was refused 3 times, last at 60.0 s, and got it once sv01 had given it back',
+      reason: 'sv02 was refused 3 times, last at 60.0 s, and got it once sv01 had released it',
       takenMs: 1000,
       lostMs: null,
       releasedMs: 60_500,

@@ -9,13 +9,21 @@ import { setAgent } from '../parts/pacemaker/pacemaker-cib.ts';
 import type { Input } from './input.ts';
 import { setPairs } from './pacemaker/pairs.ts';
 
-/** Adds the service address and the export from lab.yaml to the cluster, if the user's files define none. */
-export function withGiven(cluster: OwnCluster, options: TwinOptions, standIn: Input['standIn']): OwnCluster {
+/** Adds the service address and the export from lab.yaml to a cluster with storage, if the user's files define none. */
+export function withAddressAndExport(
+  cluster: OwnCluster,
+  options: TwinOptions,
+  standIn: Input['standIn'],
+): OwnCluster {
   const completed = (configuration: Configuration): Configuration => {
     const own = structuredClone(configuration);
     const [data] = resourcesOf(own, 'filesystem', 'lun');
     if (data === undefined) return configuration;
-    if (options.address !== undefined && resourcesOf(own, 'address').length === 0) {
+    if (
+      options.address !== undefined &&
+      (own.cib ?? own.haresources) &&
+      resourcesOf(own, 'address').length === 0
+    ) {
       standIn(
         data.at,
         `The files have no service address. The twin adds ${options.address} from lab.yaml, and starts it last.`,
@@ -32,7 +40,7 @@ export function withGiven(cluster: OwnCluster, options: TwinOptions, standIn: In
       own.sources.push(source);
       own.exports = readExports(source).map((each) => ({ ...each, at: data.at }));
     }
-    // Results about resources are cached for each configuration object, so a new object is needed.
+    // `movingWith` caches its results for each configuration object. Return a new object, so that later calls see the added address.
     return { ...own };
   };
   if (options.address === undefined && options.export === undefined) return cluster;
