@@ -5,10 +5,7 @@ const tailBytes = 200_000;
 
 /** Returns the current size of a console log; 0 if the file does not exist. */
 export async function consoleBytes(file: string): Promise<number> {
-  return await stat(file).then(
-    ({ size }) => size,
-    () => 0,
-  );
+  return (await stat(file).catch(() => undefined))?.size ?? 0;
 }
 
 /**

@@ -34,7 +34,6 @@ export async function connectQmp(path: string, owner: string, timeoutMs = 10_000
   const socket = await open(path, owner, timeoutMs);
   const closed = (): Error => new InfrastructureError(`${owner}: QEMU closed its monitor`);
   const pending = new Map<number, { resolve: (value: unknown) => void; reject: (error: Error) => void }>();
-  const awaited = new Set<{ event: string; resolve: () => void; reject: (error: Error) => void }>();
   const events = new EventEmitter();
   let nextId = 1;
   const greeting = once(events, 'greeting');
@@ -50,14 +49,13 @@ export async function connectQmp(path: string, owner: string, timeoutMs = 10_000
       } else if ('return' in message && typeof message.id === 'number') {
         pending.get(message.id)?.resolve(message.return);
       } else if ('event' in message) {
-        for (const each of awaited) if (each.event === message.event) each.resolve();
         events.emit(`event ${String(message.event)}`, message.data);
       }
     }, 1 << 20),
   );
   const ended = new Promise<void>((resolve) => {
     socket.on('close', () => {
-      for (const { reject } of [...pending.values(), ...awaited]) reject(closed());
+      for (const { reject } of pending.values()) reject(closed());
       resolve();
     });
   });
@@ -76,17 +74,8 @@ export async function connectQmp(path: string, owner: string, timeoutMs = 10_000
   };
   const event: Qmp['event'] = async (name, eventTimeoutMs = 10_000) => {
     if (socket.destroyed) throw closed();
-    let forget: () => void = () => undefined;
-    try {
-      const came = new Promise<void>((resolve, reject) => {
-        const entry = { event: name, resolve, reject };
-        awaited.add(entry);
-        forget = () => awaited.delete(entry);
-      });
-      await hostWork(within(`${owner}: ${name} of QEMU`, eventTimeoutMs, came, hostClock));
-    } finally {
-      forget();
-    }
+    const came = Promise.race([once(events, `event ${name}`), ended.then(() => Promise.reject(closed()))]);
+    await hostWork(within(`${owner}: ${name} of QEMU`, eventTimeoutMs, came, hostClock));
   };
   try {
     const closedEarly = ended.then(() => {

@@ -60,18 +60,16 @@ export class RemoteMachine implements Machine {
       let channel: CommandChannel | undefined;
       let over = false;
       let endInput = (): void => undefined;
-      const settle = (act: () => void): void => {
+      const cleanUp = (): void => {
         over = true;
         cancel();
         endInput();
         signal?.removeEventListener('abort', interrupt);
-        act();
       };
       const giveUp = (error: Error): void => {
-        settle(() => {
-          channel?.close();
-          reject(error);
-        });
+        cleanUp();
+        channel?.close();
+        reject(error);
       };
       const interrupt = (): void => {
         giveUp(new InterruptedError());
@@ -106,16 +104,15 @@ export class RemoteMachine implements Machine {
           status = code;
         });
         opened.on('close', () => {
-          settle(() => {
-            if (status === undefined)
-              reject(new InfrastructureError(`${this.name}: the connection was lost during ${quoted}`));
-            else
-              resolve({
-                stdout: Buffer.concat(stdout).toString(),
-                stderr: Buffer.concat(stderr).toString(),
-                status,
-              });
-          });
+          cleanUp();
+          if (status === undefined)
+            reject(new InfrastructureError(`${this.name}: the connection was lost during ${quoted}`));
+          else
+            resolve({
+              stdout: Buffer.concat(stdout).toString(),
+              stderr: Buffer.concat(stderr).toString(),
+              status,
+            });
         });
         if (typeof input === 'string' || Buffer.isBuffer(input)) opened.end(input);
         else endInput = feed(input, opened, giveUp);

@@ -1,4 +1,4 @@
-import { NotRecoveredError, messageOf } from '../util/errors.ts';
+import { NotRecoveredError, messageOf, ignoring } from '../util/errors.ts';
 import type { Lab } from '../provider.ts';
 import { lacksReplicas } from '../results/twin-facts.ts';
 import { problemsOf } from '../results/health.ts';
@@ -53,9 +53,7 @@ export async function gatherFinalState(
     eventsSuggestDone: isRedundant,
   };
   if (replicas !== null || lacksReplicas(stack.twin?.(settings)))
-    await waitForCluster(awaited, waiting).catch((error: unknown) => {
-      if (!(error instanceof NotRecoveredError)) throw error;
-    });
+    await waitForCluster(awaited, waiting).catch(ignoring(NotRecoveredError));
   if (firstProblems.length > 0 && health.every(({ ok }) => ok))
     journal.note({
       source: 'lab',

@@ -144,10 +144,7 @@ export async function withLock<T>(directory: string, purpose: string, work: () =
 
 /** Returns the error for a folder that cannot be accessed. It names the owner, because the usual cause is a lab started with sudo. */
 async function inaccessible(home: string, error: unknown): Promise<HostError> {
-  const owner = await stat(home).then(
-    ({ uid }) => uid,
-    () => process.geteuid?.(),
-  );
+  const owner = (await stat(home).catch(() => undefined))?.uid ?? process.geteuid?.();
   const other = owner === process.geteuid?.() ? '' : `; it belongs to user ${owner}`;
   return new HostError(
     `cannot use ${home}: ${messageOf(error)}${other}`,

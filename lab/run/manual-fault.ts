@@ -1,5 +1,5 @@
 import { whyUnsupported } from '../stack/provider-support.ts';
-import { HostError, TimeoutError } from '../util/errors.ts';
+import { HostError, TimeoutError, ignoring } from '../util/errors.ts';
 import type { Fault, FaultContext } from '../fault.ts';
 import type { Progress } from '../util/progress.ts';
 import type { Lab, Provider } from '../provider.ts';
@@ -7,7 +7,7 @@ import { pause, waitFor } from '../util/wait.ts';
 
 export interface ManualFaultOptions {
   /** Heals the fault after this time; without it, the fault stays. */
-  holdMs?: number;
+  holdMs?: number | undefined;
   progress: Progress;
   signal: AbortSignal;
 }
@@ -70,9 +70,7 @@ async function untilHeard({ network }: Lab, node: string, signal: AbortSignal): 
         ? { done: false, state: 'none yet' }
         : { done: true, value: undefined },
     { timeoutMs: 10_000, signal },
-  ).catch((error: unknown) => {
-    if (!(error instanceof TimeoutError)) throw error;
-  });
+  ).catch(ignoring(TimeoutError));
 }
 
 /** @throws HostError if the provider does not support what the fault needs */

@@ -40,9 +40,7 @@ export function stageLog(journal: Journal, progress: Progress, signal: AbortSign
   return {
     note,
     running: () => running,
-    warn: (text) => {
-      progress.note(text);
-    },
+    warn: progress.note,
     step: async (text, work, shows) => {
       if (signal.aborted) throw new InterruptedError();
       note(text, 'step', undefined, undefined, shows && { shows });

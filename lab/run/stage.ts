@@ -57,9 +57,7 @@ export function openStage(parts: StageParts): OpenStage {
   const waiting: Waiting = {
     watch: watchCluster(journal, servers, stack.waits?.(settings)),
     signal,
-    tell: (text) => {
-      progress.note(text);
-    },
+    tell: progress.note,
     isOnlyRunningStep: () => log.running() <= 1,
   };
   const { watch } = waiting;

@@ -131,6 +131,6 @@ async function forAll(
     else if (labClock.nowMs() - writtenMs >= blockedMs) whileBlocked?.(awaited, found);
     await pause(100, signal);
   };
-  const ended = await waitFor(awaited, () => Promise.resolve(look()), { timeoutMs, signal, between });
+  const ended = await waitFor(awaited, look, { timeoutMs, signal, between });
   if (ended !== undefined) throw new InfrastructureError(`the writer on ${ended.client} ended unexpectedly`);
 }

@@ -11,20 +11,14 @@ export async function together<T>(
   const controller = new AbortController();
   const combinedSignal =
     signal === undefined ? controller.signal : AbortSignal.any([controller.signal, signal]);
-  const failures: unknown[] = [];
-  const results = await Promise.allSettled(
-    tasks.map(async (work) => {
-      try {
-        return await work(combinedSignal);
-      } catch (error) {
-        failures.push(error);
-        controller.abort();
-        throw error;
-      }
-    }),
-  );
-  if (failures.length > 0) throw failures[0];
-  return results.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
+  const running = tasks.map(async (work) => await work(combinedSignal));
+  try {
+    return await Promise.all(running);
+  } catch (error) {
+    controller.abort();
+    await Promise.allSettled(running);
+    throw error;
+  }
 }
 
 /**

@@ -114,6 +114,14 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
+/** Returns a handler for `catch` that turns errors of one class into null, and rethrows all others. */
+export function ignoring(Expected: new (...args: never[]) => Error): (error: unknown) => null {
+  return (error) => {
+    if (error instanceof Expected) return null;
+    throw error;
+  };
+}
+
 /** Returns a HostError whose message is `failure`, followed by the message of its cause. */
 export function hostFailure(failure: string, cause: unknown, hint?: string): HostError {
   return new HostError(`${failure}: ${messageOf(cause)}`, hint, cause);

@@ -6,7 +6,7 @@ export interface Progress {
   /** Runs the work as a step that is shown with its duration. Steps nest. */
   step<T>(title: string, work: (progress: Progress) => Promise<T>, id?: StepId): Promise<T>;
   /** Prints one line inside the current step. */
-  note(text: string): void;
+  note: (text: string) => void;
 }
 
 export const silent: Progress = {

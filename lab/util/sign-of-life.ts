@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { open, rm } from 'node:fs/promises';
 import { createConnection, createServer } from 'node:net';
 import { basename, dirname } from 'node:path';
@@ -15,15 +16,9 @@ export interface SignOfLife {
 export async function showLife(path: string): Promise<SignOfLife | undefined> {
   const server = createServer((connection) => connection.destroy());
   try {
-    await withAddress(
-      path,
-      (short) =>
-        new Promise<void>((resolve, reject) => {
-          server.once('error', reject);
-          // Other users may connect too; they learn only that this process lives.
-          server.listen({ path: short, writableAll: process.platform !== 'win32' }, resolve);
-        }),
-    );
+    // Other users may connect too; they learn only that this process lives.
+    const writableAll = process.platform !== 'win32';
+    await withAddress(path, (short) => once(server.listen({ path: short, writableAll }), 'listening'));
   } catch {
     return undefined;
   }
@@ -39,25 +34,16 @@ export async function showLife(path: string): Promise<SignOfLife | undefined> {
 
 /** Checks whether the process that created the socket is alive. The result is valid only on the same host, and in the same boot. */
 export async function seeLife(path: string): Promise<'alive' | 'ended' | 'unknown'> {
+  const nobodyListens = process.platform === 'win32' ? 'ENOENT' : 'ECONNREFUSED';
   try {
-    return await withAddress(
-      path,
-      (short) =>
-        new Promise((resolve) => {
-          const connection = createConnection({ path: short, signal: AbortSignal.timeout(5000) });
-          connection.once('connect', () => {
-            connection.destroy();
-            resolve('alive');
-          });
-          connection.once('error', (error: NodeJS.ErrnoException) => {
-            resolve(
-              error.code === (process.platform === 'win32' ? 'ENOENT' : 'ECONNREFUSED') ? 'ended' : 'unknown',
-            );
-          });
-        }),
-    );
-  } catch {
-    return 'unknown';
+    await withAddress(path, async (short) => {
+      const connection = createConnection({ path: short, signal: AbortSignal.timeout(5000) });
+      await once(connection, 'connect');
+      connection.destroy();
+    });
+    return 'alive';
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === nobodyListens ? 'ended' : 'unknown';
   }
 }
 

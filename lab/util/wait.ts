@@ -24,7 +24,7 @@ export interface WaitOptions {
  */
 export async function waitFor<T>(
   awaited: string,
-  check: () => Promise<Seen<T>>,
+  check: () => Seen<T> | Promise<Seen<T>>,
   options: WaitOptions,
 ): Promise<T> {
   const waiting = pollUntilDone(awaited, check, options);
@@ -33,7 +33,7 @@ export async function waitFor<T>(
 
 async function pollUntilDone<T>(
   awaited: string,
-  check: () => Promise<Seen<T>>,
+  check: () => Seen<T> | Promise<Seen<T>>,
   { timeoutMs, everyMs = 250, between, signal, clock = labClock }: WaitOptions,
 ): Promise<T> {
   const deadline = clock.nowMs() + timeoutMs;
@@ -64,7 +64,7 @@ const maxBackoffMs = 2000;
 const lastCheckMs = 100;
 
 async function checkOnce<T>(
-  check: () => Promise<Seen<T>>,
+  check: () => Seen<T> | Promise<Seen<T>>,
   boundMs: number,
   signal: AbortSignal | undefined,
   clock: LabClock,

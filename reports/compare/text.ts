@@ -119,8 +119,6 @@ function differenceLines(differences: readonly Difference[], width: number): str
   return differences.flatMap((each) => hanging('  ', differenceText(each), width));
 }
 
-/** Shown if the digests of the versions differ, and the records that list them are gone. */
-
 function differenceText({ name, a, b }: Difference): string {
   const value = (each: Difference['a']): string => (each === null ? 'none' : String(each));
   return `${name}: ${value(a)} -> ${value(b)}`;

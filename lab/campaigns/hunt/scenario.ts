@@ -21,6 +21,7 @@ import {
   TimeoutError,
   UsageError,
   messageOf,
+  ignoring,
 } from '../../util/errors.ts';
 import { faultsWindow, servedWhenOwed, stallWhenOwed, stepsTaken } from './checks.ts';
 import { slowStart } from './slow-start.ts';
@@ -201,11 +202,11 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
     await stage
       .clientsWrite()
       .catch(async (error: unknown) => {
-        ignoreNotRecovered(error);
+        if (!(error instanceof NotRecoveredError)) throw error;
         // The clients may be blocked only because a `move` step banned the service from the healthy server. Lift the ban and wait again.
         if (await removeBans()) await stage.clientsWrite();
       })
-      .catch(ignoreNotRecovered);
+      .catch(ignoring(NotRecoveredError));
   });
   await stage.window({ name: 'repair', title: 'everything is repaired', ...outage }, async () => {
     await heal(stage.topology.nodes.flatMap(({ name, role }) => (role === 'helper' ? name : [])));
@@ -262,8 +263,4 @@ function rethrowAsClusterFailure(error: unknown): never {
   throw error instanceof TimeoutError || error instanceof CommandError
     ? new NotRecoveredError(error.message)
     : error;
-}
-
-function ignoreNotRecovered(error: unknown): void {
-  if (!(error instanceof NotRecoveredError)) throw error;
 }

@@ -31,10 +31,10 @@ export interface Matrix {
 /** Options from the command line. They override nightly.yaml. */
 export interface NightChoice {
   /** Stacks, or variants from the file, e.g. `heartbeat-sarge+slow`. */
-  stacks?: readonly string[];
-  scenarios?: readonly string[];
+  stacks?: readonly string[] | undefined;
+  scenarios?: readonly string[] | undefined;
   set?: Readonly<Record<string, string>>;
-  repeats?: number;
+  repeats?: number | undefined;
 }
 
 export interface KnownParts {

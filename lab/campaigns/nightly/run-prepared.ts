@@ -172,9 +172,7 @@ async function timed(
 /** Wraps `progress` so that `begins` is called with the id of each step that starts. */
 function listening(progress: Progress, begins: (id: StepId | undefined) => void): Progress {
   return {
-    note: (text) => {
-      progress.note(text);
-    },
+    note: progress.note,
     step: (title, work, id) => {
       begins(id);
       return progress.step(title, (inner) => work(listening(inner, begins)), id);

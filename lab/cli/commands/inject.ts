@@ -45,11 +45,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const ttlMs = Math.max(minimumTtlMs, 2 * (holdMs ?? 0));
       const fault = wanted.make(optionsOf(name, words), { node, targets, topology }, { ttlMs });
       const proof = await withProgress(context, options, (progress) =>
-        inject(spec, fault, node, {
-          progress,
-          signal: context.signal,
-          ...(holdMs !== undefined && { holdMs }),
-        }),
+        inject(spec, fault, node, { progress, signal: context.signal, holdMs }),
       );
       const stands = holdMs === undefined;
       const endsAfterSeconds = stands && fault.ttlMs !== undefined ? fault.ttlMs / 1000 : null;

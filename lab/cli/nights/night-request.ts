@@ -37,16 +37,13 @@ export async function nightRequest(
   const { config, lineOf } = read;
   const budget = options.budget ?? config.budget;
   const budgetAt = options.budget === undefined ? `${lineOf(['budget'])}: budget` : '--budget';
-  const stacks = listOf(options.stacks, '--stacks');
-  const scenarios = listOf(options.scenarios, '--scenarios');
-  const set = { ...assignments(options.set ?? []), ...applicationsOf(options) };
   return {
     read,
     choice: {
-      ...(stacks === undefined ? {} : { stacks }),
-      ...(scenarios === undefined ? {} : { scenarios }),
-      ...(Object.keys(set).length === 0 ? {} : { set }),
-      ...(options.repeat === undefined ? {} : { repeats: repeatOf(options.repeat) }),
+      stacks: listOf(options.stacks, '--stacks'),
+      scenarios: listOf(options.scenarios, '--scenarios'),
+      set: { ...assignments(options.set ?? []), ...applicationsOf(options) },
+      repeats: options.repeat === undefined ? undefined : repeatOf(options.repeat),
     },
     out: resolve(context.cwd, options.out ?? config.out ?? defaultOut),
     seed: seedOf(options.seed, 1) ?? config.seed,
@@ -134,8 +131,8 @@ export async function withOwnParts(
   };
 
   const chosen = {
-    ...(choice.stacks === undefined ? {} : { stacks: await inOrder(choice.stacks, stackName) }),
-    ...(choice.scenarios === undefined ? {} : { scenarios: await inOrder(choice.scenarios, scenarioName) }),
+    stacks: choice.stacks && (await inOrder(choice.stacks, stackName)),
+    scenarios: choice.scenarios && (await inOrder(choice.scenarios, scenarioName)),
   };
   const inFile = (names: readonly string[]): Promise<string[]> =>
     inOrder(names, (each) => scenarioName(each, file));

@@ -97,8 +97,7 @@ function isAlive({ pid, startedAt }: ProcessIdentity): boolean {
 async function waitForTheEnd(fabric: ProcessIdentity): Promise<void> {
   await waitFor(
     `the end of fabric ${fabric.pid}`,
-    () =>
-      Promise.resolve(isAlive(fabric) ? { done: false, state: 'it runs' } : { done: true, value: undefined }),
+    () => (isAlive(fabric) ? { done: false, state: 'it runs' } : { done: true, value: undefined }),
     { timeoutMs: stopTimeoutMs, everyMs: pollEveryMs, clock: hostClock },
   );
 }

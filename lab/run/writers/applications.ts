@@ -4,9 +4,9 @@ import type { Lab } from '../../provider.ts';
 import { callInWords, type Application } from '../../results/applications.ts';
 import type { Settings, Stack } from '../../stack.ts';
 import { applicationDefaults, writesToMount } from '../../stack/application-settings.ts';
-import { InfrastructureError, TimeoutError } from '../../util/errors.ts';
+import { InfrastructureError, TimeoutError, ignoring } from '../../util/errors.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
-import { pause, waitFor } from '../../util/wait.ts';
+import { pause, waitFor, type Seen } from '../../util/wait.ts';
 import { folder, startCaller, type Caller, type Wanted } from './caller.ts';
 import { readClientFiles } from './client-files.ts';
 
@@ -143,11 +143,8 @@ async function within(
   holds: () => boolean,
   everyMs = 100,
 ): Promise<void> {
-  const poll = () =>
-    Promise.resolve(holds() ? { done: true as const, value: 0 } : { done: false as const, state: '' });
-  await waitFor('', poll, { timeoutMs, signal, everyMs }).catch((error: unknown) => {
-    if (!(error instanceof TimeoutError)) throw error;
-  });
+  const poll = (): Seen<true> => (holds() ? { done: true, value: true } : { done: false, state: '' });
+  await waitFor('', poll, { timeoutMs, signal, everyMs }).catch(ignoring(TimeoutError));
 }
 
 const fileKib = 4;

@@ -1,7 +1,7 @@
 import type { Machine, RunningCommand } from '../../machines/machine.ts';
 import { perlCommand } from '../../util/guest-program.ts';
 import { labClock } from '../../util/lab-clock.ts';
-import { waitFor } from '../../util/wait.ts';
+import { waitFor, type Seen } from '../../util/wait.ts';
 import { clientProgram } from './client-program.ts';
 import type { LockTry } from './nfs-lock.ts';
 
@@ -141,14 +141,9 @@ async function untilSeen<T>(
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<T> {
-  return await waitFor(
-    awaited,
-    () => {
-      const value = poll();
-      return Promise.resolve(
-        value === undefined ? { done: false, state: 'no answer' } : { done: true, value },
-      );
-    },
-    { timeoutMs, everyMs: 50, signal },
-  );
+  const look = (): Seen<T> => {
+    const value = poll();
+    return value === undefined ? { done: false, state: 'no answer' } : { done: true, value };
+  };
+  return await waitFor(awaited, look, { timeoutMs, everyMs: 50, signal });
 }

@@ -1,5 +1,5 @@
 import { hexToken } from '../../util/lab-token.ts';
-import { TimeoutError } from '../../util/errors.ts';
+import { TimeoutError, ignoring } from '../../util/errors.ts';
 import {
   judgeLock,
   noNfsLock,
@@ -38,7 +38,7 @@ export const startLockWatch: StartLockWatch = async (lab, workload, { zeroMs, si
     await holder.stop(stopWithinMs);
     throw error;
   };
-  const taken = await orNull(holder.taken(takenWithinMs, signal)).catch(stopHolder);
+  const taken = await holder.taken(takenWithinMs, signal).catch(ignoring(TimeoutError)).catch(stopHolder);
   facts.takenMs = taken?.error === null ? taken.atMs : null;
   facts.refusal = taken?.error ?? null;
   let contender =
@@ -53,12 +53,12 @@ export const startLockWatch: StartLockWatch = async (lab, workload, { zeroMs, si
         triesBeforeReboot = contender.tries;
         contender = await startLockContender(second, path, zeroMs);
       }
-      facts.lastTry = await orNull(contender.tryNow(timeoutMs, inner));
+      facts.lastTry = await contender.tryNow(timeoutMs, inner).catch(ignoring(TimeoutError));
       triesWhileHeld = contender.tries.length;
       if (facts.lastTry?.result !== 'refused') return;
-      facts.released = await orNull(holder.release(timeoutMs, inner));
+      facts.released = await holder.release(timeoutMs, inner).catch(ignoring(TimeoutError));
       if (facts.released?.error === null)
-        facts.tryAfterRelease = await orNull(contender.tryNow(timeoutMs, inner));
+        facts.tryAfterRelease = await contender.tryNow(timeoutMs, inner).catch(ignoring(TimeoutError));
     },
     stop: () => (stopped ??= end()),
   };
@@ -80,13 +80,3 @@ const nothingSeen = {
   released: null,
   tryAfterRelease: null,
 } as const;
-
-/** Returns null if no answer comes in time. */
-async function orNull<T>(answer: Promise<T>): Promise<T | null> {
-  try {
-    return await answer;
-  } catch (error) {
-    if (error instanceof TimeoutError) return null;
-    throw error;
-  }
-}
