@@ -36,11 +36,13 @@ export const measurementSound: Check = {
   judge(record) {
     if (record.clients.length === 0) return { verdict: 'unknown', message: 'no client wrote anything' };
     const disturbedMs = firstDisturbance(record);
+    // Writes that were due before the writers had finished starting up are not judged. Older records lack this event.
+    const started = record.events.find(({ source, kind }) => source === 'lab' && kind === 'schedule-kept');
     return worstFirst([
       judgeHost(record),
       ...judgeLoad(record, disturbedMs),
       judgeClocks(record),
-      ...record.clients.map((client) => judgeSchedule(client, scheduleKept(record), disturbedMs)),
+      ...record.clients.map((client) => judgeSchedule(client, started?.atMs ?? 0, disturbedMs)),
     ]);
   },
 };
@@ -135,11 +137,6 @@ function judgeClocks({ clocks, clients }: RunRecord): Judgement {
         message: `the clock of ${worst.node} is only known to ±${worst.uncertaintyMs.toFixed(1)} ms (limit: ${clockLimitMs} ms)`,
       }
     : { verdict: 'pass', message: `all clocks are known to ±${worst.uncertaintyMs.toFixed(1)} ms or better` };
-}
-
-/** Returns when the writers had finished starting up; writes that were due earlier are not judged. Returns 0 for older records. */
-function scheduleKept({ events }: RunRecord): number {
-  return events.find((event) => event.source === 'lab' && event.kind === 'schedule-kept')?.atMs ?? 0;
 }
 
 function judgeSchedule({ name, samples }: ClientResult, fromMs: number, toMs: number): Judgement {

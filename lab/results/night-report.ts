@@ -1,19 +1,21 @@
-import type { CellJudgement, Judgement } from './judgement.ts';
+import { z } from 'zod';
+import { CellJudgement, type Judgement } from './judgement.ts';
 import type { Night } from './night.ts';
 import type { RunSummary } from './run-summary.ts';
 import type { SetAside } from './store.ts';
 
 /** The result of one cell in one night. */
-export interface NightPoint {
-  night: string;
-  startedAt: string;
+export const NightPoint = z.object({
+  night: z.string(),
+  startedAt: z.string(),
   /** The median stall of the measured runs; null if no run has a stall. */
-  medianSeconds: number | null;
-  measuredRuns: number;
+  medianSeconds: z.number().nullable(),
+  measuredRuns: z.int(),
   /** The worst verdict of the cell's runs; `not-run` if there were none. */
-  verdict: 'pass' | 'fail' | 'unknown' | 'not-run';
-  judged: CellJudgement['verdict'] | null;
-}
+  verdict: z.enum(['pass', 'fail', 'unknown', 'not-run']),
+  judged: CellJudgement.shape.verdict.nullable(),
+});
+export type NightPoint = z.infer<typeof NightPoint>;
 
 /** The data for all reports of a night. It is computed from the results folder alone. */
 export interface NightReport {

@@ -44,14 +44,11 @@ export function joinShards(given: readonly Night[]): Night {
   const of = first?.shard?.of;
   if (first === undefined || of === undefined) throw new UsageError('there is no shard to join');
   for (const shard of shards) ensureFits(first, shard);
-  const byIndex = new Map<number, Night>();
-  for (const shard of shards) {
-    const index = shard.shard?.index ?? 0;
-    if (byIndex.has(index))
-      throw new UsageError(`shard ${index} of ${of} of ${wholeNightId(first)} is there twice`);
-    byIndex.set(index, shard);
-  }
-  const missing = Array.from({ length: of }, (_, i) => i + 1).filter((index) => !byIndex.has(index));
+  const indexes = shards.map(({ shard }) => shard?.index ?? 0);
+  const twice = indexes.find((index, i) => index === indexes[i + 1]);
+  if (twice !== undefined)
+    throw new UsageError(`shard ${twice} of ${of} of ${wholeNightId(first)} is there twice`);
+  const missing = Array.from({ length: of }, (_, i) => i + 1).filter((index) => !indexes.includes(index));
   const cells = shards.flatMap((shard) => shard.cells).sort((a, b) => (a.key < b.key ? -1 : 1));
   for (const [i, { key }] of cells.entries())
     if (cells[i + 1]?.key === key)

@@ -1,18 +1,31 @@
 import { z } from 'zod';
 
-const Version1 = z.looseObject({
-  schema: z.literal(1),
-  windows: z.array(z.looseObject({})),
-});
-const Version3 = z.looseObject({ schema: z.literal(3), load: z.looseObject({}).nullable() });
-const Version7 = z.looseObject({
-  schema: z.literal(7),
-  settings: z.looseObject({}),
-  locks: z.looseObject({ outcome: z.string() }).nullable(),
-});
+const OlderRecord = z.looseObject({ schema: z.int().min(1).max(11) });
 
 /** Before version 8, each NFS write resent its whole page of 32 records, which could hide the loss of up to 31. */
 const hiddenByCache = 31;
+
+const anyObject = z.looseObject({});
+
+/** For each version that needs new fields: what it reads from a record of the version before, and the fields that it sets. */
+const changes: Readonly<Record<number, z.ZodType<object>>> = {
+  2: z.object({ windows: z.array(anyObject) }).transform(({ windows }) => ({
+    windows: windows.map((window) => ({ ...window, prediction: null })),
+    blow: null,
+    load: null,
+  })),
+  3: anyObject.transform(() => ({ locks: null })),
+  4: z
+    .object({ load: anyObject.nullable() })
+    .transform(({ load }) => ({ load: load && { ...load, others: null } })),
+  6: anyObject.transform(() => ({ lab: null })),
+  8: z
+    .object({ settings: anyObject, locks: z.object({ outcome: z.string() }).nullable() })
+    .transform(({ locks, settings }) => {
+      const isNfs = locks === null ? 'nfs.mountOptions' in settings : locks.outcome !== 'none';
+      return isNfs ? { unseenLoss: hiddenByCache } : {};
+    }),
+};
 
 /**
  * Converts the JSON of an older record to the current schema. Fields that the older schema lacked are null or absent, which means "not
@@ -32,44 +45,9 @@ const hiddenByCache = 31;
  * 11 to 12: `applications` and `twin.noDisk` are optional.
  */
 export function withNewerFields(json: unknown): unknown {
-  const migrations = [
-    migration(2, Version1, ({ windows }) => ({
-      windows: windows.map((window) => ({ ...window, prediction: null })),
-      blow: null,
-      load: null,
-    })),
-    bumpVersion(3, { locks: null }),
-    migration(4, Version3, ({ load }) => ({ load: load && { ...load, others: null } })),
-    bumpVersion(5),
-    bumpVersion(6, { lab: null }),
-    bumpVersion(7),
-    migration(8, Version7, ({ locks, settings }) => {
-      const isNfs = locks === null ? 'nfs.mountOptions' in settings : locks.outcome !== 'none';
-      return isNfs ? { unseenLoss: hiddenByCache } : {};
-    }),
-    bumpVersion(9),
-    bumpVersion(10),
-    bumpVersion(11),
-    bumpVersion(12),
-  ];
-  return migrations.reduce((record, migrate) => migrate(record), json);
-}
-
-type Migration = (json: unknown) => unknown;
-
-/** Returns the migration to a version. A record that does not match `previous` is left unchanged. */
-function migration<T extends object>(
-  schema: number,
-  previous: z.ZodType<T>,
-  changes: (old: T) => object,
-): Migration {
-  return (json) => {
-    const old = previous.safeParse(json);
-    return old.success ? { ...old.data, schema, ...changes(old.data) } : json;
-  };
-}
-
-/** Returns the migration to a version that only changes the version number and adds the top-level fields in `added`. */
-function bumpVersion(schema: number, added = {}): Migration {
-  return migration(schema, z.looseObject({ schema: z.literal(schema - 1) }), () => added);
+  const old = OlderRecord.safeParse(json).data;
+  if (old === undefined) return json;
+  const schema = old.schema + 1;
+  const changed = changes[schema]?.safeParse(old);
+  return changed?.success === false ? json : withNewerFields({ ...old, schema, ...changed?.data });
 }

@@ -54,9 +54,9 @@ export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
         text: `${first} becomes the active server.`,
         steps: firstStart(resource),
       },
-      content(),
+      contentSection,
       heartbeat(settings, secrets),
-      apache(),
+      apacheSection,
     ],
   };
 }
@@ -96,27 +96,25 @@ function mail(): PlanSection {
   };
 }
 
-function content(): PlanSection {
-  return {
-    title: 'Content of the replicated device',
-    articleSection: section.drbdTest,
-    text: 'The article now moves the device to the other server by hand. Here the first takeover by heartbeat shows that this works.',
-    steps: [
-      run(servers, `Create ${mountPoint}`, [`mkdir -p ${mountPoint}`]),
-      packages(servers, ['apache2']),
-      run(
-        [first],
-        'Create a page and the folder for uploads',
-        whileMounted(layout, 'ext4', [
-          `mkdir -p ${documentRoot}${uploads}`,
-          `echo 'This page moves with heartbeat.' > ${documentRoot}/index.html`,
-          `chown www-data: ${documentRoot}${uploads}`,
-        ]),
-        { why: 'heartbeat will promote and mount the device, so it must be unmounted and Secondary.' },
-      ),
-    ],
-  };
-}
+const contentSection: PlanSection = {
+  title: 'Content of the replicated device',
+  articleSection: section.drbdTest,
+  text: 'The article now moves the device to the other server by hand. Here the first takeover by heartbeat shows that this works.',
+  steps: [
+    run(servers, `Create ${mountPoint}`, [`mkdir -p ${mountPoint}`]),
+    packages(servers, ['apache2']),
+    run(
+      [first],
+      'Create a page and the folder for uploads',
+      whileMounted(layout, 'ext4', [
+        `mkdir -p ${documentRoot}${uploads}`,
+        `echo 'This page moves with heartbeat.' > ${documentRoot}/index.html`,
+        `chown www-data: ${documentRoot}${uploads}`,
+      ]),
+      { why: 'heartbeat will promote and mount the device, so it must be unmounted and Secondary.' },
+    ),
+  ],
+};
 
 function heartbeat(settings: Settings, secrets: Secrets): PlanSection {
   const serial = hasSerialLine(settings);
@@ -169,43 +167,41 @@ const site = `<VirtualHost *:80>
 </VirtualHost>
 `;
 
-function apache(): PlanSection {
-  return {
-    title: 'Apache, and a check of the cluster',
-    articleSection: section.tests,
-    text: `Both servers have the same Apache configuration. heartbeat starts Apache on one of them: ${first} must have both service addresses and ${mountPoint}, ${second} none of them.`,
-    steps: [
-      run(servers, 'Stop Apache, and do not start it at boot', [
-        '! systemctl is-enabled --quiet apache2.service || systemctl disable --no-reload apache2.service',
-        'systemctl stop apache2.service',
-      ]),
-      file(servers, '/etc/apache2/sites-available/lab.conf', site, {
-        why: 'As in the article, DocumentRoot is on the replicated device. The writers upload with WebDAV.',
-      }),
-      run(servers, 'Enable the site', ['a2enmod -q dav_fs', 'a2dissite -q 000-default', 'a2ensite -q lab']),
-      ...formCluster(),
-      wait(
-        [first],
-        'the service to run',
-        `addresses=$(ip -4 -o addr show dev ${nic}); echo "$addresses"; /etc/ha.d/resource.d/apache2 status && ` +
-          `grep -q '^${device} ${mountPoint} ' /proc/mounts` +
-          serviceAddresses.map((address) => ` && echo "$addresses" | grep -q ' ${address}/'`).join(''),
-        { timeoutMs: 300_000 },
-      ),
-      wait(
-        [second],
-        'the standby to hold nothing',
-        `cat /proc/drbd; ! ip -4 -o addr show dev ${nic} | grep -E ' (${serviceAddresses.join('|')})/' && ! grep -q '^${device} ' /proc/mounts`,
-      ),
-      wait(
-        [mailHost],
-        'the alert about the takeover',
-        `ls -l /var/mail; grep -a '^Subject: .* Takeover in progress ' ${mailbox}`,
-        { onReplacement: [] },
-      ),
-    ],
-  };
-}
+const apacheSection: PlanSection = {
+  title: 'Apache, and a check of the cluster',
+  articleSection: section.tests,
+  text: `Both servers have the same Apache configuration. heartbeat starts Apache on one of them: ${first} must have both service addresses and ${mountPoint}, ${second} none of them.`,
+  steps: [
+    run(servers, 'Stop Apache, and do not start it at boot', [
+      '! systemctl is-enabled --quiet apache2.service || systemctl disable --no-reload apache2.service',
+      'systemctl stop apache2.service',
+    ]),
+    file(servers, '/etc/apache2/sites-available/lab.conf', site, {
+      why: 'As in the article, DocumentRoot is on the replicated device. The writers upload with WebDAV.',
+    }),
+    run(servers, 'Enable the site', ['a2enmod -q dav_fs', 'a2dissite -q 000-default', 'a2ensite -q lab']),
+    ...formCluster(),
+    wait(
+      [first],
+      'the service to run',
+      `addresses=$(ip -4 -o addr show dev ${nic}); echo "$addresses"; /etc/ha.d/resource.d/apache2 status && ` +
+        `grep -q '^${device} ${mountPoint} ' /proc/mounts` +
+        serviceAddresses.map((address) => ` && echo "$addresses" | grep -q ' ${address}/'`).join(''),
+      { timeoutMs: 300_000 },
+    ),
+    wait(
+      [second],
+      'the standby to hold nothing',
+      `cat /proc/drbd; ! ip -4 -o addr show dev ${nic} | grep -E ' (${serviceAddresses.join('|')})/' && ! grep -q '^${device} ' /proc/mounts`,
+    ),
+    wait(
+      [mailHost],
+      'the alert about the takeover',
+      `ls -l /var/mail; grep -a '^Subject: .* Takeover in progress ' ${mailbox}`,
+      { onReplacement: [] },
+    ),
+  ],
+};
 
 /**
  * Returns /etc/ha.d/resource.d/apache2, which heartbeat prefers to the init script of that name. The `status` of Debian 12's init script

@@ -55,9 +55,9 @@ export function currentPlan(settings: Settings): PlanContent {
       softwareSection(settings),
       drbdSection(settings),
       corosync(settings),
-      agent(),
-      ...(fences(settings) ? [fencing()] : []),
-      ...(hasPortblock(settings) ? [portblock()] : []),
+      agentSection,
+      ...(fences(settings) ? [fencingSection] : []),
+      ...(hasPortblock(settings) ? [portblockSection] : []),
       pacemaker(settings),
       clientsSection(settings),
       {
@@ -186,39 +186,28 @@ function corosync(settings: Settings): PlanSection {
   };
 }
 
-function agent(): PlanSection {
-  return {
-    title: 'Resource agent of the NFS server',
-    articleSection: section.monitorStarts,
-    text: 'In CentOS 7.2 the monitor action of this agent could start the NFS server. If the installed version does that, it is patched as in the article.',
-    steps: [
-      run(
-        servers,
-        'Patch the agent if its monitor action starts daemons',
-        patchAgent(layout.nfsserverAgent),
-        {
-          why: 'The article does this last. Here it comes before the resources, so that monitoring cannot start a second server on the standby.',
-        },
-      ),
-    ],
-  };
-}
+const agentSection: PlanSection = {
+  title: 'Resource agent of the NFS server',
+  articleSection: section.monitorStarts,
+  text: 'In CentOS 7.2 the monitor action of this agent could start the NFS server. If the installed version does that, it is patched as in the article.',
+  steps: [
+    run(servers, 'Patch the agent if its monitor action starts daemons', patchAgent(layout.nfsserverAgent), {
+      why: 'The article does this last. Here it comes before the resources, so that monitoring cannot start a second server on the standby.',
+    }),
+  ],
+};
 
-function fencing(): PlanSection {
-  return {
-    title: 'Fencing',
-    text: 'This is not in the article. Before a server takes over, the host switches the lost server off and on, so that it can no longer write. Each server reaches the host through a port that needs no network.',
-    steps: fenceAgentSteps(servers),
-  };
-}
+const fencingSection: PlanSection = {
+  title: 'Fencing',
+  text: 'This is not in the article. Before a server takes over, the host switches the lost server off and on, so that it can no longer write. Each server reaches the host through a port that needs no network.',
+  steps: fenceAgentSteps(servers),
+};
 
-function portblock(): PlanSection {
-  return {
-    title: 'Closing the port of NFS',
-    text: 'This is not in the article. While the service moves, clients get no answer instead of an error.',
-    steps: [packages(servers, ['iptables']), portblockStep(servers)],
-  };
-}
+const portblockSection: PlanSection = {
+  title: 'Closing the port of NFS',
+  text: 'This is not in the article. While the service moves, clients get no answer instead of an error.',
+  steps: [packages(servers, ['iptables']), portblockStep(servers)],
+};
 
 function pacemaker(settings: Settings): PlanSection {
   const { device, mountPoint, cib } = layout;

@@ -10,8 +10,6 @@ export interface Parting {
   b: string | null;
 }
 
-type Event = RunRecord['events'][number];
-
 /**
  * Compares what happened in two runs of the same experiment, to the microsecond.
  * @returns `identical`, or the first difference; null if the runs cannot be identical: another experiment, or not in virtual time
@@ -21,15 +19,12 @@ export function partingOf(a: RunRecord | null, b: RunRecord | null): 'identical'
   const mayBeSame = a.scenario === b.scenario || [a.scenario, b.scenario].includes(tryName);
   if (a.stack !== b.stack || !mayBeSame) return null;
   if (digestOf(a) === digestOf(b)) return 'identical';
-  const [eventsA, eventsB] = [a, b].map((run) =>
-    observedIn(run).map((event) => ({ event, key: eventKey(event) })),
-  );
-  for (let i = 0; ; i++) {
-    const [one, other] = [eventsA?.[i], eventsB?.[i]];
-    if (one === undefined && other === undefined) break;
-    if (one?.key === other?.key) continue;
-    const times = [one, other].flatMap((each) => each?.event.atMs ?? []);
-    const [textA, textB] = [textOf(one?.event), textOf(other?.event)];
+  const [eventsA, eventsB] = [observedIn(a), observedIn(b)];
+  for (let i = 0; i < Math.max(eventsA.length, eventsB.length); i++) {
+    const [one, other] = [eventsA[i], eventsB[i]];
+    if (one && other && eventKey(one) === eventKey(other)) continue;
+    const times = [one, other].flatMap((each) => each?.atMs ?? []);
+    const [textA, textB] = [textOf(one), textOf(other)];
     const [timeA, timeB] = textA === textB ? times.map((ms) => `, at ${(ms / 1000).toFixed(6)} s`) : [];
     return {
       atMs: Math.min(...times),
@@ -40,6 +35,6 @@ export function partingOf(a: RunRecord | null, b: RunRecord | null): 'identical'
   return { atMs: Math.max(0, ...a.events.map(({ atMs }) => atMs)), a: null, b: null };
 }
 
-function textOf(event: Event | undefined): string | null {
+function textOf(event: RunRecord['events'][number] | undefined): string | null {
   return event === undefined ? null : `${event.node ?? ''} ${event.text}`.trim();
 }

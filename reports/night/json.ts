@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { CellJudgement, Judgement } from '../../lab/results/judgement.ts';
 import { Night, NightCell } from '../../lab/results/night.ts';
-import type { NightReport } from '../../lab/results/night-report.ts';
+import { NightPoint, type NightReport } from '../../lab/results/night-report.ts';
 import { Verdict } from '../../lab/results/record.ts';
 import { RunSummary } from '../../lab/results/run-summary.ts';
 import { nightView } from './view.ts';
@@ -40,16 +40,7 @@ export const NightDocument = z.object({
       /** Ids of the accepted runs that the cell was compared with, oldest first. */
       history: z.array(z.string()),
       /** The last nights, oldest first, this one last. */
-      trend: z.array(
-        z.object({
-          night: z.string(),
-          startedAt: z.string(),
-          medianSeconds: z.number().nullable(),
-          measuredRuns: z.int(),
-          verdict: z.enum(['pass', 'fail', 'unknown', 'not-run']),
-          judged: CellJudgement.shape.verdict.nullable(),
-        }),
-      ),
+      trend: z.array(NightPoint),
       leftOut: z.array(z.object({ repeats: z.int(), why: z.string() })),
     }),
   ),

@@ -36,12 +36,8 @@ export function phaseChanges(
     const nowSeconds = phaseNow?.seconds ?? null;
     const isKnown = beforeSeconds !== null && nowSeconds !== null && comparable;
     const differenceSeconds = isKnown ? thousandths(nowSeconds - beforeSeconds) : null;
-    const governedBy = governor(phaseBefore?.governedBy ?? null, phaseNow?.governedBy ?? null);
+    const settings = new Set([phaseBefore, phaseNow].flatMap((phase) => phase?.governedBy ?? []));
+    const governedBy = settings.size === 0 ? null : [...settings].join(', now ');
     return { name, beforeSeconds, nowSeconds, differenceSeconds, governedBy };
   });
-}
-
-function governor(before: string | null, now: string | null): string | null {
-  if (before === null || now === null || before === now) return now ?? before;
-  return `${before}, now ${now}`;
 }

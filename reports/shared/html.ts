@@ -10,8 +10,7 @@ export type Content = Html | string | number | null | undefined | false | readon
 
 /** A template tag for markup. Every value is escaped unless it is markup itself. Attribute values must be quoted in the template. */
 export function h(strings: TemplateStringsArray, ...values: readonly Content[]): Html {
-  const text = strings.map((string, i) => string + render(values[i])).join('');
-  return { [markup]: text };
+  return raw(strings.map((string, i) => string + render(values[i])).join(''));
 }
 
 /** Marks text as markup. Never use it for text from a record. */

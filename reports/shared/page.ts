@@ -79,8 +79,7 @@ export function unbroken(sentence: string, name?: string): Content {
 
 /** `2026-03-02 21:14:07 UTC`; a time that is not ISO 8601 is left unchanged. */
 export function wallTime(iso: string): string {
-  const parts = /^(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(?:\.\d+)?Z$/.exec(iso);
-  return parts === null ? iso : `${parts[1] ?? ''} ${parts[2] ?? ''} UTC`;
+  return iso.replace(/^(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(?:\.\d+)?Z$/, '$1 $2 UTC');
 }
 
 /** The size of the viewBox of a chart. The drawing is stretched to fit the page, while strokes and dots keep their size. */

@@ -86,10 +86,7 @@ export async function networkReturns(stage: Stage, cut: Fault, server: string, o
   );
 }
 
-interface Titled {
-  name: string;
-  title: string;
-}
+type Titled = Pick<ServiceStays, 'name' | 'title'>;
 
 /** Returns how long writes can wait for a lost standby: until DRBD has dropped the connection and the standby is fenced. */
 function withoutStandbyMs(stage: Stage, standby: string): number {

@@ -17,13 +17,6 @@ export function skippedWhere(
   };
 }
 
-/** Rejects clusters whose clients write nothing. For scenarios that test the clients' data or a disk. */
-function withoutWrites(cluster: Cluster): string | undefined {
-  return cluster.stack.workload(cluster.settings).kind === 'connect'
-    ? 'its clients write nothing'
-    : withoutFaultTargets(cluster);
-}
-
 /** Rejects clusters with a shared disk or no disk. For scenarios that test replication. */
 export const withoutReplicas = skippedWhere((targets) =>
   hasReplicas(targets)
@@ -33,8 +26,10 @@ export const withoutReplicas = skippedWhere((targets) =>
       : 'it has a shared disk instead of replicas',
 );
 
+/** Also rejects clusters whose clients write nothing. For scenarios that test the clients' data or a disk. */
 export function withoutReplicatedWrites(cluster: Cluster): string | undefined {
-  return withoutReplicas(cluster) ?? withoutWrites(cluster);
+  const onlyConnects = (): boolean => cluster.stack.workload(cluster.settings).kind === 'connect';
+  return withoutReplicas(cluster) ?? (onlyConnects() ? 'its clients write nothing' : undefined);
 }
 
 export function serverCount({ stack, edition, settings }: Cluster): number {

@@ -34,11 +34,10 @@ interface Run {
 }
 
 interface Source {
-  folder: string;
   /** In the order of the history. */
   runs: Run[];
   nights: Night[];
-  setAside: SetAside[];
+  setAside: Merged['setAside'];
 }
 
 /**
@@ -62,7 +61,7 @@ export async function mergeFolders(into: string, folders: readonly string[]): Pr
   // The target's own runs must come first, even if its index has to be rebuilt.
   await store.read();
   for (const night of allNights) await keepNight(into, night);
-  const setAside = sources.flatMap(({ folder, setAside: own }) => own.map((each) => ({ ...each, folder })));
+  const setAside = sources.flatMap((source) => source.setAside);
   const merged: Merged = { copied: [], present: [], joined, setAside };
   for (const [i, { id, from, files, summary, present }] of inOrderOfNights(runs, allNights).entries()) {
     if (!present) {
@@ -97,12 +96,8 @@ async function readSource(into: string, folder: string): Promise<Source> {
   const { nights, setAside: broken } = await readNights(folder);
   if (runs.length + nights.length + broken.length === 0)
     throw new UsageError(`there are no runs or nights in ${folder}`, 'name the results folders themselves');
-  return {
-    folder,
-    runs,
-    nights,
-    setAside: [...setAside, ...broken.map(({ night, problem }) => ({ run: `nights/${night}`, problem }))],
-  };
+  const brokenNights = broken.map(({ night, problem }) => ({ run: `nights/${night}`, problem }));
+  return { runs, nights, setAside: [...setAside, ...brokenNights].map((each) => ({ ...each, folder })) };
 }
 
 /** Returns false for unsafe names, and for names that would clash with the index or baseline files. */
@@ -115,21 +110,18 @@ function mergedNights(
   found: readonly Night[],
   existing: readonly Night[],
 ): { joined: Night[]; nights: Night[] } {
-  const byId = mostComplete(found);
-  const shards = [...byId.values()].filter(({ shard }) => shard !== null);
+  const all = mostComplete(found);
+  const shards = all.filter(({ shard }) => shard !== null);
+  const nights = all.filter(({ shard }) => shard === null);
   const joined = mostComplete(
     nightsOfShards(shards).map((group) => withEarlierId(joinShards(group), existing)),
   );
-  const nights = mostComplete([...byId.values()].filter(({ shard }) => shard === null));
-  for (const id of joined.keys())
-    if (nights.has(id))
+  for (const { id } of joined)
+    if (nights.some((night) => night.id === id))
       throw new UsageError(`${id} exists both as a complete night and as shards`, 'merge only one of them');
-  const kept = (map: ReadonlyMap<string, Night>): Night[] =>
-    [...map.values()].map(
-      (night) =>
-        mostComplete([...existing.filter(({ id }) => id === night.id), night]).get(night.id) ?? night,
-    );
-  return { joined: kept(joined), nights: kept(nights) };
+  const kept = (night: Night): Night[] =>
+    mostComplete([...existing.filter(({ id }) => id === night.id), night]);
+  return { joined: joined.flatMap(kept), nights: nights.flatMap(kept) };
 }
 
 /** Keeps the id that the night got when other shards were merged earlier. */
@@ -142,7 +134,7 @@ function withEarlierId(night: Night, existing: readonly Night[]): Night {
 }
 
 /** Chooses the most complete state of each night. @throws UsageError if none has all runs of the others */
-function mostComplete(states: readonly Night[]): Map<string, Night> {
+function mostComplete(states: readonly Night[]): Night[] {
   const nights = new Map<string, Night>();
   for (const state of states) {
     const other = nights.get(state.id);
@@ -153,7 +145,7 @@ function mostComplete(states: readonly Night[]): Map<string, Night> {
         'if they are shards of one night, merge all of their folders at once into a new folder',
       );
   }
-  return nights;
+  return [...nights.values()];
 }
 
 function isWithin(a: Night, b: Night): boolean {

@@ -52,13 +52,12 @@ const lostConnections = new Set([
 
 function kindOf(object: string, fields: ReadonlyMap<string, string>): EventKind | undefined {
   const role = fields.get('role');
-  const connection = fields.get('connection');
+  const connection = fields.get('connection') ?? '';
   const replication = fields.get('replication');
   if (object === 'resource' && role === 'Primary') return 'promoted';
   if (object === 'resource' && role === 'Secondary') return 'demoted';
   if (object === 'connection' && connection === 'Connected') return 'replication-connected';
-  if (object === 'connection' && connection !== undefined && lostConnections.has(connection))
-    return 'replication-lost';
+  if (object === 'connection' && lostConnections.has(connection)) return 'replication-lost';
   if (object === 'peer-device' && (replication === 'SyncSource' || replication === 'SyncTarget'))
     return 'resync-started';
   return undefined;

@@ -2,7 +2,7 @@ import { dirname } from 'node:path/posix';
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import { file, run } from '../guest/steps.ts';
+import { file, run, enableAndStart } from '../guest/steps.ts';
 import { common, servers } from './machines.ts';
 
 export interface LoopDisk {
@@ -33,10 +33,7 @@ export function loopDiskSteps(
     file(servers, `/etc/systemd/system/${loopDiskService}`, loopDiskUnit(disks, before), {
       why: 'After a reboot, the disks must be attached before the cluster starts.',
     }),
-    run(servers, 'Attach the loop devices, now and at every boot', [
-      `systemctl enable --no-reload ${loopDiskService}`,
-      `systemctl start ${loopDiskService}`,
-    ]),
+    run(servers, 'Attach the loop devices, now and at every boot', enableAndStart(loopDiskService)),
   ];
 }
 

@@ -1,5 +1,5 @@
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
-import { file, run } from '../guest/steps.ts';
+import { file, run, enableAndStart } from '../guest/steps.ts';
 import { bootUnit } from './loop-disk.ts';
 
 export interface Volume {
@@ -45,10 +45,7 @@ export function volumeSteps(nodes: readonly string[], volume: Volume, sizeMib: n
     file(nodes, `/etc/systemd/system/${unit}`, volumeGroupUnit(volume), {
       why: 'After a reboot, the volume must be active before DRBD starts.',
     }),
-    run(nodes, 'Activate it at every boot', [
-      `systemctl enable --no-reload ${unit}`,
-      `systemctl start ${unit}`,
-    ]),
+    run(nodes, 'Activate it at every boot', enableAndStart(unit)),
   ];
 }
 

@@ -35,6 +35,11 @@ export function wait(
   return { kind: 'wait', title: `Wait for ${awaited}`, nodes, awaited, until, timeoutMs: 120_000, ...extra };
 }
 
+/** Returns commands that start a unit now and at every boot. */
+export function enableAndStart(unit: string): string[] {
+  return [`systemctl enable --no-reload ${unit}`, `systemctl start ${unit}`];
+}
+
 /** Starts a service with its new configuration, now and at every boot. @param what e.g. `the mail server` */
 export function startService(
   nodes: readonly string[],

@@ -4,7 +4,7 @@ import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import { common, first, second, servers } from '../cluster/machines.ts';
 import { both, millisecondsBetween } from '../guest/setting-values.ts';
-import { file, run, wait } from '../guest/steps.ts';
+import { file, run, wait, enableAndStart } from '../guest/steps.ts';
 import { systemOf } from '../guest/system.ts';
 import { nfsMountOptions } from '../nfs/nfs-client.ts';
 import { corosyncUnitSteps } from './corosync-unit.ts';
@@ -65,16 +65,12 @@ export function corosyncSteps(
     addresses: machines.networks.map(({ name }) => addressOn(machines, node.name, name)),
   }));
   const conf = corosyncConf({ tokenMs, nodes: members, logFile, facility: 'local0' });
-  const start = 'systemctl start pacemaker.service';
   return [
     file(servers, '/etc/corosync/corosync.conf', conf, remark),
     file(servers, '/etc/default/pacemaker', 'PCMK_logfacility=local0\n'),
     atBoot
-      ? run(servers, 'Start Pacemaker, now and at every boot', [
-          'systemctl enable --no-reload pacemaker.service',
-          start,
-        ])
-      : run(servers, 'Start Pacemaker', [start]),
+      ? run(servers, 'Start Pacemaker, now and at every boot', enableAndStart('pacemaker.service'))
+      : run(servers, 'Start Pacemaker', ['systemctl start pacemaker.service']),
     membersStep(servers),
     ...corosyncUnitSteps(settings, bootDelaySeconds),
     ...(systemOf(settings).name === 'debian-12' ? [] : [fencePeerStep(servers)]),

@@ -106,8 +106,7 @@ function holderLanes(periods: readonly HoldingPeriod[], endMs: number): Content 
 export function overlapLanes(periods: readonly HoldingPeriod[], endMs: number): Content {
   return holdingKinds.map((of) => {
     const both = overlapsOf(periods.filter((period) => period.of === of)).map((overlap) => ({
-      fromMs: overlap.fromMs,
-      toMs: overlap.toMs,
+      ...overlap,
       text: shortSeconds((overlap.toMs - overlap.fromMs) / 1000),
       about: `two at once (${labels[of]})`,
       className: 'failing',

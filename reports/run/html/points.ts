@@ -1,4 +1,5 @@
 import type { Samples } from '../../../lab/results/record.ts';
+import { highest } from '../../../lab/results/figures.ts';
 
 /** One operation as it is drawn. */
 export interface Point {
@@ -30,15 +31,9 @@ export function thinned(points: readonly Point[], most: number): Point[] {
 }
 
 function extremes(points: readonly Point[]): Point[] {
-  const kept = new Map<string, Point>();
-  const keep = (key: string, point: Point, better: (a: Point, b: Point) => boolean): void => {
-    const held = kept.get(key);
-    if (held === undefined || better(point, held)) kept.set(key, point);
-  };
-  for (const point of points) {
-    keep('fastest', point, (a, b) => a.latencyMs < b.latencyMs);
-    keep('slowest', point, (a, b) => a.latencyMs > b.latencyMs);
-    if (point.error !== null) keep(`error ${point.error}`, point, (a, b) => a.latencyMs > b.latencyMs);
-  }
-  return [...new Set(kept.values())].sort((a, b) => a.dueMs - b.dueMs);
+  const errors = new Set(points.flatMap(({ error }) => error ?? []));
+  const byError = [...errors].map((error) => points.filter((point) => point.error === error));
+  const fastest = highest(points, ({ latencyMs }) => -latencyMs) ?? [];
+  const slowest = [points, ...byError].flatMap((some) => highest(some, ({ latencyMs }) => latencyMs) ?? []);
+  return [...new Set([fastest, slowest].flat())].sort((a, b) => a.dueMs - b.dueMs);
 }
