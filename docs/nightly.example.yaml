@@ -38,7 +38,7 @@ repeats: 2
 # Longest stall in seconds that passes. Default: calculated from the settings of each stack.
 # maxStall: 30
 
-# What runs the machines: qemu, virtualbox or libvirt. Default: the best one that this host supports.
+# What runs the machines: qemu, virtualbox or libvirt. Default: see docs/providers.md.
 provider: qemu
 
 # Time limit. The most important runs come first; runs that do not fit are skipped and listed.
@@ -53,20 +53,22 @@ rules:
   shiftShare: 0.1
   # ... and in seconds.
   shiftSeconds: 0.5
-  # Normal variation between nights, which does not count as evidence.
+  # The fraction by which stalls normally vary from night to night. Such a difference is ignored.
   nightShare: 0.02
   # Accepted probability of a false alarm per night.
   falseAlarmsPerNight: 0.01
-  # A cell is compared once it has this many accepted runs; at most this many of the newest ones count.
+  # A cell is compared once it has this many accepted runs.
   leastHistory: 2
+  # Only this many of the newest accepted runs count.
   mostHistory: 50
-  # A cell is run again if its stalls are this unlikely to be chance, but not yet certain; at most this many times (0: never).
+  # A cell is run again if its p-value is below this, but not low enough to report a regression.
   suspicion: 0.05
+  # The maximum number of such extra runs; 0 for none.
   confirmRepeats: 15
   # Client errors to ignore, e.g. [EIO].
   ignoredErrors: []
 
-# Whether a night without regressions is added to the accepted history: unchanged (yes) or never.
+# With `unchanged`, a night without regressions is added to the accepted history. With `never`, you accept nights by hand.
 accept: unchanged
 
 # Webhook that gets the result as JSON. If the URL contains a secret, use the variable LAB_NOTIFY instead.

@@ -12,6 +12,7 @@ export const gracefulStop: Scenario = {
   title: 'The cluster manager of the active server is stopped, then started again',
   question: 'How long do clients wait when a server leaves the cluster cleanly, and when it returns?',
   needs: [],
+  // Skip stacks that do not name their daemons, because this scenario has to stop one.
   unsuited: withoutFaultTargets,
 
   async run(stage) {
@@ -23,10 +24,8 @@ export const gracefulStop: Scenario = {
       async () => {
         await stage.inject(stopped, first);
         const limit = { timeoutMs: stage.timeouts.takeoverMs };
-        await stage.serviceOn(
-          stage.servers.length > 2 ? await stage.settled(limit) : stage.peerOf(first),
-          limit,
-        );
+        const successor = stage.servers.length > 2 ? await stage.settled(limit) : stage.peerOf(first);
+        await stage.serviceOn(successor, limit);
         await writersRecover(stage);
       },
     );

@@ -19,7 +19,7 @@ jobs:
           node-version: '22'
       - run: npm ci
       - run: sudo env "PATH=$PATH" ./bin/lab.js doctor --fix
-      # The system image is built in a user namespace, which Ubuntu forbids, and /dev/kvm belongs to root.
+      # Allow user namespaces, which lab needs to build its system image, and let this user open /dev/kvm.
       - run: |
           sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
           echo 'KERNEL=="kvm", MODE="0666"' | sudo tee /etc/udev/rules.d/99-kvm.rules
@@ -29,7 +29,7 @@ jobs:
       # Without this, a runner whose KVM does not work would pass on emulated machines.
       - if: ${{ !cancelled() }}
         run: ./bin/lab.js doctor --json | tee doctor.json | jq --exit-status '.accelerator.name == "kvm"'
-      # User-Mode Linux depends on the processor more than anything else.
+      # This stack runs User-Mode Linux, which is the most likely part of lab to break on a different processor.
       - if: ${{ !cancelled() }}
         run: ./bin/lab.js scenario hard-halt --stack heartbeat-lenny-vm
       - if: ${{ !cancelled() }}

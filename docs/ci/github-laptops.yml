@@ -23,7 +23,7 @@ jobs:
         with:
           node-version: '22'
       - run: npm ci
-      # 69: clusters cannot run here.
+      # Exit code 69 is expected: it means that this host cannot run clusters.
       - run: ./node_modules/.bin/lab doctor || test $? = 69
       - run: ./node_modules/.bin/lab plan heartbeat-sarge
       - run: ./node_modules/.bin/lab vagrantfile heartbeat-sarge --standalone --out cluster

@@ -22,13 +22,13 @@ jobs:
         with:
           node-version: '22'
       - run: npm ci
-      # Each build of the system image gives slightly other figures, so all parts and nights get this one (0.6 GB in the cache).
+      # Each build of the system image gives slightly different figures, so all jobs share one cached image (0.6 GB).
       - uses: actions/cache@v5
         with:
           path: ~/.cache/lab/images
           key: lab-images-${{ hashFiles('package-lock.json') }}
       - run: sudo env "PATH=$PATH" ./node_modules/.bin/lab doctor --fix
-      # The system image is built in a user namespace, which Ubuntu forbids.
+      # Allow user namespaces, which lab needs to build its system image.
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: ./node_modules/.bin/lab image system
       - id: list
@@ -51,7 +51,7 @@ jobs:
           node-version: '22'
       - run: npm ci
       - run: sudo env "PATH=$PATH" ./node_modules/.bin/lab doctor --fix
-      # Twins have an image of their own, which needs a user namespace, and /dev/kvm belongs to root.
+      # Allow user namespaces, which lab needs to build the image for twins, and let this user open /dev/kvm.
       - run: |
           sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
           echo 'KERNEL=="kvm", MODE="0666"' | sudo tee /etc/udev/rules.d/99-kvm.rules
@@ -62,13 +62,13 @@ jobs:
         with:
           path: ~/.cache/lab/images
           key: lab-images-${{ hashFiles('package-lock.json') }}
-      # 1 and 2 are verdicts, and the merge gives the one that counts; anything else is a job that failed.
+      # Ignore the exit codes 1 and 2 of a shard, because the merge job gives the verdict. Any other error fails this job.
       - run: ./node_modules/.bin/lab nightly ${{ matrix.args }} --out shards/${{ matrix.shard }} || test $? -le 2
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@v7
         with:
           name: shard-${{ matrix.shard }}
-          # Each has its folder inside, because GitHub gives a download its own folder only if there are several.
+          # Upload the parent folder, so that the artifact contains a folder for its shard. GitHub only adds one if there are several artifacts.
           path: shards/
           if-no-files-found: error
 

@@ -12,21 +12,21 @@ plan:
   # GitLab caches only what is inside the project.
   variables:
     XDG_CACHE_HOME: $CI_PROJECT_DIR/.cache
-  # Each build of the system image gives slightly other figures, so all parts and nights get this one.
+  # Each build of the system image gives slightly different figures, so all jobs share one cached image.
   cache:
     key: { files: [package-lock.json], prefix: lab-images }
     paths: [.cache/lab/images/]
   script:
     - npm ci
     - ./node_modules/.bin/lab image system
-    # GitLab.com ends a job after 3 hours; this budget leaves one for the last run, the packages and the upload.
+    # GitLab.com ends a job after 3 hours. This budget leaves one hour to install packages, finish the last run and upload the results.
     - ./node_modules/.bin/lab nightly --list --format gitlab --shards 4 --budget 2h --provider qemu > shards.yml
     - |
       printf 'include:\n  - local: gitlab-merge.yml\n' >> shards.yml
   artifacts:
     paths: [shards.yml]
 
-# The jobs of the shards, and the one that makes a night of them, in a child pipeline.
+# A child pipeline runs the shards, and then merges their results.
 night:
   stage: night
   trigger:

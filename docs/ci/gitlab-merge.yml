@@ -1,4 +1,4 @@
-# gitlab-merge.yml, beside .gitlab-ci.yml: what the jobs of the shards have in common, and the job after them.
+# Save this as gitlab-merge.yml, beside .gitlab-ci.yml. It has the common settings of the shards, and the job that merges their results.
 variables:
   XDG_CACHE_HOME: $CI_PROJECT_DIR/.cache
 
@@ -17,7 +17,7 @@ merge:
   # The stage after all others.
   stage: .post
   when: always
-  # Nights have to follow each other: two at once would not know of each other.
+  # Run one merge at a time. Two at once would start from the same cached history, and the results of one would be lost.
   resource_group: lab-nights
   before_script:
     - npm ci
@@ -26,7 +26,7 @@ merge:
     paths: [nights/]
     when: always
   script:
-    # The artifacts of all shards lie in lab-results, one over the other: every run has a folder of its own.
+    # GitLab unpacks the artifacts of all shards into lab-results. No run is overwritten, because each has its own folder.
     - ./node_modules/.bin/lab report merge lab-results --out nights --reports night
   after_script:
     - ./node_modules/.bin/lab prune --out nights --older-than 60d --yes

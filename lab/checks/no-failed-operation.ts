@@ -35,7 +35,7 @@ const meanings = {
   EPROTONOSUPPORT: 'the server does not offer the NFS version of the mount',
   ESTALE:
     'the server did not know the file handle; the export must exist, with the same fsid on both servers',
-  EACCES: 'the NFS server answered before the directory was exported, or the export forbids the write',
+  EACCES: 'the export forbids the write or does not exist yet, or file permissions forbid it',
 };
 
 function causesOf(errors: ReadonlySet<string>, { settings }: RunRecord): string[] {

@@ -15,16 +15,16 @@ export function deriveKeyPair(secret: string, purpose: string): { privateKey: st
     createPrivateKey({ key: Buffer.concat([pkcs8Start, seed]), format: 'der', type: 'pkcs8' }),
   );
   const point = key.export({ format: 'der', type: 'spki' }).subarray(-publicBytes);
-  const publicPart = Buffer.concat([text(keyType), text(point)]);
+  const publicPart = Buffer.concat([sshString(keyType), sshString(point)]);
   // PROTOCOL.key of OpenSSH: no cipher, one key, and a number that is written twice to recognise a wrong password.
   const check = createHash('sha256').update(seed).digest().subarray(0, 4);
   const keyPair = Buffer.concat([seed, point]);
-  const secretPart = Buffer.concat([check, check, publicPart, text(keyPair), text(purpose)]);
+  const secretPart = Buffer.concat([check, check, publicPart, sshString(keyPair), sshString(purpose)]);
   const padding = Buffer.from([1, 2, 3, 4, 5, 6, 7].slice(0, (8 - (secretPart.length % 8)) % 8));
   const file = Buffer.concat([
     Buffer.from('openssh-key-v1\0'),
-    ...[text('none'), text('none'), text(''), Buffer.from([0, 0, 0, 1])],
-    ...[text(publicPart), text(Buffer.concat([secretPart, padding]))],
+    ...[sshString('none'), sshString('none'), sshString(''), Buffer.from([0, 0, 0, 1])],
+    ...[sshString(publicPart), sshString(Buffer.concat([secretPart, padding]))],
   ]);
   const lines = file.toString('base64').match(/.{1,70}/g) ?? [];
   return {
@@ -39,7 +39,7 @@ export function deriveKeyPair(secret: string, purpose: string): { privateKey: st
 }
 
 /** Encodes an SSH string: the length, followed by the bytes. */
-function text(content: string | Buffer): Buffer {
+function sshString(content: string | Buffer): Buffer {
   const bytes = Buffer.from(content);
   const size = Buffer.alloc(4);
   size.writeUInt32BE(bytes.length);

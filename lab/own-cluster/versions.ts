@@ -33,7 +33,7 @@ export function versionsOf({ sources, cib }: Configuration): (Option & { name: S
 }
 
 /** Returns the versions of DRBD that the servers may have. */
-export function drbdVersionsOf(configuration: Configuration): string[] {
+export function possibleDrbdVersions(configuration: Configuration): string[] {
   const installed = valueOf(versionsOf(configuration), 'DRBD');
   if (installed === undefined) return configuration.drbd?.versions ?? ['8.4', '9'];
   return [installed.startsWith('9') ? '9' : '8.4'];

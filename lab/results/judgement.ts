@@ -50,7 +50,7 @@ export const CellJudgement = z.strictObject({
   cell: z.string(),
   verdict: z.enum(['regressed', 'improved', 'unchanged', 'first-night', 'not-run', 'unknown']),
   findings: z.array(NightFinding),
-  /** Stalls in seconds, tonight and in the accepted history (oldest first). */
+  /** The stalls of the first window in seconds, tonight and in the accepted history (oldest first). */
   now: z.array(z.number()),
   before: z.array(z.number()),
   /**
@@ -58,12 +58,13 @@ export const CellJudgement = z.strictObject({
    * is empty. In virtual time, where nothing differs by chance, `pValue` is null.
    */
   shift: z.strictObject({ seconds: z.number(), share: z.number(), pValue: z.number().nullable() }).nullable(),
-  /** The phase whose median grew (or shrank) most; null without a shift that matters. */
+  /** The phase whose median grew (or shrank) most; null if the stall has hardly changed. It is always null in virtual time. */
   phase: z
     .strictObject({
       name: z.string(),
       beforeSeconds: z.number(),
       nowSeconds: z.number(),
+      /** The setting that determines the length of this phase, e.g. `deadtime=30`. */
       governedBy: z.string().nullable(),
     })
     .nullable(),
@@ -74,7 +75,7 @@ export type CellJudgement = z.infer<typeof CellJudgement>;
 
 export const Judgement = z.strictObject({
   night: z.string(),
-  /** Precedence: `regressed`, then `incomplete`, then `unchanged`. `first-night` if no cell has a history. */
+  /** Precedence: `regressed`, then `incomplete`, then `unchanged`. `first-night` if no cell has enough accepted runs. */
   verdict: z.enum(['regressed', 'unchanged', 'first-night', 'incomplete']),
   /** The verdict in one sentence, with its figures. */
   sentence: z.string(),

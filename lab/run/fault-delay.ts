@@ -1,4 +1,4 @@
-import { drawn } from '../util/seeded-random.ts';
+import { seededRandom } from '../util/seeded-random.ts';
 import type { FaultDelay } from '../results/record.ts';
 import type { Stage } from '../scenario.ts';
 import { pause } from '../util/wait.ts';
@@ -20,7 +20,7 @@ export interface Repeat {
  */
 export function drawFaultDelay({ stack, settings }: LabSpec, scenario: string, repeat: Repeat): FaultDelay {
   const heartbeatIntervalMs = stack.heartbeatIntervalMs(settings);
-  const share = drawn(repeat.seed, scenario, String(repeat.run));
+  const share = seededRandom(repeat.seed, scenario, String(repeat.run));
   return { ...repeat, heartbeatIntervalMs, waitMs: Math.floor(share * heartbeatIntervalMs) };
 }
 

@@ -40,7 +40,7 @@ export function stageLog(journal: Journal, progress: Progress, signal: AbortSign
   return {
     note,
     running: () => running,
-    warn: progress.note,
+    warn: progress.note.bind(progress),
     step: async (text, work, shows) => {
       if (signal.aborted) throw new InterruptedError();
       note(text, 'step', undefined, undefined, shows && { shows });

@@ -57,7 +57,7 @@ export function openStage(parts: StageParts): OpenStage {
   const waiting: Waiting = {
     watch: watchCluster(journal, servers, stack.waits?.(settings)),
     signal,
-    tell: progress.note,
+    tell: progress.note.bind(progress),
     isOnlyRunningStep: () => log.running() <= 1,
   };
   const { watch } = waiting;

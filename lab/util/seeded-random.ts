@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
  * Returns a random number, 0 <= n < 1, that depends only on the seed and the words: it is the same on every host and does not
  * depend on earlier calls.
  */
-export function drawn(seed: number, ...words: readonly string[]): number {
+export function seededRandom(seed: number, ...words: readonly string[]): number {
   const digest = createHash('sha256')
     .update(JSON.stringify([seed, ...words]))
     .digest();

@@ -10,7 +10,7 @@ import { clientsReadEachOther, filesIn, onEachClient } from '../parts/cluster/cl
 import { clients } from '../parts/cluster/machines.ts';
 import {
   awaitDisk,
-  initiators,
+  initiatorBehaviour,
   initiatorTimes,
   loginCommand,
   type Portal,
@@ -37,11 +37,12 @@ const noFailoverTerm = {
 export function lunClients(settings: Settings): Clients {
   const ha = flagSetting(settings, 'iscsi.ha');
   const at = portal(ha);
-  const usual = initiators(initiatorTimes(settings), ha ? undefined : [enableHa]);
+  // How iSCSI clients reconnect after a failure. Without `ha`, the advice is to switch it on, instead of the default advice on timeouts.
+  const reconnection = initiatorBehaviour(initiatorTimes(settings), ha ? undefined : [enableHa]);
   return {
-    ...usual,
+    ...reconnection,
     terms: (outageSeconds, takeover) => [
-      ...usual.terms(outageSeconds, takeover),
+      ...reconnection.terms(outageSeconds, takeover),
       ...(ha ? [] : [noFailoverTerm]),
     ],
     workload: {
@@ -106,8 +107,11 @@ async function sessionHealth(
 ): Promise<Health> {
   const session = '/sys/class/iscsi_session/session*';
   const command = `cat ${session}/targetname /sys/class/iscsi_connection/connection*/persistent_address ${session}/state 2>&1 || :`;
-  const login = [`is logged in at ${address}`, `is not logged in at ${address}`] as const;
-  const mount = ['has mounted the file system on its LUN', 'has no writable file system on its LUN'] as const;
+  const loginMessages = [`is logged in at ${address}`, `is not logged in at ${address}`] as const;
+  const mountMessages = [
+    'has mounted the file system on its LUN',
+    'has no writable file system on its LUN',
+  ] as const;
   const wrongSession = (stdout: string): string[] => {
     const found = stdout.trim().replaceAll('\n', ', ');
     return found === `${iqn}, ${address}, LOGGED_IN` ? [] : [found];
@@ -117,8 +121,8 @@ async function sessionHealth(
     return found !== undefined && / ext4 rw\b/.test(found) ? [] : [found ?? `nothing at ${mountPoint}`];
   };
   return [
-    ...(await onEachClient(lab, login, () => command, signal, wrongSession)),
-    ...(await onEachClient(lab, mount, () => 'cat /proc/mounts', signal, wrongMount)),
+    ...(await onEachClient(lab, loginMessages, () => command, signal, wrongSession)),
+    ...(await onEachClient(lab, mountMessages, () => 'cat /proc/mounts', signal, wrongMount)),
   ];
 }
 
@@ -126,11 +130,11 @@ async function sessionHealth(
 async function writeHealth(lab: Reachable, signal?: AbortSignal): Promise<Health> {
   const [token, path] = [hexToken('health', 16), `${mountPoint}/.health`];
   const command = `echo ${token} > ${path} && sync ${path} && echo 3 > /proc/sys/vm/drop_caches && cat ${path}`;
-  const words = ['can write to its LUN and read it back', 'cannot use its LUN'] as const;
+  const messages = ['can write to its LUN and read it back', 'cannot use its LUN'] as const;
   const wrongContent = (stdout: string) => (stdout.trim() === token ? [] : ['it read something else']);
   return [
     ...(await clientsReadEachOther(lab, filesIn(`${layout.nfsMountPoint}/${layout.recordsFolder}`), signal)),
-    ...(await onEachClient(lab, words, () => command, signal, wrongContent)),
+    ...(await onEachClient(lab, messages, () => command, signal, wrongContent)),
   ];
 }
 

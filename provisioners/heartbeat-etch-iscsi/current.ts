@@ -156,7 +156,7 @@ function target(settings: Settings): PlanSection {
     steps: [
       packages(where, ['tgt']),
       file(where, '/etc/tgt/conf.d/lab.conf', targetConf(targetOf(settings)), {
-        why: 'The write cache is off by default, because a failover could otherwise lose acknowledged writes.',
+        why: 'By default, this stack switches the write cache off, because a failover could otherwise lose acknowledged writes.',
       }),
       ...(ha
         ? [
@@ -219,6 +219,7 @@ function initiator(settings: Settings): PlanSection {
           ],
           {
             why: 'The path identifies the LUN; names such as sda can change. With noauto, the disk is mounted by hand after the login, as in the article.',
+            // A client that is created anew runs these commands instead, to keep the file system on its LUN.
             onReplacement: [
               awaitDisk(diskOf(name, ha)),
               `blkid -p ${diskOf(name, ha)} || mkfs.ext4 -q ${diskOf(name, ha)}`,

@@ -16,32 +16,32 @@ export function withAddressAndExport(
   standIn: Input['standIn'],
 ): OwnCluster {
   const completed = (configuration: Configuration): Configuration => {
-    const own = structuredClone(configuration);
-    const [data] = resourcesOf(own, 'filesystem', 'lun');
+    const copy = structuredClone(configuration);
+    const [data] = resourcesOf(copy, 'filesystem', 'lun');
     if (data === undefined) return configuration;
     if (
       options.address !== undefined &&
-      (own.cib ?? own.haresources) &&
-      resourcesOf(own, 'address').length === 0
+      (copy.cib ?? copy.haresources) &&
+      resourcesOf(copy, 'address').length === 0
     ) {
       standIn(
         data.at,
         `The files have no service address. The twin adds ${options.address} from lab.yaml, and starts it last.`,
       );
-      addAddress(own, movingWith(own, data).at(-1) ?? data, options.address);
+      addAddress(copy, movingWith(copy, data).at(-1) ?? data, options.address);
     }
-    if (options.export !== undefined && exportsOf(own).length === 0) {
+    if (options.export !== undefined && exportsOf(copy).length === 0) {
       standIn(data.at, `The files have no export. ${options.export} of lab.yaml is exported to everyone.`);
       const source: Source = {
         file: 'lab.exports',
         kind: 'exports',
         text: `${options.export} *(rw,sync,no_subtree_check,fsid=1)\n`,
       };
-      own.sources.push(source);
-      own.exports = readExports(source).map((each) => ({ ...each, at: data.at }));
+      copy.sources.push(source);
+      copy.exports = readExports(source).map((each) => ({ ...each, at: data.at }));
     }
     // `movingWith` caches its results for each configuration object. Return a new object, so that later calls see the added address.
-    return { ...own };
+    return { ...copy };
   };
   if (options.address === undefined && options.export === undefined) return cluster;
   const [first, ...further] = cluster.configurations;

@@ -23,8 +23,8 @@ export function changedTunables(
     const value = settings[each.setting.name];
     // If the files disagree on an option and --set does not override it, each keeps its own value.
     if (value === undefined || keepsFileValues(settings, each.setting.name)) return [];
-    // The default of a setting is its value in the files. Nothing changes if every line with this option already has the value.
-    if (value === each.setting.defaults.current && !hasSeveralValues(each)) return [];
+    const valueInFiles = each.setting.defaults.current;
+    if (value === valueInFiles && !hasSeveralValues(each)) return [];
     // The setting warntime=0 stands for heartbeat's default, which is half of deadtime.
     if (each.setting.name === 'warntime' && value === 0)
       return [{ ...each, text: String(Number(settings['deadtime']) / 2) }];
@@ -32,7 +32,7 @@ export function changedTunables(
   });
 }
 
-/** Returns the text of a line before and after the value of an option. */
+/** Returns the text of a line before and after the value of an option, in `name value`, `name: value`, `name=value` or a CIB's nvpair. */
 function splitLine(line: string, { name, value }: Option): Pick<SettingLine, 'before' | 'after'> | undefined {
   const [, before, after = ''] =
     new RegExp(`^(.*?${wordPattern(name)}(?:" value)?[\\s:="']+)${wordPattern(value)}(.*)$`, 'i').exec(
@@ -44,8 +44,8 @@ function splitLine(line: string, { name, value }: Option): Pick<SettingLine, 'be
 /** Returns the text of a file, with the changed settings written into it. Lines keep their numbers, unless an option is added. */
 export function tunedText(source: Source, configuration: Configuration, settings: Settings): string {
   const lines = source.text.split('\n');
-  // Each here-document of a setup script is a separate Source with the script's file name. All other lines are blanked, to keep the
-  // line numbers. So also check that this source has text at the option's line.
+  // A setup script can write several configuration files. Each becomes a Source with the script's name and line numbers, in which
+  // all lines outside that file are blank. So an option is in this Source only if its line is not blank.
   const isInSource = ({ at }: Option): boolean => at.file === source.file && lines[at.line - 1] !== '';
   for (const { written: optionsInFiles, text } of changedTunables(configuration, settings))
     for (const option of optionsInFiles.filter(isInSource)) {
@@ -103,7 +103,7 @@ function addedToKeepalived(text: string, [name, value]: [string, string]): strin
   return asBackup.replace(/^[ \t]*vrrp_instance\s+\S+\s*\{/gm, `$&\n    ${line}\n`);
 }
 
-/** Returns the line in the user's files that sets each setting. */
+/** Returns the last line in the user's files that sets each setting. */
 export function settingLines(configuration: Configuration): Record<string, SettingLine> {
   return Object.fromEntries(
     tunablesOf(configuration).flatMap(({ setting, written }) =>
@@ -118,14 +118,17 @@ export function settingLines(configuration: Configuration): Record<string, Setti
   );
 }
 
-const citable =
-  /^primitive|^script\s|resource create|::|location|<expression|group|order|track_|weight|priority|notify|shutdown|garp|preempt|advert_int|drbdadm|fence-peer|pri-|time|delay|sleep/i;
+const citable = [
+  /^primitive|(?:resource|stonith) create|::|location|<expression|group|order|interleave|utilization/i, // Resources and constraints
+  /^script\s|track_|weight|priority|notify|shutdown|garp|preempt|advert_int|vrrp_strict/i, // keepalived
+  /drbdadm|fence-peer|pri-|time|delay|sleep|^\/\S* +\S*\(/i, // DRBD, timers and exports
+];
 
 /** Returns the lines that a report may cite as the reason for what a cluster did. */
 export function citableLines(ofServers: readonly Configuration[]): NonNullable<TwinFacts['statements']> {
   return [...new Set(ofServers.flatMap(({ sources }) => sources))]
     .flatMap((source) => statementsOf(source))
-    .filter(({ text }) => citable.test(text))
+    .filter(({ text }) => citable.some((pattern) => pattern.test(text)))
     .slice(0, 500)
     .map(({ text, at }) => ({ ...at, text: text.replace(/\s+/g, ' ').slice(0, 300) }));
 }

@@ -22,7 +22,7 @@ export interface RepeatSummary extends Pick<RunRecord, 'stack' | 'edition' | 'sc
 
 export interface WindowSummary {
   name: string;
-  /** The stalls of the runs with the verdict pass or fail; null if none had a stall. */
+  /** The stalls of the runs with the verdict pass or fail; null if no stall was measured. */
   stallSeconds: Distribution | null;
   /** The number of stalls that had not ended by the end of their window. */
   open: number;
@@ -66,7 +66,7 @@ function summaryOf(records: readonly [RunRecord, ...RunRecord[]], hostClass: str
     verdicts: countVerdicts(records),
     broken: records.filter((record) => record.broken !== null).length,
     seeds: seedsOf(records),
-    windows: [...windows].map(([name, own]) => windowSummary(name, own)),
+    windows: [...windows].map(([name, group]) => windowSummary(name, group)),
   };
 }
 
@@ -86,9 +86,9 @@ function windowSummary(name: string, windows: readonly Window[]): WindowSummary 
     stallSeconds: distributionOf(stalled.map((window) => window.stallSeconds ?? 0)),
     open: stalled.filter(stillOpen).length,
     surprising: stalled.filter(isSurprising).length,
-    phases: [...phases].map(([phase, own]) => {
-      const seconds = own.flatMap((each) => each.seconds ?? []);
-      return { name: phase, seconds: distributionOf(seconds), unobserved: own.length - seconds.length };
+    phases: [...phases].map(([phase, group]) => {
+      const seconds = group.flatMap((each) => each.seconds ?? []);
+      return { name: phase, seconds: distributionOf(seconds), unobserved: group.length - seconds.length };
     }),
   };
 }

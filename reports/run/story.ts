@@ -153,8 +153,10 @@ export function storyLines({ title, rows }: Story, most: number, width: number, 
   const command = rows.findLast(({ weight, quotes = [] }) => weight === 'trigger' && quotes.length > 0);
   const commandLines = timelineLines(command ? [command] : [], width, paint, false);
   const end = shortest.lastIndexOf(commandLines.at(-1) ?? '') < room - 1 ? [] : commandLines;
+  // Do not cut before a line that continues a sentence.
+  const cutAt = shortest.findLastIndex((line, n) => n < room - end.length && !/^ {11}\w/.test(line));
   const lines = versions.find(({ length }) => length <= room) ?? [
-    ...shortest.slice(0, room - 1 - end.length),
+    ...shortest.slice(0, cutAt),
     `${' '.repeat(11)}lab explain has the rest`,
     ...end,
   ];

@@ -170,7 +170,8 @@ function harmSentences(record: RunRecord): string[] {
   const cause = seconds > 0 ? split : stale === undefined ? early : `${stale} took over with old data`;
   const why =
     cause === undefined ? (findings.length > 0 ? '' : `; ${lossHint(record)}`) : `, because ${cause}`;
-  const predicted = findings.map(({ harm }) => harm);
+  // A failed fencing has its own sentence.
+  const predicted = findings.flatMap(({ id, harm }) => (/^(?:no-fencing|fence-delay)/.test(id) ? [] : harm));
   return [
     ...(loss === '' ? (seconds > 0 ? [split] : []) : [loss + why]),
     ...(record.locks?.outcome === 'lost' &&

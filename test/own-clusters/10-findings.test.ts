@@ -146,6 +146,15 @@ const bad: [Files, ...string[]][] = [
   [edited(heartbeat, 'ha.cf', /$/, 'crm on\n'), 'ignored-file haresources:1'],
   [{ ...heartbeat, ...drbd }, 'ignored-file orders.res:1'],
   [twoPrimaries, 'two-primaries drbd.conf:3'],
+  [
+    edited(
+      filesOf('sbd'),
+      'app.res',
+      /device [^]*?internal;/,
+      'volume 0 { $& disk { disk-flushes no; } } volume 1 { device minor 9; disk /dev/sdz; meta-disk internal; disk { disk-flushes yes; } }',
+    ),
+    'no-flushes app.res:4',
+  ],
   ...['disk-flushes no', 'no-disk-flushes'].map((option): [Files, string] => [
     edited(filesOf('sbd'), 'app.res', /device [^]*?internal;/, `volume 0 { $& disk { ${option}; } }`),
     'no-flushes app.res:4',
@@ -199,6 +208,13 @@ const bad: [Files, ...string[]][] = [
       ...below('right', edited(heartbeat, 'ha.cf', 'deadtime 5', 'deadtime 9')),
     },
     'servers-differ right/ha.cf:3',
+  ],
+  [
+    {
+      ...below('app1', filesOf('sbd')),
+      ...below('app2', edited(filesOf('sbd'), 'etc/default/sbd', '=always', '=clean')),
+    },
+    'servers-differ app2/etc/default/sbd:6',
   ],
 ];
 

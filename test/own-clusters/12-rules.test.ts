@@ -201,6 +201,14 @@ const cases: Record<string, [Files, ...string[]]> = {
     voting('provider', 'auto_tie_breaker: 1\n$&'),
     'rejected! corosync.conf:27',
   ],
+  'a handler after a resync that has another job': [
+    res(/crm-unfence-peer/, 'unsnapshot-resync-target-lvm'),
+    'never-unfenced! orders.res:8',
+  ],
+  'a script of the user that may lift a ban': [
+    res(/\/usr\/lib\/drbd\/crm-unfence-peer/, '/opt/after'),
+    'never-unfenced orders.res:8',
+  ],
   'a ban that no handler lifts': [res(/after-resync-target[^;]*;/, ''), 'never-unfenced! orders.res:8'],
   'a cipher without a hash': [voting('crypto_hash: sha256', ''), 'rejected! corosync.conf:1'],
   'a token of 3 ms, with encryption': [voting('token: 3000', 'token: 3'), 'rejected! corosync.conf:1'],

@@ -86,7 +86,7 @@ async function dryRuns(cwd: string, pieces: { shell: string; status?: number }[]
     bash -e -o pipefail shell > /dev/null || touch "$folder/failed"`;
   await run('bash', ['-c', `for folder in "$PWD"/*/; do folder=\${folder%/}; (${each}); done`], {
     cwd,
-    env: { PATH: process.env['PATH'] ?? '', SHARD: '2', BUILD_NUMBER: '17', NIGHTS: '/nights' },
+    env: { PATH: process.env['PATH'] ?? '', SHARD: '2', NIGHTS: '/nights' },
   });
   return pieces.map((_, i) => {
     const folder = join(cwd, `${i}`);
@@ -142,13 +142,13 @@ describe('the examples for CI', () => {
       const of = (part: string) => ({
         shell: snippets().find(({ shell }) => shell.includes(part))?.shell ?? '',
       });
-      const parts = ['--format github', 'night.md', 'report merge shards/*', '--seed "$BUILD_NUMBER"'];
+      const parts = ['--format github', 'night.md', 'report merge shards/*', '--seed 1'];
       const [list, summary, merge, jenkins] = await dryRuns(cwd, parts.map(of));
       expect(await readFile(join(list?.folder ?? '', 'output'), 'utf8')).to.equal('matrix={"include":[]}\n');
       expect(await readFile(join(summary?.folder ?? '', 'summary'), 'utf8')).to.equal('# a night\n');
       const shards = ['shards/shard-1of2', 'shards/shard-2of2'];
       expect(merge?.calls[0]?.slice(0, 4)).to.deep.equal(['report', 'merge', ...shards]);
-      expect(jenkins?.calls[0]).to.include.members(['--shard', '2/3', '17', 'shards/2']);
+      expect(jenkins?.calls[0]).to.include.members(['--shard', '2/3', '--seed', '1', 'shards/2']);
     }));
 
   it('are jobs that need each other and stages that there are', () => {

@@ -3,7 +3,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunRecord } from '../../lab/results/record.ts';
 import { hostClock } from '../../lab/util/lab-clock.ts';
-import { drawn } from '../../lab/util/seeded-random.ts';
+import { seededRandom } from '../../lab/util/seeded-random.ts';
 import { pause, waitFor } from '../../lab/util/wait.ts';
 import { lab, processesLeft, startLab, workFolder } from '../e2e/rig.ts';
 import { expectUnchanged, onShared, shortCut, undisturbedRuns } from './shared-cluster.ts';
@@ -62,7 +62,7 @@ describe('a lab that is disturbed in the middle of a run', () => {
   });
 
   for (let kill = 1; kill <= kills; kill++) {
-    const draw = (what: string): number => drawn(seed, what, String(kill));
+    const draw = (what: string): number => seededRandom(seed, what, String(kill));
     const part = parts[Math.floor(draw('part') * parts.length)] ?? 'command';
     it(`ends when the ${part} is killed (${kill} of ${kills}, seed ${seed})`, async () => {
       const before = records();

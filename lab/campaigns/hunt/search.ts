@@ -1,6 +1,6 @@
 import type { Step } from '../../results/hunt-steps.ts';
 import { healthyStart, type Hunt, type Moment, type Outcome, type Try } from '../../results/hunt.ts';
-import { drawn } from '../../util/seeded-random.ts';
+import { seededRandom } from '../../util/seeded-random.ts';
 import { actions, fits } from './actions.ts';
 import { openingsFor } from './openings.ts';
 
@@ -62,7 +62,8 @@ function nextTry(
   const openings = isRandom === true ? [] : openingsFor(suspects, allowed);
   const opening = openings.filter((_, n) => isInThisShard(n))[planned.length];
   if (opening !== undefined) {
-    // `situations` are the categories in the report's list of what the hunt has covered, e.g. both servers down.
+    // These tries start from the healthy state. One may name the situation that it is meant to reach, e.g. both servers down, which the
+    // report then lists as covered.
     const situations = opening.situation ? [opening.situation] : healthyStart.servers.situations;
     return {
       steps: opening.steps,
@@ -111,17 +112,18 @@ function nextTry(
   const picksAtRandom = isRandom === true || planned.length % randomEvery === randomEvery - 1;
   const highest = candidates.reduce((most, { score }) => Math.max(most, score), -Infinity);
   const choices = picksAtRandom ? candidates : candidates.filter(({ score }) => score === highest);
-  const best = choices[Math.floor(choices.length * drawn(seed, String(planned.length)))];
-  return best && { steps: best.steps, state: best.state, servers: best.servers };
+  const chosen = choices[Math.floor(choices.length * seededRandom(seed, String(planned.length)))];
+  return chosen && { steps: chosen.steps, state: chosen.state, servers: chosen.servers };
 }
 
 /**
  * Scores how dangerous a step is. If only one server has every write, the highest scores go to stopping that server, and to booting the
  * outdated server alone.
  */
-function danger({ do: action, on }: Step, { down, behind }: Moment): number {
-  const [stale] = behind;
-  if (stale === undefined || behind.length > 1) return action === 'power-off' || action === 'heal' ? 2 : 1;
+function danger({ do: action, on }: Step, { down, behind: outdatedServers }: Moment): number {
+  const [stale] = outdatedServers;
+  if (stale === undefined || outdatedServers.length > 1)
+    return action === 'power-off' || action === 'heal' ? 2 : 1;
   if (down.length === 2) return action === 'heal' && on === stale ? 8 : 1;
   if (action === 'power-off' && on !== stale) return 5;
   return action === 'heal' || (on !== stale && action === 'disk-error') ? 3 : 1;

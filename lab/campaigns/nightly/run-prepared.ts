@@ -172,7 +172,7 @@ async function timed(
 /** Wraps `progress` so that `begins` is called with the id of each step that starts. */
 function listening(progress: Progress, begins: (id: StepId | undefined) => void): Progress {
   return {
-    note: progress.note,
+    note: progress.note.bind(progress),
     step: (title, work, id) => {
       begins(id);
       return progress.step(title, (inner) => work(listening(inner, begins)), id);

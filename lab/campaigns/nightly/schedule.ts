@@ -94,9 +94,9 @@ export function forecast(
 /** Counts the skipped repeats of each cell and reason. */
 export function countSkipped(skipped: readonly { task: Task; why: string }[]): Night['leftOut'] {
   const groups = groupBy(skipped, ({ task, why }) => `${task.cell.key} ${why}`);
-  return [...groups.values()].map((own) => ({
-    cell: own[0].task.cell.key,
-    repeats: own.length,
-    why: own[0].why,
+  return [...groups.values()].map((runsOfCell) => ({
+    cell: runsOfCell[0].task.cell.key,
+    repeats: runsOfCell.length,
+    why: runsOfCell[0].why,
   }));
 }

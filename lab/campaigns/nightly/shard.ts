@@ -46,8 +46,8 @@ export function splitCells<T extends Splittable>(cells: readonly T[], of: number
   }
   while (moveOne(shards));
   return shards.map((shard) => {
-    const own = new Set(shard.map(({ cell }) => cell));
-    return cells.filter((cell) => own.has(cell));
+    const inShard = new Set(shard.map(({ cell }) => cell));
+    return cells.filter((cell) => inShard.has(cell));
   });
 }
 

@@ -56,6 +56,7 @@ const unitName = z
   .string()
   .regex(/^[a-z0-9][a-z0-9.-]{0,40}$/, 'must consist of lower-case letters, digits, dots and hyphens');
 
+/** Each fault has a name, a summary, the evidence that it has taken effect, its options, and a function that creates it. */
 export const namedFaults: readonly NamedFault[] = [
   faultOf(
     'halt',
@@ -79,7 +80,7 @@ export const namedFaults: readonly NamedFault[] = [
     'unplug a network cable; the node sees that the link is down',
     'no carrier; no frame for 1.5 s',
     nic,
-    (values, place) => linkCut(nicOf(values, place)),
+    (values, site) => linkCut(nicOf(values, site)),
   ),
   {
     ...faultOf(
@@ -91,7 +92,7 @@ export const namedFaults: readonly NamedFault[] = [
         out: amount(0.1, 3600).default(2).describe('seconds unplugged, each time (default: 2)'),
         in: amount(0.1, 3600).default(2).describe('seconds plugged in, each time (default: 2)'),
       },
-      (values, place) => flap(nicOf(values, place), { outMs: values.out * 1000, inMs: values.in * 1000 }),
+      (values, site) => flap(nicOf(values, site), { outMs: values.out * 1000, inMs: values.in * 1000 }),
     ),
     endsWithProcess: true,
   },
@@ -100,7 +101,7 @@ export const namedFaults: readonly NamedFault[] = [
     'drop network traffic; the link stays up',
     'active rules; number of dropped frames',
     between,
-    (values, place, limits) => partition(betweenOf(values, place), limits),
+    (values, site, limits) => partition(betweenOf(values, site), limits),
   ),
   faultOf(
     'delay',
@@ -113,22 +114,22 @@ export const namedFaults: readonly NamedFault[] = [
         .describe('random variation, plus or minus milliseconds (default: 0)'),
       ...between,
     },
-    (values, place, limits) =>
-      delayed(betweenOf(values, place), { delayMs: values.ms, jitterMs: values.jitter }, limits),
+    (values, site, limits) =>
+      delayed(betweenOf(values, site), { delayMs: values.ms, jitterMs: values.jitter }, limits),
   ),
   faultOf(
     'loss',
     'drop some of the network traffic',
     'active rules; number of frames that they changed',
     { percent: amount(0.1, 100).describe('share of the frames to drop'), ...between },
-    (values, place, limits) => lossy(betweenOf(values, place), values.percent / 100, limits),
+    (values, site, limits) => lossy(betweenOf(values, site), values.percent / 100, limits),
   ),
   faultOf(
     'rate',
     'limit the network bandwidth',
     'active rules; number of frames that they changed',
     { kbit: amount(1, 10_000_000).describe('kilobits per second'), ...between },
-    (values, place, limits) => throttled(betweenOf(values, place), values.kbit * 125, limits),
+    (values, site, limits) => throttled(betweenOf(values, site), values.kbit * 125, limits),
   ),
   faultOf(
     'port-cut',
@@ -165,7 +166,7 @@ export const namedFaults: readonly NamedFault[] = [
     'take a network interface down inside the node, like ifdown',
     'the state of the interface',
     nic,
-    (values, place, limits) => interfaceDown(nicOf(values, place), limits),
+    (values, site, limits) => interfaceDown(nicOf(values, site), limits),
   ),
   faultOf(
     'stop-service',
@@ -203,38 +204,38 @@ export const namedFaults: readonly NamedFault[] = [
     'return I/O errors from the replicated disk',
     'a direct read fails with EIO',
     disk,
-    (values, place, limits) => diskError(diskOf(values, place), limits),
+    (values, site, limits) => diskError(diskOf(values, site), limits),
   ),
   faultOf(
     'disk-stall',
     'make the replicated disk hang',
     'a direct read gets no answer for 2 s',
     disk,
-    (values, place, limits) => diskStall(diskOf(values, place), limits),
+    (values, site, limits) => diskStall(diskOf(values, site), limits),
   ),
-  faultOf('disk-full', 'fill a file system', 'a write fails with ENOSPC', mount, (values, place, limits) =>
-    diskFull(mountOf(values, place), limits),
+  faultOf('disk-full', 'fill a file system', 'a write fails with ENOSPC', mount, (values, site, limits) =>
+    diskFull(mountOf(values, site), limits),
   ),
   faultOf(
     'slow-disk',
     'make every request to the replicated disk take longer',
     'the time of a direct read',
     { ...disk, ms: amount(5, 15_000).default(200).describe('milliseconds for each request (default: 200)') },
-    (values, place, limits) => slowDisk(diskOf(values, place), values.ms, limits),
+    (values, site, limits) => slowDisk(diskOf(values, site), values.ms, limits),
   ),
   faultOf(
     'busy-mount',
     'keep a file system in use, by processes that come back when they are killed',
     'a process has it open',
     mount,
-    (values, place, limits) => busyMount(mountOf(values, place), limits),
+    (values, site, limits) => busyMount(mountOf(values, site), limits),
   ),
   faultOf(
     'busy-device',
     'keep the device of a file system open',
     'a process has it open',
     mount,
-    (values, place, limits) => busyDevice(mountOf(values, place), limits),
+    (values, site, limits) => busyDevice(mountOf(values, site), limits),
   ),
   faultOf(
     'fence-device',
@@ -249,7 +250,7 @@ export const namedFaults: readonly NamedFault[] = [
         .optional()
         .describe('only this device of a twin (default: all)'),
     },
-    ({ act = 0, answer = 0, device = '*' }, _place, limits) =>
+    ({ act = 0, answer = 0, device = '*' }, _site, limits) =>
       fenceDevice({ actSeconds: act, answerSeconds: answer, fails: act + answer === 0 }, [device], limits),
   ),
   faultOf(
@@ -257,14 +258,14 @@ export const namedFaults: readonly NamedFault[] = [
     'change the system clock',
     'the wall clock, compared with the monotonic clock',
     { seconds: amount(-1e9, 1e9).describe('seconds to add; negative to set it back') },
-    ({ seconds }, _place, limits) => clockJump(seconds, limits),
+    ({ seconds }, _site, limits) => clockJump(seconds, limits),
   ),
   faultOf(
     'memory-pressure',
     'use up the memory',
     'available memory',
     { leave: amount(1, 1e6).default(16).describe('MiB to leave free (default: 16)') },
-    ({ leave }, _place, limits) => memoryPressure(leave, limits),
+    ({ leave }, _site, limits) => memoryPressure(leave, limits),
   ),
   faultOf(
     'cpu-limit',
@@ -273,7 +274,7 @@ export const namedFaults: readonly NamedFault[] = [
     {
       percent: amount(1, 80).transform(Math.floor).default(5).describe('share of one processor (default: 5)'),
     },
-    ({ percent }, _place, limits) => cpuLimit(percent, limits),
+    ({ percent }, _site, limits) => cpuLimit(percent, limits),
   ),
 ];
 

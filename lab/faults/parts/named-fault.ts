@@ -25,7 +25,7 @@ export function faultOf<Shape extends z.ZodRawShape>(
   summary: string,
   proof: string,
   shape: Shape,
-  make: (values: z.output<z.ZodObject<Shape>>, place: FaultSite, limits: FaultTimeLimits) => Fault,
+  make: (values: z.output<z.ZodObject<Shape>>, site: FaultSite, limits: FaultTimeLimits) => Fault,
 ): NamedFault {
   const schema = strictShape(shape);
   return {
@@ -38,11 +38,11 @@ export function faultOf<Shape extends z.ZodRawShape>(
         z.globalRegistry.get(type)?.description ?? '',
       ]),
     ),
-    make: (given, place, limits) => {
+    make: (given, site, limits) => {
       const parsed = schema.safeParse(given);
       if (!parsed.success)
         throw new UsageError(`${name}: ${complaints(parsed.error).join('; ')}`, 'lab list faults');
-      return make(parsed.data, place, limits);
+      return make(parsed.data, site, limits);
     },
   };
 }

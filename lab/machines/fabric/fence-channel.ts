@@ -24,7 +24,7 @@ export interface FenceQueue {
   watch(report: (networkEvent: FenceNetworkEvent) => void): () => void;
 }
 
-/** Requests that may wait while another one is served. */
+/** The maximum number of requests in the queue, including the one that is being served. */
 const maxWaiting = 8;
 
 /**
@@ -40,7 +40,7 @@ export function createFenceQueue(
   const watchers = new Set<(networkEvent: FenceNetworkEvent) => void>();
   let turn = Promise.resolve();
   let waiting = 0;
-  const isGone = (asker: string, askedMs: number): boolean => {
+  const wasFencedSince = (asker: string, askedMs: number): boolean => {
     const done = last.get(asker);
     return done !== undefined && done.action !== 'on' && done.atMs >= askedMs;
   };
@@ -80,7 +80,7 @@ export function createFenceQueue(
     request: FenceRequest,
     askedMs: number,
   ): Promise<string | undefined> => {
-    if (isGone(asker, askedMs)) {
+    if (wasFencedSince(asker, askedMs)) {
       log(`${asker} was powered off before its turn came, so its request (${request.action}) is dropped`);
       return undefined;
     }

@@ -12,7 +12,7 @@ import { identify, identityText, runningFabric } from './identity.ts';
 import { attachPort, listen } from './listen.ts';
 import { pressPower } from './power-switch.ts';
 import { createSerialLine } from './serial-line.ts';
-import { drawn } from '../../util/seeded-random.ts';
+import { seededRandom } from '../../util/seeded-random.ts';
 import { startVirtualTime } from './time/virtual-time.ts';
 import { closeSwitch, createSwitch } from './switch.ts';
 import { readOrEmpty } from '../../util/files.ts';
@@ -132,7 +132,7 @@ async function main(configPath: string | undefined): Promise<void> {
 /** Random numbers that are the same in every run. */
 function repeatable(): () => number {
   let count = 0;
-  return () => drawn(0, String(++count));
+  return () => seededRandom(0, String(++count));
 }
 
 /**

@@ -148,7 +148,7 @@ export function serversDiffer({ configurations: [first, ...further] }: OwnCluste
   // Ignore the lines that name the server itself or its peer, because they are expected to differ.
   const comparableLines = (source: Source): Line[] =>
     statementsOf(source)
-      .filter(({ text }) => !/^(?:ucast|bindnetaddr|stonith)/i.test(text))
+      .filter(({ text }) => !/^(?:ucast|bindnetaddr|stonith|SBD_OPTS=.?-n )/i.test(text))
       .map(({ text, at }) => ({ text: text.replace(/\s+/g, ' '), at }));
   const onlyIn = (one: Source, other: Source): AuditFinding[] => {
     const known = new Set(comparableLines(other).map(({ text }) => text));
@@ -164,7 +164,7 @@ export function serversDiffer({ configurations: [first, ...further] }: OwnCluste
   };
   return further
     .flatMap(({ sources }) => sources)
-    .filter(({ kind }) => ['ha.cf', 'haresources', 'corosync', 'drbd', 'exports', 'nfs.conf'].includes(kind))
+    .filter(({ kind }) => /^(?:ha\.cf|haresources|corosync|drbd|exports|nfs\.conf|sbd)$/.test(kind))
     .flatMap((source) => {
       const other = first.sources.find(({ file }) => basename(file) === basename(source.file));
       return other === undefined ? [] : [...onlyIn(source, other), ...onlyIn(other, source)].slice(0, 1);

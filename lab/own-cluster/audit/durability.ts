@@ -13,7 +13,7 @@ import {
 import { optionOf, valueOf } from '../source.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 import { deviceOf, isUnknownStorage } from './needs.ts';
-import { optionSets } from './replication.ts';
+import { drbdOptionLists } from './replication.ts';
 
 const areClusterNodes = (configuration: Configuration, hosts: readonly Host[]): boolean =>
   hosts.length > 0 && hosts.every((host) => isAmong(membersNamed(configuration), host));
@@ -33,7 +33,7 @@ export const earlyAcknowledgement: Rule = (configuration) => [
         remedy: 'Export it with sync.',
       }),
     ),
-  ...optionSets(configuration).flatMap((options, n) => {
+  ...drbdOptionLists(configuration).flatMap((options, n) => {
     const protocol = optionOf(options, 'protocol');
     if (protocol === undefined || !/^[AB]$/i.test(protocol.value)) return [];
     // Protocols A and B are the usual choice for a remote replica outside the cluster, so that case is only a warning.
@@ -47,7 +47,7 @@ export const earlyAcknowledgement: Rule = (configuration) => [
       set: ['drbd.protocol=C'],
     });
   }),
-  ...optionSets(configuration).flatMap((options) => {
+  ...drbdOptionLists(configuration).flatMap((options) => {
     const off = options.find(
       ({ name }) => /^(?:disk|md)-flushes$/.test(name) && valueOf(options, name) === 'no',
     );

@@ -3,6 +3,7 @@ import { managerOf, resourcesOf } from '../resources.ts';
 import { optionOf, valueOf } from '../source.ts';
 import { finding, type Rule } from './finding.ts';
 
+/** Finds `drbdadm primary --force` in a script of keepalived. lab represents such a command as a resource whose agent begins with `script:`. */
 export const forcedPromotion: Rule = (configuration) =>
   resourcesOf(configuration, 'drbd')
     .filter(({ agent, params }) => agent.startsWith('script:') && valueOf(params, 'force') !== undefined)
@@ -32,6 +33,7 @@ export const weightWithoutPreemption: Rule = ({ keepalived }) =>
       }),
     );
 
+/** Finds a keepalived that does not demote DRBD when it is stopped. */
 export const stopKeepsDisk: Rule = (configuration) => {
   const { keepalived } = configuration;
   const [disk] = managerOf(configuration) === 'keepalived' ? resourcesOf(configuration, 'drbd') : [];

@@ -2,13 +2,14 @@ import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
 import { hasPlaceholder } from '../input/placeholders.ts';
 import { corosyncNodes, isAmong, isSameNode, membersNamed, shortName } from '../nodes.ts';
 import { optionOf, placeText, startOf } from '../source.ts';
-import { drbdVersionsOf } from '../versions.ts';
+import { possibleDrbdVersions } from '../versions.ts';
 import { finding, seriousIf, type Rule } from './finding.ts';
 
 export const unknownNode: Rule = (configuration) => {
   const { haCf, haresources = [], drbd, cib, corosync, sources } = configuration;
   const nodes = wordsOf(haCf, 'node').map(({ value }) => value.toLowerCase());
   const members = membersNamed(configuration);
+  // In a template, a node name may be a placeholder such as `{{ host }}`, which cannot be compared.
   if ([...members.map(({ name }) => name), ...haresources.map(({ node }) => node)].some(hasPlaceholder))
     return [];
   const corosyncNames = corosyncNodes(corosync).map(({ name }) => name);
@@ -21,9 +22,10 @@ export const unknownNode: Rule = (configuration) => {
       ? name.toLowerCase() === hostName.toLowerCase()
       : shortName(name) === shortName(hostName),
   );
-  const mayBeAcceptedByDrbd9 = matchesInDrbd9 && drbdVersionsOf(configuration).includes('9');
+  const mayBeAcceptedByDrbd9 = matchesInDrbd9 && possibleDrbdVersions(configuration).includes('9');
   // The names to compare with /etc/hostname: none, if this is certainly DRBD 9 and it accepts the host name.
-  const hostsToCheck = mayBeAcceptedByDrbd9 && !drbdVersionsOf(configuration).includes('8.4') ? [] : replicas;
+  const hostsToCheck =
+    mayBeAcceptedByDrbd9 && !possibleDrbdVersions(configuration).includes('8.4') ? [] : replicas;
   const nodesUseHostNames = haCf !== undefined || replicas.some((host) => isAmong(members, host));
   const remedy = 'Use the names that uname -n prints, in all files.';
   return [
@@ -61,16 +63,16 @@ export const unknownNode: Rule = (configuration) => {
         }),
       ),
     ...[
-      { program: 'heartbeat', names: nodes, own: hostName.toLowerCase(), isSure: true },
+      { program: 'heartbeat', names: nodes, name: hostName.toLowerCase(), isSure: true },
       {
         program: 'DRBD',
         names: hostsToCheck.map(({ name }) => name),
-        own: hostName,
+        name: hostName,
         isSure: !mayBeAcceptedByDrbd9,
       },
     ]
       // Report a host name that almost matches, e.g. one that differs only in its domain or case.
-      .filter(({ names, own: name }) => !names.includes(name) && names.some((each) => isSameNode(each, name)))
+      .filter(({ names, name }) => !names.includes(name) && names.some((each) => isSameNode(each, name)))
       .map(({ program, names, isSure }) =>
         finding('unknown-node', seriousIf(isSure), startOf(hostNameFile?.file), {
           message: `The host name is ${hostName}, but ${program} knows only ${[...new Set(names)].join(' and ')}.`,

@@ -1,11 +1,11 @@
 import type { Configuration } from '../cluster.ts';
 import { managerOf, resourcesOf } from '../resources.ts';
 import { optionOf, valueOf, type Option } from '../source.ts';
-import { drbdVersionsOf, versionsOf } from '../versions.ts';
+import { possibleDrbdVersions, versionsOf } from '../versions.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 
 /** Returns the options of each DRBD resource, or the options of `common` if the files have no resource. */
-export function optionSets({ drbd }: Configuration): Option[][] {
+export function drbdOptionLists({ drbd }: Configuration): Option[][] {
   if (drbd === undefined) return [];
   return drbd.resources.length === 0 ? [drbd.common] : drbd.resources.map(({ options }) => options);
 }
@@ -16,7 +16,7 @@ export function quorumOf(options: readonly Option[]): Option | undefined {
 
 /** Checks that a standby with old data cannot take over. That needs a fencing policy with its handler, or quorum. */
 export const protection: Rule = (configuration) =>
-  optionSets(configuration).flatMap((options, n): AuditFinding | [] => {
+  drbdOptionLists(configuration).flatMap((options, n): AuditFinding | [] => {
     const resource = configuration.drbd?.resources[n];
     const [handler, quorum] = [optionOf(options, 'fence-peer', 'outdate-peer'), quorumOf(options)];
     const policy = [optionOf(options, 'fencing')].find((each) => each?.value !== 'dont-care');
@@ -50,14 +50,12 @@ export const protection: Rule = (configuration) =>
           settable(`${name}=/usr/lib/drbd/crm-${name}.sh`),
         ),
       });
-    if (
-      policy &&
-      handler?.value.includes('crm-fence-peer') &&
-      !optionOf(options, 'unfence-peer', 'after-resync-target')
-    )
-      return finding('never-unfenced', seriousIf(hasAllFiles), handler.at, {
-        message: 'This handler bans the peer when replication fails, and no handler lifts the ban.',
-        consequence: 'At the next failure nothing takes over, even if the replicas are in sync again.',
+    const later = ['unfence-peer', 'after-resync-target'].flatMap((name) => valueOf(options, name) ?? []);
+    const ownScript = later.find((each) => !each.startsWith('/usr/lib/drbd/'));
+    if (policy && handler?.value.includes('crm-fence-peer') && !later.join().includes('crm-unfence-peer'))
+      return finding('never-unfenced', seriousIf(hasAllFiles && !ownScript), handler.at, {
+        message: `This handler bans the peer when replication fails, and no handler lifts the ban${ownScript ? `, unless ${ownScript} does` : ''}.`,
+        consequence: `At the next failure ${ownScript ? 'it may be that ' : ''}nothing takes over, even if the replicas are in sync again.`,
         remedy: 'Add the handler unfence-peer, with crm-unfence-peer.sh (crm-unfence-peer.9.sh for DRBD 9).',
         set: settable('unfence-peer=/usr/lib/drbd/crm-unfence-peer.sh'),
       });
@@ -86,7 +84,7 @@ export const protection: Rule = (configuration) =>
 const discarding = /^(?:discard-(?!zero)|violently|call-pri-lost)/;
 
 export const riskyOptions: Rule = (configuration) =>
-  optionSets(configuration).flatMap((options) => {
+  drbdOptionLists(configuration).flatMap((options) => {
     const discards = ['0', '1', '2']
       .map((n) => optionOf(options, `after-sb-${n}pri`))
       .find((each) => discarding.test(each?.value ?? ''));
@@ -121,8 +119,8 @@ export const riskyOptions: Rule = (configuration) =>
   });
 
 export const handlerOfOtherVersion: Rule = (configuration) => {
-  const possible = drbdVersionsOf(configuration);
-  return optionSets(configuration)
+  const possible = possibleDrbdVersions(configuration);
+  return drbdOptionLists(configuration)
     .flat()
     .flatMap(({ value, at }) => {
       const [script, stem = '', nine] = /(crm-(?:un)?fence-peer)(\.9)?\.sh/.exec(value) ?? [];
@@ -155,7 +153,7 @@ export const needsDrbd9: Rule = (configuration) => {
 };
 
 export const hangingHandler: Rule = (configuration) =>
-  optionSets(configuration).flatMap((options) => {
+  drbdOptionLists(configuration).flatMap((options) => {
     const handler = optionOf(options, 'pri-on-incon-degr');
     const stop = handler?.value
       .split(/[;&|]/)

@@ -10,30 +10,33 @@ import {
   resourcesOf,
 } from '../resources.ts';
 import { isOn, optionOf, placeText, valueOf } from '../source.ts';
-import { drbdVersionsOf } from '../versions.ts';
+import { possibleDrbdVersions } from '../versions.ts';
 import type { Activation } from './ask/transition.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 import { deviceOf, isDrbdDevice, storageNeedsOf, replicatedName } from './needs.ts';
-import { optionSets } from './replication.ts';
+import { drbdOptionLists } from './replication.ts';
 import type { Configuration, Resource } from '../cluster.ts';
 import type { Answers } from './ask/answers.ts';
 
 export const clusterFileSystems = ['gfs', 'gfs2', 'ocfs2'];
 
+/** Returns the storage that a resource depends on. Each of its dependencies lists in `anyOf` the resources that can satisfy it. */
+const storageBelow = (needs: ReturnType<typeof storageNeedsOf>, resource: Resource): Resource[] =>
+  (needs.get(resource) ?? []).flatMap(({ anyOf }) => anyOf);
+
 export const twoPrimaries: Rule = (configuration) =>
-  optionSets(configuration).flatMap((options, n) => {
+  drbdOptionLists(configuration).flatMap((options, n) => {
     const allowed = optionOf(options, 'allow-two-primaries');
     if (allowed === undefined || !isOn(allowed.value)) return [];
+    // If the files define no DRBD resource, `name` is undefined, and `options` is the section `common`, which applies to every device.
     const name = configuration.drbd?.resources[n]?.name;
     const needs = storageNeedsOf(configuration);
-    const storageBelow = (each: Resource): Resource[] =>
-      (needs.get(each) ?? []).flatMap(({ anyOf }) => anyOf);
     // A file system may be on the DRBD device directly, or through an LVM volume group (the kind `volumes`).
     const isOnThisDevice = (mount: Resource): boolean => {
       if (minorOf(configuration, deviceOf(mount)) !== undefined)
         return name === undefined || replicatedName(configuration, deviceOf(mount)) === name;
-      const layers = storageBelow(mount).flatMap((one) =>
-        kindOf(one) === 'volumes' ? [one, ...storageBelow(one)] : one,
+      const layers = storageBelow(needs, mount).flatMap((one) =>
+        kindOf(one) === 'volumes' ? [one, ...storageBelow(needs, one)] : one,
       );
       return layers.some(({ params }) => valueOf(params, 'drbd_resource') === name);
     };
@@ -55,12 +58,10 @@ export const twoPrimaries: Rule = (configuration) =>
 export function neverPromoted(configuration: Configuration): AuditFinding[] {
   const disks = resourcesOf(configuration, 'drbd');
   const needs = storageNeedsOf(configuration);
-  const versions = drbdVersionsOf(configuration);
+  const versions = possibleDrbdVersions(configuration);
   const isSurely84 = !versions.includes('9') || managerOf(configuration) === 'heartbeat';
   const unpromoted = resourcesOf(configuration).filter(
-    (each) =>
-      isDrbdDevice(deviceOf(each)) &&
-      !needs.get(each)?.some(({ anyOf }) => anyOf.some((one) => disks.includes(one))),
+    (each) => isDrbdDevice(deviceOf(each)) && !storageBelow(needs, each).some((one) => disks.includes(one)),
   );
   const isCibComplete = configuration.cib?.isPartial !== true;
   return [
@@ -119,8 +120,8 @@ export const promotedTwice: Rule = (configuration) =>
     });
   });
 
-const instancesStarted = (start: readonly Activation[], one: Resource): number =>
-  start.filter(({ resource }) => resource === one).length;
+const instancesStarted = (startActions: readonly Activation[], clone: Resource): number =>
+  startActions.filter(({ resource }) => resource === clone).length;
 
 export const runsTwice = (configuration: Configuration, { simulations }: Answers): AuditFinding[] =>
   resourcesOf(configuration, 'address', 'filesystem')

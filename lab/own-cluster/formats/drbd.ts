@@ -90,7 +90,7 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
   const common = optionsOf(childrenOf(config, 'common')[0], linesFrom(wordPattern('common'), lines));
   const resources = childrenOf(config, 'resource').map((resource) => {
     const name = attribute(resource, 'name');
-    const own = linesFrom(`resource\\s*"?${wordPattern(name)}`, lines);
+    const section = linesFrom(`resource\\s*"?${wordPattern(name)}`, lines);
     // DRBD 9 prints the addresses under `connection`, and 8.4 under `host`.
     const peers = childrenOf(resource, 'connection').flatMap((each) => descendantsOf(each, 'host'));
     const addressOf = (host: Element): Element | undefined => {
@@ -102,10 +102,10 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
       address: addressOf(host)?.text ?? '',
       port: Number(attribute(addressOf(host), 'port')),
       volumes: childrenOf(host, 'volume').map(volumeOf),
-      at: linesFrom(`(?<!-)on\\s*"?${wordPattern(attribute(host, 'name'))}`, own)[0]?.at ?? start,
+      at: linesFrom(`(?<!-)on\\s*"?${wordPattern(attribute(host, 'name'))}`, section)[0]?.at ?? start,
     }));
-    const options = [...common, ...optionsOf(resource, own), ...volumeOptions(own)];
-    return { name, hosts, options, at: own[0]?.at ?? start };
+    const options = [...common, ...optionsOf(resource, section), ...volumeOptions(section)];
+    return { name, hosts, options, at: section[0]?.at ?? start };
   });
   return {
     lines,
@@ -119,7 +119,7 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
   };
 }
 
-/** Returns the disk options of single volumes or hosts, which drbdadm leaves out of its XML. `lines` begins with the resource. */
+/** Returns the disk options of individual volumes or hosts, which drbdadm leaves out of its XML. `lines` begins with the resource. */
 function volumeOptions(lines: readonly Line[]): Option[] {
   const found: Option[] = [];
   const sections: string[] = [];
@@ -129,7 +129,10 @@ function volumeOptions(lines: readonly Line[]): Option[] {
       const [name = '', value = name.startsWith('no-') ? 'no' : 'yes'] = words;
       if (token === '{') sections.push(name);
       if (token === '}' && sections.pop() === 'resource') return found;
-      if (token === ';' && sections.length > 2 && sections.at(-1) === 'disk')
+      // lab merges the options of all volumes, and the last value wins. Skip `disk-flushes yes` and `md-flushes yes`, so that the audit
+      // still sees another volume that has flushes switched off.
+      const enablesFlushes = name.endsWith('-flushes') && value === 'yes';
+      if (token === ';' && sections.length > 2 && sections.at(-1) === 'disk' && !enablesFlushes)
         found.push({ name: name.replace(/^no-/, ''), value, at });
       words = '{};'.includes(token) ? [] : [...words, token.replaceAll('"', '')];
     }
@@ -147,6 +150,7 @@ async function askDrbdadm(lines: readonly Line[], tools: Tools): Promise<Record<
   const readingOf = ({ config, error }: z.infer<typeof Dump>): Reading => {
     const number = Math.min(Number(/drbd\.conf:(\d+)/.exec(error)?.[1] ?? 1), lines.length);
     const text = error
+      // Remove the name of the temporary file, and drbdadm's notice that it was told to act as another host.
       .replaceAll(/\/tmp\/drbd\.conf:\d+:?|.*(?:__DRBD_NODE__|PRETENDING).*/g, '')
       .replaceAll(/\s+/g, ' ')
       // drbdadm lists every keyword that it expected.
@@ -159,16 +163,16 @@ async function askDrbdadm(lines: readonly Line[], tools: Tools): Promise<Record<
 
 /** Makes drbdadm act as one of the servers without checking its address. All lines keep their numbers. */
 function requestFor(lines: readonly Line[]): { text: string; host: string } {
-  const own = lines.map(({ text }) => text).join('\n');
+  const original = lines.map(({ text }) => text).join('\n');
   const host =
-    (/(?:^|[\s;{}])on\s+"?([^\s"{;]+)[^{;]*\{/.exec(own) ??
-      /become-primary-on\s+"?([^\s";]+)/.exec(own))?.[1] ?? 'one';
+    (/(?:^|[\s;{}])on\s+"?([^\s"{;]+)[^{;]*\{/.exec(original) ??
+      /become-primary-on\s+"?([^\s";]+)/.exec(original))?.[1] ?? 'one';
   const global = /(?<![\w-])global\s*\{/;
-  const text = global.test(own)
-    ? own.replace(global, '$& disable-ip-verification;')
-    : `global { disable-ip-verification; } ${own}`;
+  const text = global.test(original)
+    ? original.replace(global, '$& disable-ip-verification;')
+    : `global { disable-ip-verification; } ${original}`;
   const hosts = `on ${host} { address 192.0.2.1:7788; } on other { address 192.0.2.2:7788; }`;
-  const added = /(?<![\w-])resource[\s"]/.test(own)
+  const added = /(?<![\w-])resource[\s"]/.test(original)
     ? ''
     : `\nresource ${filler} { device minor 0; disk /dev/sdb; meta-disk internal; ${hosts} }`;
   return { text: `${text}${added}\n`, host };

@@ -36,8 +36,9 @@ export type Machines = z.infer<typeof Machines>;
 
 /** A lab with its folders and machines. */
 export interface LabPlace extends LabRequest {
-  /** `.lab/<name>` */
+  /** The folder `.lab/<name>`. */
   state: string;
+  /** The folder with the sockets. */
   runtime: string;
   machines: Machines;
   hostFacts: Readonly<Record<string, string>>;

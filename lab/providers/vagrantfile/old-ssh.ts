@@ -4,8 +4,8 @@ import { rubyComment, rubyString, rubyStrings } from './ruby.ts';
 
 /**
  * Returns the lines before `Vagrant.configure` that enable the algorithms of an old SSH server. Vagrant uses Net::SSH, which supports the
- * old algorithms but does not offer them; Vagrant has no setting for it (`config.ssh.config` reaches Net::SSH, which reads no KexAlgorithms
- * there; net-ssh 7.0.1, config.rb).
+ * old algorithms but does not offer them. Vagrant has no setting for that, and Net::SSH 7.0.1 ignores KexAlgorithms in an ssh_config
+ * file.
  */
 export function oldSshPreamble({ ssh, title }: Platform): string[] {
   if (ssh === undefined) return [];

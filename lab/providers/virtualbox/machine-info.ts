@@ -7,10 +7,10 @@ export interface MachineInfo {
   state: string;
   /** True if a process holds the machine's session lock, to run or to modify the machine. */
   locked: boolean;
-  /** Whether the cable of a NIC is plugged in, by VirtualBox' number of the NIC. */
+  /** Whether the cable of a NIC is plugged in, by VirtualBox's number of the NIC. */
   cables: ReadonlyMap<number, 'on' | 'off'>;
   /** Whether a serial port is the client end of a line. The machine then only starts if the one at the other end is running. */
-  callsSerialPeer: boolean;
+  isSerialClient: boolean;
   snapshots: readonly SnapshotInfo[];
 }
 
@@ -78,7 +78,7 @@ export function parseMachineInfo(text: string): MachineInfo {
           : [[Number(nic), value] as const];
       }),
     ),
-    callsSerialPeer: [...values].some(
+    isSerialClient: [...values].some(
       ([key, value]) => /^uartmode\d+$/.test(key) && value.startsWith('client,'),
     ),
     snapshots: snapshotsOf(values),

@@ -53,7 +53,7 @@ export async function whileRefused<T>(
 
 /**
  * Returns the state of a machine, after waiting for any transitional state to end.
- * @throws InfrastructureError for a machine that hangs in VirtualBox' guru meditation
+ * @throws InfrastructureError for a machine that hangs in VirtualBox's guru meditation
  */
 export async function stateOf(tools: VirtualBoxTools, id: string): Promise<SettledState | 'missing'> {
   const seen = await untilInfo(tools, id, 'a state that lasts', isSettled);

@@ -115,7 +115,7 @@ async function restoreOnce(
   try {
     const infos = await awaitAll(machines.map(({ id }) => knownInfo(tools, id)));
     for (const isSerialClient of [false, true]) {
-      const group = machines.filter((_, i) => infos[i]?.callsSerialPeer === isSerialClient);
+      const group = machines.filter((_, i) => infos[i]?.isSerialClient === isSerialClient);
       await awaitAll(group.map(({ id }) => startPaused(tools, id)));
     }
     const fromMs = tools.nowMs();

@@ -66,7 +66,7 @@ export function vboxManagePlaces(env: NodeJS.ProcessEnv, platform: NodeJS.Platfo
   const flavour = windows ? win32 : posix;
   const program = windows ? 'VBoxManage.exe' : 'VBoxManage';
   const path = env['PATH'] ?? env['Path'] ?? '';
-  // VirtualBox' installer for Windows sets these and leaves PATH alone.
+  // VirtualBox's installer for Windows sets these and leaves PATH alone.
   const installed = windows ? [env['VBOX_MSI_INSTALL_PATH'], env['VBOX_INSTALL_PATH']] : [];
   const usual =
     platform === 'darwin' ? ['/usr/local/bin', '/Applications/VirtualBox.app/Contents/MacOS'] : [];

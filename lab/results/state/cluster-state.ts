@@ -103,6 +103,8 @@ export function isActive(server: ServerState): boolean {
   return server.serves && isPrimary(server);
 }
 
+export const hasAddress = ({ addresses }: ServerState): boolean => addresses.length > 0;
+
 /** DRBD calls a disk `Consistent` until it has compared it with the peer's, and says nothing about its data while it attaches it. */
 const isUsable = (disk = 'UpToDate'): boolean =>
   ['UpToDate', 'Consistent', 'Attaching', 'Negotiating'].includes(disk);

@@ -17,7 +17,7 @@ const foldersPerTurn = 100;
 export interface Reconciled {
   /** Sorted by sequence number. */
   entries: IndexEntry[];
-  /** Entries whose summary.json is missing or has a different sequence number. */
+  /** Entries whose summary.json is missing, is invalid or has a different sequence number. */
   needSummaryFile: IndexEntry[];
   /** Entries that the index lacks. */
   fresh: IndexEntry[];
@@ -56,7 +56,7 @@ export async function reconcile(
   const needSummaryFile: IndexEntry[] = [];
   const fresh: IndexEntry[] = [];
   const setAside: SetAside[] = [];
-  const unknown: Found[] = [];
+  const notInIndex: Found[] = [];
   let nights: Map<string, string> | undefined;
   let inspectedCount = 0;
   for (const run of await runFolders(folder)) {
@@ -75,7 +75,7 @@ export async function reconcile(
     const found = inspections.get(run);
     if (found === undefined) continue;
     if (typeof found === 'string') setAside.push({ run, problem: found });
-    else if (entry === undefined) unknown.push(found);
+    else if (entry === undefined) notInIndex.push(found);
     else {
       const updated = { ...found.summary, sequence: entry.sequence };
       entries.push(updated);
@@ -83,11 +83,11 @@ export async function reconcile(
     }
   }
   entries.sort((a, b) => a.sequence - b.sequence);
-  unknown.sort(
+  notInIndex.sort(
     (a, b) => (a.storedSequence ?? 0) - (b.storedSequence ?? 0) || (a.summary.id < b.summary.id ? -1 : 1),
   );
   let last = entries.at(-1)?.sequence ?? 0;
-  for (const { summary, storedSequence, hasValidFile } of unknown) {
+  for (const { summary, storedSequence, hasValidFile } of notInIndex) {
     last = Math.max(last + 1, storedSequence ?? 0);
     const entry = { sequence: last, ...summary };
     entries.push(entry);

@@ -63,7 +63,8 @@ export function retriesOf(
     kind: 'client-tries',
     text:
       `${client} retried ${listTimes(afterMs)} s into its stall${rhythmOf(afterMs)}` +
-      (next === undefined || serviceMs === null
+      // If further retries were needed, the service may not have been back.
+      (next !== last || serviceMs === null
         ? ''
         : `; the service was back after ${seconds(serviceMs - stall.startMs)} s, and the next retry came ${seconds(next.atMs - serviceMs)} s later, ` +
           `${seconds(next.atMs - before)} s after ${before === stall.startMs ? 'the stall began' : 'the previous one'}`),

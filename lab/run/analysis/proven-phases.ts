@@ -2,10 +2,11 @@ import { keepsFileValues } from '../../results/implied-settings.ts';
 import { isClientPhase } from '../../results/phases.ts';
 import type { Phase, RunRecord, Window } from '../../results/record.ts';
 import type { TimelineEvent } from '../../results/timeline.ts';
-import { isPrimary, serversThat } from '../../results/state/cluster-state.ts';
+import { hasAddress, isPrimary, serversThat } from '../../results/state/cluster-state.ts';
 import { busyMs, periodsOf, type StateChange } from '../../results/state/history.ts';
 import { stretchesOf } from '../../results/state/obstacles.ts';
-import { longMs, type Wait } from '../../results/state/story/happening.ts';
+import { longWaitMs, type Wait } from '../../results/state/story/happening.ts';
+import { before, lastMs } from '../../results/state/story/find-events.ts';
 import { happeningsOf } from '../../results/state/story/happenings.ts';
 import {
   inFilesOf,
@@ -46,6 +47,7 @@ export function withProvenPhases(record: RunRecord): RunRecord {
     const phases = [...obstacles, ...failures].reduce(withSpan, window.phases).map(inSequence);
     const named = phases
       .flatMap((phase) => proven(phase, window, record, history))
+      .flatMap((phase) => afterServiceIsBack(phase, window.worst, record))
       .flatMap((phase) => withinTimer(phase, record, failures))
       .flatMap((phase) => withClientEvidence(phase, window.worst, record))
       .map((phase) => withDecisiveSetting(phase, window, record));
@@ -64,7 +66,7 @@ function withinTimer(phase: Phase, { settings, events }: RunRecord, waits: reado
       detect: begunMs > startMs ? endMs : endMs - (detectionMs(settings) ?? Infinity),
       monitor: waits.find((each) => each.phase === 'monitor' && Math.abs(each.toMs - endMs) < 1000)?.fromMs,
     }[phase.name] ?? startMs;
-  if (fromMs - startMs < longMs) return [phase];
+  if (fromMs - startMs < longWaitMs) return [phase];
   return [...part({ ...bare(phase), name: 'unexplained' }, startMs, fromMs), ...part(phase, fromMs, endMs)];
 }
 
@@ -101,15 +103,15 @@ function withClientEvidence(phase: Phase, client: string | null, { events, clien
   if (name === 'resume')
     return [(acceptedMs ?? 0) > startMs + 500 ? { ...bare(phase), name: 'reconnect' } : phase];
   // On a connection that stays open, the retries end with the client's last segment.
-  const lastMs = Math.max(startMs, during.at(-1)?.atMs ?? 0);
+  const lastSegmentMs = Math.max(startMs, during.at(-1)?.atMs ?? 0);
   if (
     timer !== undefined &&
     segments.length > 0 &&
     acceptedMs === undefined &&
-    endMs - lastMs > (during.length > 0 ? 500 : 0)
+    endMs - lastSegmentMs > (during.length > 0 ? 500 : 0)
   ) {
-    const rest = { ...bare(phase), name: endMs - lastMs < longMs ? 'resume' : 'unexplained' };
-    return [...part(phase, startMs, lastMs), ...part(rest, lastMs, endMs)];
+    const rest = { ...bare(phase), name: endMs - lastSegmentMs < longWaitMs ? 'resume' : 'unexplained' };
+    return [...part(phase, startMs, lastSegmentMs), ...part(rest, lastSegmentMs, endMs)];
   }
   const { error = [], endMs: ends = [] } = clients.find((each) => each.name === client)?.samples ?? {};
   const lastError = error.findLast(
@@ -127,7 +129,7 @@ function withClientEvidence(phase: Phase, client: string | null, { events, clien
 function withReasons(phase: Phase, waits: readonly (Wait & Span)[]): Phase[] {
   const [startMs, endMs] = [phase.startMs ?? 0, phase.endMs ?? 0];
   const wait = waits.find(
-    ({ fromMs, toMs }) => toMs < Infinity && Math.min(toMs, endMs) - Math.max(fromMs, startMs) >= longMs,
+    ({ fromMs, toMs }) => toMs < Infinity && Math.min(toMs, endMs) - Math.max(fromMs, startMs) >= longWaitMs,
   );
   if (phase.name !== 'unexplained' || wait === undefined) return [phase];
   const own = { ...wait, phase: 'trouble', toMs: Math.min(wait.toMs, endMs) };
@@ -160,7 +162,7 @@ function proven(phase: Phase, window: Window, record: RunRecord, history: readon
   if (
     actionPhases.includes(name) &&
     reportsActions &&
-    endMs - startMs - busyMs(history, startMs, endMs) > 2 * longMs
+    endMs - startMs - busyMs(history, startMs, endMs) > 2 * longWaitMs
   )
     return [unexplained];
   if (name === 'release') {
@@ -185,7 +187,7 @@ function proven(phase: Phase, window: Window, record: RunRecord, history: readon
   );
   if (name === 'reconnect' && history.length > 0 && hasNoServer && endMs - startMs >= 1000)
     return [unexplained];
-  if (endMs - startMs < longMs || name === 'open') return [phase];
+  if (endMs - startMs < longWaitMs || name === 'open') return [phase];
   if (includes.some((each) => !isClientPhase(each))) return [unexplained];
   // A takeover that was rolled back may never have begun the step that was next.
   const isRolledBack = within(endMs - 1, ({ kind }) => kind === 'demoted');
@@ -202,25 +204,46 @@ function proven(phase: Phase, window: Window, record: RunRecord, history: readon
   if (isEnded && (actionPhases.includes(name) || isClientPhase(name))) return [unexplained];
   // keepalived does not say which line of its script took so long.
   if (actionPhases.includes(name) && 'advert_int' in record.settings) return [{ ...bare(phase), includes }];
-  if (name !== 'reconnect') return [phase];
-  // While a client's retries get no answer or an error, its own timers are not the cause of the wait.
-  const failedRetry = within(
-    startMs + longMs,
-    ({ kind, node, atMs }) => retryKinds.has(kind) && node === window.worst && atMs < endMs - 1000,
+  return [phase];
+}
+
+/** A client's timers are only to blame after the last sign that the service was not back. The time before that becomes `unexplained`. */
+function afterServiceIsBack(phase: Phase, client: string | null, record: RunRecord): Phase[] {
+  const { name, startMs, endMs } = phase;
+  if (startMs === null || endMs === null || !['reconnect', 'resume'].includes(name)) return [phase];
+  const run = happeningsOf(record);
+  const withoutAddress = periodsOf(run.history, startMs, endMs).filter(
+    ({ state, until }) =>
+      until?.event.kind === 'address-added' && serversThat(state, hasAddress).length === 0,
   );
-  const { error = [], endMs: ends = [] } =
-    record.clients.find((each) => each.name === window.worst)?.samples ?? {};
-  const failedMs = ends.findLast((ms, n) => ms > startMs + longMs && ms < endMs && isAnswer(error[n]));
-  // Nor are they while a fault of the server that answers in the end is still active.
-  const server = within(0, ({ kind }) => kind === 'service-holder')?.node;
-  const repair = within(
-    failedRetry?.atMs ?? startMs,
-    ({ kind, node }) => kind === 'fault-lifted' && node === server,
-  );
-  const untilMs = failedMs ?? (repair ?? failedRetry)?.atMs;
-  return untilMs === undefined
-    ? [phase]
-    : [...part(unexplained, startMs, untilMs), ...part(phase, untilMs, endMs)];
+  const waits = run.happenings
+    .flatMap((each) => each.waits ?? [])
+    .filter(
+      (each) =>
+        each.isRough !== true && (each.client ?? client) === client && each.toMs > startMs + longWaitMs,
+    );
+  const signs = [...withoutAddress, ...waits].map(({ toMs }) => toMs);
+  if (name === 'reconnect' && endMs - startMs >= longWaitMs) {
+    const retriedMs = lastMs(run, endMs - 1000, ({ kind, node }) => retryKinds.has(kind) && node === client);
+    const { error = [], startMs: starts = [] } =
+      run.clients.find((each) => each.name === client)?.samples ?? {};
+    // Soft NFS mounts fail with EIO while TCP is still backing off, so that error says nothing about the service.
+    const failedMs = starts.findLast((ms, n) => ms < endMs && (error[n] ?? 'EIO') !== 'EIO') ?? 0;
+    const triedMs = Math.max(retriedMs, failedMs);
+    if (triedMs > startMs + longWaitMs) signs.push(triedMs);
+    // A repair after a failed try may be what has brought the service back.
+    if (triedMs >= startMs) signs.push(lastMs(run, endMs, { kind: 'order' }));
+    signs.push(
+      lastMs(run, endMs, {
+        kind: 'fault-lifted',
+        node: before(run, endMs + 1, { kind: 'service-holder' })?.node,
+      }),
+    );
+  }
+  const backMs = Math.max(...signs.filter((ms) => ms <= endMs));
+  if (backMs - startMs < 1000) return [phase];
+  const unexplained = { ...bare(phase), name: 'unexplained', includes: phase.includes };
+  return [...part(unexplained, startMs, backMs), ...part(phase, backMs, endMs)];
 }
 
 interface Span {

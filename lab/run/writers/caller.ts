@@ -59,7 +59,7 @@ export async function startCaller(lab: Lab, wanted: Wanted, zeroMs: number) {
     ...{ wanted, result, writer },
     isInCall: () => open !== undefined,
     hurry: () => {
-      writer.tell('\n');
+      writer.writeToStdin('\n');
     },
     stop: () => (stopped ??= stop()),
   });

@@ -6,7 +6,7 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 const most = { entries: 200, mib: 16 };
 
 interface ClientFile {
-  /** Relative to the working folder of the client's calls. */
+  /** Relative to the folder in the guest in which the user's command runs. */
   path: string;
   content: Buffer;
 }

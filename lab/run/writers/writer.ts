@@ -49,13 +49,14 @@ export async function startWriterProgram(
   client: string,
   { program, path, intervalMs, extraArguments = [], operationMs = 0, onLine }: WriterProgram,
   zeroMs: number,
-): Promise<RunningWriter & { tell(text: string): void }> {
+): Promise<RunningWriter & { writeToStdin(text: string): void }> {
   const machine = lab.machine(client);
   const runs: ProgramRun[] = [];
   /** The numbers of the acknowledged writes. The HTTP writer prints `A <number>` after a PUT, which counts even if its read-back fails. */
   const confirmed = new Set<number>();
   let successfulOperations = 0;
   let lastAcknowledgedMs: number | undefined;
+  /** How far the writer is behind its schedule. */
   let behindMs: number | undefined;
   let running: RunningCommand | undefined;
   let hasExited = false;
@@ -111,8 +112,10 @@ export async function startWriterProgram(
     },
     get firstDueMs() {
       const [run] = runs;
-      const any = run?.samples[0];
-      const mapped = any === undefined ? undefined : run?.clock.toHost(any.dueMs - any.sequence * intervalMs);
+      const sample = run?.samples[0];
+      // Writes are due at fixed intervals, so count back from this sample to write 0.
+      const mapped =
+        sample === undefined ? undefined : run?.clock.toHost(sample.dueMs - sample.sequence * intervalMs);
       return mapped === undefined ? undefined : mapped.hostMs - zeroMs;
     },
     // The program has exited, although no fault has taken its client down.
@@ -123,7 +126,7 @@ export async function startWriterProgram(
     get away() {
       return hasExited && isExitExpected;
     },
-    tell: (text) => {
+    writeToStdin: (text) => {
       if (!hasExited) running?.write(text);
     },
     // Called just before a fault takes the client down.

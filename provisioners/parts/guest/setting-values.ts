@@ -9,11 +9,8 @@ export const both = (value: SettingValue): Setting['defaults'] => ({ period: val
 
 /** Seconds, e.g. 10 or 0.5; a string may end in "s" or "ms". */
 export function secondsBetween(min: number, max: number): z.ZodType<number> {
-  return quantity(`seconds from ${min} to ${max}, e.g. 10 or 500ms`, min, max, {
-    '': 1,
-    s: 1,
-    ms: 0.001,
-  });
+  const rule = `seconds from ${min} to ${max}${min <= 0.5 ? ', e.g. 10 or 500ms' : ''}`;
+  return quantity(rule, min, max, { '': 1, s: 1, ms: 0.001 });
 }
 
 export function wholeSecondsBetween(min: number, max: number): z.ZodType<number> {

@@ -48,7 +48,7 @@ export function safeguardProblems(settings: Settings): string[] {
     );
 }
 
-/** Lines of ha.cf. ipfail pings the first client. */
+/** Lines of ha.cf. ipfail pings the first client on `cluster`, the network that clients and servers share. */
 export function safeguardLines(settings: Settings, machines: Topology): string[] {
   const pinged = addressOn(machines, clientsOf(machines)[0]?.name ?? '', 'cluster');
   return [

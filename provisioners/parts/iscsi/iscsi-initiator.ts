@@ -81,7 +81,7 @@ export function loginCommand({ iqn, address }: Portal): string {
 
 /** Waits up to 30 s for a disk to appear after a login. */
 export function awaitDisk(disk: string): string {
-  return `looks=0; until [ -b ${disk} ]; do looks=$((looks + 1)); [ "$looks" -le 300 ]; sleep 0.1; done`;
+  return `looks=0; until [ -b ${disk} ]; do looks=$((looks + 1)); [ "$looks" -le 300 ] || exit 1; sleep 0.1; done`;
 }
 
 /** A refused connection is tried again after this long (ISCSI_CONN_ERR_REOPEN_DELAY, usr/initiator.c of open-iscsi). */
@@ -124,7 +124,7 @@ export function initiatorTerms(
 }
 
 /** Returns what all clients with open-iscsi have in common. `shorten` is the advice on how to reconnect sooner. */
-export function initiators(
+export function initiatorBehaviour(
   times: InitiatorTimes,
   shorten = fasterReconnect(times),
 ): Pick<Clients, 'phases' | 'terms' | 'timing' | 'monitors'> {

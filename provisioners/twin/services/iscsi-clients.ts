@@ -3,7 +3,7 @@ import { file, run } from '../../parts/guest/steps.ts';
 import {
   awaitDisk,
   diskPath,
-  initiators,
+  initiatorBehaviour,
   initiatorSettings,
   initiatorTimes,
   iscsidConf,
@@ -58,7 +58,7 @@ export function iscsiUsage(layout: Layout, clients: Client[]): ClientSetup {
       ),
     ],
     model: (settings) => ({
-      ...initiators(initiatorTimes(settings)),
+      ...initiatorBehaviour(initiatorTimes(settings)),
       workload: {
         kind: 'block-append',
         directory: '/mnt',

@@ -8,12 +8,12 @@ export type Standing =
   'not predicted' | 'below the floor' | 'below the band' | 'within the band' | 'above the band' | 'open';
 
 /** For a stall that has not ended, only a minimum length is known, so it can be above the band but never below or within it. */
-export function standingOf({ prediction, stallSeconds, stalls, worst }: Window): Standing {
+export function standingOf({ prediction, stallSeconds, stalls, worst: worstClient }: Window): Standing {
   if (prediction === null || stallSeconds === null || stallSeconds < ordinaryWriteSeconds)
     return 'not predicted';
   const { floorSeconds, band } = prediction;
   if (band !== null && stallSeconds > band.toSeconds) return 'above the band';
-  if (stalls.some((stall) => stall.client === worst && stall.open)) return 'open';
+  if (stalls.some((stall) => stall.client === worstClient && stall.open)) return 'open';
   if (stallSeconds < floorSeconds) return 'below the floor';
   if (band === null) return 'not predicted';
   return stallSeconds < band.fromSeconds ? 'below the band' : 'within the band';

@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { drawn } from '../../../lab/util/seeded-random.ts';
+import { seededRandom } from '../../../lab/util/seeded-random.ts';
 import { HostError, InterruptedError, InfrastructureError } from '../../../lab/util/errors.ts';
 import type { Fault } from '../../../lab/fault.ts';
 import { isDirty, labDirectory, readLabJson, withLock } from '../../../lab/run/lab-folder.ts';
@@ -164,7 +164,7 @@ describe('a run of a scenario', () => {
       await inject(other, 'nfs02');
     });
     const { record } = await run(broken, { repeat: { seed: 7, run: 3, of: 5 } });
-    const waitMs = Math.floor(drawn(7, 'test', '3') * 60);
+    const waitMs = Math.floor(seededRandom(7, 'test', '3') * 60);
     expect(record.blow).to.deep.equal({ seed: 7, run: 3, of: 5, heartbeatIntervalMs: 60, waitMs });
     const delayed = record.events.filter((event) => event.kind === 'fault-delayed');
     expect(delayed).to.have.length(1);

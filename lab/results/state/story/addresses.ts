@@ -9,8 +9,8 @@ import {
   faultOrCommand,
   type Pattern,
 } from './find-events.ts';
-import { longMs, type Teller, type Wait } from './happening.ts';
-import { linesWith, managerOf, namesLike, settingOf, settingsOf, together } from './name-settings.ts';
+import { longWaitMs, type Teller, type Wait } from './happening.ts';
+import { linesWith, managerOf, settingNames, settingOf, settingsOf, joinNotes } from './name-settings.ts';
 
 /** Events that can make a server give up the service. */
 const releaseCauses: Pattern[] = [
@@ -36,7 +36,7 @@ const addressRemoved: Teller = (event, run) => {
   if (!holders.includes(node)) return [];
   // The other server may take the address a moment before this one drops it, so the searches here allow a second of overlap.
   const newHolder = after(run, atMs - 1000, { kind: 'address-added', subject })?.node ?? node;
-  // Find the latest event that could explain the move.
+  // Find the latest event that could explain the move. `peer-active` means that the server in its `subject` has joined the cluster.
   const peerRejoins: Pattern = (each) => each.kind === 'peer-active' && each.subject !== node;
   const cause = before(run, atMs, ...releaseCauses, peerRejoins);
   // The server that the event is about, which may not be the node that logged it.
@@ -52,14 +52,15 @@ const addressRemoved: Teller = (event, run) => {
       { text: `${node} no longer has the service address`, weight: 'detail' },
       ...(holders.length > 1 ? staleArp(event, run) : []),
     ];
+  // Name the settings behind the failback: locations and stickiness (Pacemaker), auto_failback (heartbeat) or the priority (keepalived).
   const setting =
     managerOf(run) === 'pacemaker'
-      ? together(
+      ? joinNotes(
           linesWith(run, new RegExp(`location.*\\b${newHolder}\\b`)),
-          settingsOf(run, namesLike(run, '', '.resource-stickiness')),
+          settingsOf(run, settingNames(run, '*.resource-stickiness')),
         )
       : (settingOf(run, ['autoFailback']) ??
-        together('priority, without nopreempt', linesWith(run, 'preempt_delay', newHolder)));
+        joinNotes('priority, without nopreempt', linesWith(run, 'preempt_delay', newHolder)));
   const text = `the service moves back to ${newHolder}`;
   return [{ text, weight: 'step', setting, stopsService: true, isFailback }];
 };
@@ -70,13 +71,15 @@ const addressRemoved: Teller = (event, run) => {
  */
 const staleArp: Teller = ({ node, subject, atMs }, run) => {
   const arp = { kind: 'address-announcer', subject } as const;
-  const answer = after(run, atMs, arp);
-  if (before(run, atMs, arp)?.node !== node || answer === undefined || answer.atMs - atMs < longMs) return [];
+  const arpReply = after(run, atMs, arp);
+  if (before(run, atMs, arp)?.node !== node || arpReply === undefined || arpReply.atMs - atMs < longWaitMs)
+    return [];
   // The stale ARP entry does no harm if the other server releases the address too.
-  if (nextMs(run, atMs, { kind: 'address-removed', node: answer.node, subject }) < answer.atMs) return [];
+  if (nextMs(run, atMs, { kind: 'address-removed', node: arpReply.node, subject }) < arpReply.atMs) return [];
   const because = `the clients keep sending to the MAC address of ${node}`;
   const waits = run.clients.flatMap(({ name: client }): Wait[] => {
-    const toMs = nextMs(run, answer.atMs - 1000, { kind: 'address-asked', node: client });
+    // A client's wait ends with its own ARP request. The first request comes just before the reply, so search from a second earlier.
+    const toMs = nextMs(run, arpReply.atMs - 1000, { kind: 'address-asked', node: client });
     return toMs === Infinity ? [] : [{ fromMs: atMs, toMs, because, phase: 'arp', client }];
   });
   return [{ text: `${because}; no server announces the address`, weight: 'trouble', waits }];
@@ -92,7 +95,7 @@ const addressAdded: Teller = ({ node, subject, atMs }, run) => {
   const because = `the clients miss the announcement of ${node}, and keep sending to the old MAC address`;
   const goneMs = nextMs(run, atMs, { kind: 'address-removed', node, subject });
   const waits = run.clients.flatMap(({ name: client }): Wait[] => {
-    // The wait ends when the new server first answers this client.
+    // The wait ends with the first network event whose sender (`node`) is the new server, and whose receiver (`subject`) is this client.
     const toMs = nextMs(run, atMs, { source: ['fabric', 'capture'], node, subject: client });
     const arpRequests = run.events.filter(
       (each) =>
@@ -102,7 +105,7 @@ const addressAdded: Teller = ({ node, subject, atMs }, run) => {
         each.atMs <= toMs &&
         each.atMs > toMs - 4000,
     );
-    return arpRequests.length > 2 && toMs - atMs > longMs && toMs < goneMs
+    return arpRequests.length > 2 && toMs - atMs > longWaitMs && toMs < goneMs
       ? [{ fromMs: atMs, toMs, because, phase: 'arp', client }]
       : [];
   });
@@ -117,4 +120,4 @@ const addressAdded: Teller = ({ node, subject, atMs }, run) => {
 };
 
 /** The story lines for moves of the service address, keyed by an event's `kind`. */
-export const ofAddresses = { 'address-removed': addressRemoved, 'address-added': addressAdded };
+export const addressTellers = { 'address-removed': addressRemoved, 'address-added': addressAdded };

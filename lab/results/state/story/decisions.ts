@@ -15,8 +15,17 @@ import {
   stateAt,
   after,
 } from './find-events.ts';
-import { longMs, type Happening, type Run, type Teller } from './happening.ts';
-import { settingOf, settingsOf, namesLike, linesWith, together, timerOfWait } from './name-settings.ts';
+import { longWaitMs, type Happening, type Run, type Teller } from './happening.ts';
+import {
+  settingOf,
+  settingsOf,
+  settingNames,
+  isFenceDevice,
+  linesWith,
+  possibly,
+  joinNotes,
+  timerOfWait,
+} from './name-settings.ts';
 import { metaOf, restartedMs } from './resources.ts';
 
 /** The scheduler logs all actions of a decision within this time. */
@@ -45,9 +54,9 @@ function restarted(all: readonly TimelineEvent[], run: Run): Happening[] {
     program: /scheduler|pengine/,
   });
   const isRecovery = all.some(({ action }) => action === 'recover');
-  const text = `Pacemaker ${isRecovery ? 'also ' : ''}decides to restart ${listed(resourcesIn(restarts))}`;
+  const text = `Pacemaker ${isRecovery ? 'also ' : ''}decides to restart ${listed(resourcesIn(restarts), 5)}`;
   const setting =
-    first.value && linesWith(run, new RegExp(`\\b(?:group|order)\\b.* ${first.value}(?![\\w-])`));
+    first.value && linesWith(run, new RegExp(`\\b(?:group|order|clone)\\b.* ${first.value}(?![\\w-])`));
   return [
     {
       atMs: first.atMs,
@@ -78,23 +87,24 @@ function stopped(all: readonly TimelineEvent[], run: Run): Happening[] {
   const commandMs = lastTriggerMs(run, toMs);
   const fromMs = Math.max(
     atMs,
-    lastMs(run, commandMs > atMs + longMs ? commandMs : toMs, {
+    lastMs(run, commandMs > atMs + longWaitMs ? commandMs : toMs, {
       kind: ['resource-stopped', 'resource-failed', 'fence-confirmed'],
     }),
   );
   // If other resources are being moved, the stop only matters if the address is not added until the stopped resources restart.
   const matters =
     others.length === 0 || (toMs < Infinity && nextMs(run, atMs, { kind: 'address-added' }) > toMs);
-  if (!matters || toMs - fromMs < longMs || isServed(run, toMs)) return [];
+  if (!matters || toMs - fromMs < longWaitMs || isServed(run, toMs)) return [];
   const text = `Pacemaker ${isServed(run, atMs) ? 'stops the service and plans no start' : 'plans no start of the service'} on another server`;
-  const candidates = candidatesOf(run, first, all, stops);
   // The timers in scripts and units have no part in a decision of the scheduler.
   const timer = timerOfWait({ ...run, twin: run.twin && { ...run.twin, statements: [] } }, atMs, toMs);
-  const setting = together(candidates && `possibly ${candidates}`, timer);
+  const setting = joinNotes(possibly(candidatesOf(run, first, all, stops)), timer);
   // Pacemaker often plans the start only after a promotion. If it plans none even then, the promotion is not what the clients wait for.
   const planned = stops.map(({ resource }) => nextMs(run, atMs, { shows, action: 'start', resource }));
   const plannedMs = Math.max(...planned.filter((ms) => ms < nextMs(run, atMs, { kind: 'address-added' })));
-  const isRough = plannedMs - nextMs(run, atMs, { kind: 'promoted' }) < longMs;
+  const promotion = after(run, atMs, { kind: 'promoted' });
+  const holder = after(run, atMs, { kind: 'address-added' })?.node ?? promotion?.node;
+  const isRough = !promotion || (plannedMs - promotion.atMs < longWaitMs && holder === promotion.node);
   const span = isRough ? { fromMs: atMs, toMs } : { fromMs, toMs: plannedMs };
   // The decision no longer counts once the Pacemaker that made it has restarted.
   span.toMs = Math.min(span.toMs, nextMs(run, atMs, { shows: 'manager-begun', node: first.node }));
@@ -125,9 +135,10 @@ function candidatesOf(
   });
   const strategy = settingOf(run, ['property.node-health-strategy']);
   if (strategy !== undefined && isUnhealthy.every(Boolean)) return strategy;
-  return together(
+  return joinNotes(
     bansOf(run, resourcesIn(stops)),
     settingsOf(run, ['property.placement-strategy', 'property.symmetric-cluster']),
+    settingOf(run, ['property.placement-strategy']) && linesWith(run, / utilization /),
     isUnhealthy.includes(true) ? strategy : undefined,
     colocationsOf(run, stops, resourcesIn(others)),
   );
@@ -140,7 +151,7 @@ function bansOf(run: Run, resources: readonly string[]): string | undefined {
     return word === 'group' && members.some((each) => resources.includes(each)) ? id : [];
   });
   const ids = [...resources, ...groups]
-    .filter((id) => /^[\w-]+$/.test(id) && !linesWith(run, new RegExp(` ${id} stonith:`)))
+    .filter((id) => /^[\w-]+$/.test(id) && !isFenceDevice(run, id))
     .join('|');
   return linesWith(run, new RegExp(`(?<!co)location.*[ "](?:${ids})[ "].*(?:-inf|avoids)`, 'i'));
 }
@@ -167,11 +178,11 @@ const attributeChanged: Teller = ({ atMs, resource = '', server = '', value = ''
   // Ignore a change just after an action of the cluster: resources clear their attributes when they stop.
   if (lastMs(run, atMs, work) > atMs - 1000) return [];
   const isDelayed =
-    next.kind === 'resource-stopping' && next.atMs - atMs > longMs && !clientsStillWrite(run, next.atMs);
+    next.kind === 'resource-stopping' && next.atMs - atMs > longWaitMs && !clientsStillWrite(run, next.atMs);
   const delay = isDelayed
-    ? (settingsOf(run, namesLike(run, '', '.dampen')) ?? 'dampen of the attribute')
+    ? (settingsOf(run, settingNames(run, '*.dampen')) ?? 'dampen of the attribute')
     : undefined;
-  const setting = together(
+  const setting = joinNotes(
     linesWith(run, resource),
     delay,
     resource.startsWith('#health') ? settingOf(run, ['property.node-health-strategy']) : undefined,
@@ -188,7 +199,7 @@ const unmanaged: Teller = ({ atMs, shows, resource = '' }, run) => {
   if (before(run, atMs, work, { shows })?.shows === shows) return [];
   const text = `Pacemaker leaves ${resource} unmanaged`;
   const toMs = nextMs(run, atMs, work, { shows: 'monitor-failed' });
-  const setting = 'maintenance-mode, maintenance or is-managed';
+  const setting = 'maintenance-mode, maintenance or is-managed; others may be unmanaged too';
   const because = `${text}, and reacts to no failure`;
   return [{ text, weight: 'step', setting, waits: [{ fromMs: atMs, toMs, because, isRough: true }] }];
 };
@@ -221,7 +232,7 @@ const barred: Teller = ({ resource = '', server = '', atMs, shows }, run) => {
 };
 
 /** The story lines for Pacemaker's decisions and their reasons, keyed by an event's `shows`. */
-export const ofDecisions: Record<string, Teller> = {
+export const decisionTellers: Record<string, Teller> = {
   decided,
   'attribute-changed': attributeChanged,
   unmanaged,

@@ -1,7 +1,7 @@
 import { reasonsIn, type Reason } from '../../log-lines.ts';
 import type { TimelineEvent } from '../../timeline.ts';
 import { isActive, serversThat, type ClusterState, type ServerState } from '../cluster-state.ts';
-import { longMs, type Run } from './happening.ts';
+import { longWaitMs, type Run } from './happening.ts';
 
 /** The values that the fields of an event must have. A list stands for any of its values. */
 type Fields = { [Name in keyof TimelineEvent]?: TimelineEvent[Name] | readonly TimelineEvent[Name][] };
@@ -73,7 +73,10 @@ export const downAfter = ({ history }: Run, node: string, atMs: number): number 
 /** Matches what a cluster manager logs about its own links and messages, which says nothing about a resource. */
 const linkLine = /\[(?:KNET|TOTEM) *\]|\bLink \S+ dead|^heartbeat:/;
 
-/** Returns the log lines in a time range that may explain a problem: from `node`, or from all servers if `node` is undefined. */
+/**
+ * Returns the log lines in a time range that may explain a problem: from `node`, or from all servers if `node` is undefined.
+ * With `resource`, lines that report progress count too; pass `any` if no particular resource is meant.
+ */
 export function quotesOf(
   run: Run,
   node: string | undefined,
@@ -96,6 +99,6 @@ export function quotesOf(
       (resource === undefined || !linkLine.test(event.text)),
   );
   // In a long time range with no filter by resource or program, prefer the latest lines.
-  const isLong = resource === undefined && program.test('') && toMs - fromMs > longMs;
+  const isLong = resource === undefined && program.test('') && toMs - fromMs > longWaitMs;
   return reasonsIn(isLong ? lines.reverse() : lines, 6, resource);
 }

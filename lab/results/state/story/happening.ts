@@ -60,7 +60,7 @@ export type Teller = (
 ) => (Omit<Happening, 'atMs'> & { atMs?: number })[];
 
 /** A shorter wait needs no explanation. */
-export const longMs = 5000;
+export const longWaitMs = 5000;
 
 export const isTrouble = ({ weight }: Pick<Happening, 'weight'>): boolean =>
   weight === 'trouble' || weight === 'serious';

@@ -1,17 +1,22 @@
 import type { RunRecord } from '../../record.ts';
 import { historyOf } from '../history.ts';
-import { ofAddresses } from './addresses.ts';
+import { addressTellers } from './addresses.ts';
 import { isSame, type Happening, type Run, type Teller } from './happening.ts';
-import { ofDecisions } from './decisions.ts';
-import { ofKeepalived } from './keepalived.ts';
-import { drbdChange, ofReplicas } from './replicas.ts';
-import { ofResources } from './resources.ts';
-import { ofServers } from './servers.ts';
+import { decisionTellers } from './decisions.ts';
+import { keepalivedTellers } from './keepalived.ts';
+import { drbdChange, replicaTellers } from './replicas.ts';
+import { resourceTellers } from './resources.ts';
+import { serverTellers } from './servers.ts';
 
 const tellers = new Map<string, Teller>(
-  [ofServers, ofResources, ofDecisions, ofReplicas, ofAddresses, ofKeepalived].flatMap(
-    Object.entries<Teller>,
-  ),
+  [
+    serverTellers,
+    resourceTellers,
+    decisionTellers,
+    replicaTellers,
+    addressTellers,
+    keepalivedTellers,
+  ].flatMap(Object.entries<Teller>),
 );
 
 type RunWithStory = Run & { happenings: Happening[] };

@@ -10,7 +10,7 @@ import {
   serverAt,
   stateAt,
 } from './find-events.ts';
-import { longMs, type Run, type Teller, type Wait } from './happening.ts';
+import { longWaitMs, type Run, type Teller, type Wait } from './happening.ts';
 import { inFilesOf, linesWith, settingOf, settingsOf, timerOfWait } from './name-settings.ts';
 
 /** Describes a change to MASTER. keepalived does not log what its notify scripts do, so problems are inferred from their effects. */
@@ -28,7 +28,7 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
   );
   const timer = hasTimedOut && !isPreempting ? settingOf(run, ['advert_int'], '1') : undefined;
   const setting = timer && inFilesOf(run, node, timer);
-  const later = stateAt(run, Math.min(toMs, atMs + longMs));
+  const later = stateAt(run, Math.min(toMs, atMs + longWaitMs));
   const own = later.servers[node]?.addresses ?? [];
   const rival = serversThat(later, ({ addresses }) => addresses.some((each) => own.includes(each))).find(
     (name) => name !== node,
@@ -36,7 +36,13 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
   if (rival !== undefined && toMs - atMs > 1000) {
     const text = `${node} accepts no advertisement of ${rival} and becomes a second master`;
     const quotes = quotesOf(run, undefined, [lastTriggerMs(run, atMs), atMs + 1000]);
-    const waits = [{ fromMs: atMs, toMs: nextMs(run, atMs, { kind: 'address-removed' }), because: text }];
+    const untilMs = nextMs(
+      run,
+      atMs + 1000,
+      { kind: 'address-removed' },
+      { kind: 'address-announcer', node: rival },
+    );
+    const waits = [{ fromMs: atMs, toMs: untilMs, because: text }];
     const hint = `check the network, the firewall, virtual_router_id, authentication and ${setting ?? 'advert_int'}`;
     return [{ text, weight: 'serious', setting: hint, quotes, waits }];
   }
@@ -45,14 +51,19 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
   const isUnready =
     nextMs(run, atMs, { kind: 'connection-refused', node }) < toMs ||
     (run.twin?.noDisk !== true && later.servers[node]?.mounted === false);
-  if (toMs - atMs < longMs || !isUnready) return [master];
+  if (toMs - atMs < longWaitMs || !isUnready) return [master];
   const holder = serversThat(later, isPrimary).find((name) => name !== node);
   const text =
     holder === undefined
       ? `the service does not run on ${node} ${toMs === Infinity ? 'although it is' : `for ${((toMs - atMs) / 1000).toFixed(1)} s after it becomes`} master`
       : `DRBD on ${holder} stays primary, so ${node} cannot promote it`;
-  const quotes = quotesOf(run, holder ?? node, [atMs - 2 * longMs, toMs - 100]);
-  const weight = toMs - atMs > 3 * longMs || holder !== undefined ? 'trouble' : 'step';
+  // After a prompt promotion, only what the script and the service log can explain the wait.
+  const promotedMs = nextMs(run, atMs, { kind: 'promoted', node });
+  const quotes =
+    promotedMs < atMs + longWaitMs
+      ? quotesOf(run, node, [promotedMs, toMs], { resource: 'any' })
+      : quotesOf(run, holder ?? node, [atMs - 2 * longWaitMs, toMs - 100]);
+  const weight = toMs - atMs > 3 * longWaitMs || holder !== undefined ? 'trouble' : 'step';
   const startScript = linesWith(run, /^notify(?:_master)? /, node) ?? 'the script of notify_master';
   const script =
     holder === undefined
@@ -75,12 +86,12 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
 function stopScriptOf(run: Run, node: string, atMs: number): string {
   const stepDown = before(
     run,
-    atMs + longMs,
+    atMs + longWaitMs,
     { kind: 'became-backup', node },
     { shows: 'fault-state', node },
   );
   const hook = stepDown?.shows === 'fault-state' ? 'notify_fault' : 'notify_backup';
-  if (stepDown !== undefined && stepDown.atMs > atMs - longMs)
+  if (stepDown !== undefined && stepDown.atMs > atMs - longWaitMs)
     return linesWith(run, new RegExp(`^(?:${hook}|notify) `), node) ?? `a script in ${hook} has to demote it`;
   const cited = linesWith(run, /^(?:notify_stop|shutdown_script) /, node);
   return cited ?? 'a keepalived that is stopped runs only notify_stop and shutdown_script';
@@ -109,7 +120,7 @@ const faultState: Teller = ({ node, atMs, shows }, run) => {
       ? [atMs, 'keepalived is in the FAULT state on both servers']
       : [releasedMs, `keepalived on ${node} is in the FAULT state, and cannot take over`];
   const waits = fromMs < toMs ? [{ fromMs, toMs, because }] : [];
-  const quotes = quotesOf(run, node, [atMs - longMs, atMs - 0.001]);
+  const quotes = quotesOf(run, node, [atMs - longWaitMs, atMs - 0.001]);
   const stopsService = waits.length === 0 && hadService(run, node, atMs);
   const entry = { text, weight: 'trouble', setting, quotes, waits, stopsService } as const;
   const rise = Number(run.settings[`${script ?? ''}.rise`]);
@@ -133,7 +144,7 @@ const checkFailed: Teller = ({ node, resource = '', atMs, timedOut }, run) => {
   ]);
   // A script with a weight only changes the priority, which may not be enough.
   const releasedMs = nextMs(run, atMs - 1000, { kind: 'address-removed', node });
-  if (releasedMs > atMs + 2 * longMs) {
+  if (releasedMs > atMs + 2 * longWaitMs) {
     const setting = linesWith(run, /^(?:weight|priority|nopreempt|preempt_delay)/, node) ?? timers;
     const waits = [
       { fromMs: atMs, toMs: releasedMs, because: `${text}, but ${node} stays master`, isRough: true },
@@ -152,7 +163,7 @@ const checkFailed: Teller = ({ node, resource = '', atMs, timedOut }, run) => {
 };
 
 /** The story lines for keepalived's decisions, keyed by an event's `kind` or by its more specific label, `shows`. */
-export const ofKeepalived: Record<string, Teller> = {
+export const keepalivedTellers: Record<string, Teller> = {
   'became-master': becameMaster,
   'fault-state': faultState,
   'check-failed': checkFailed,

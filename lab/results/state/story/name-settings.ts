@@ -40,7 +40,7 @@ export function settingOf(
   if (name === undefined) return twin && defaultValue && `${names.at(-1) ?? ''}=${defaultValue} (default)`;
   const option = name.replace(/.*\./, '');
   if (keepsFileValues(settings, name) || !(name in settings))
-    return together(`${name} differs in your files`, linesWith({ settings, twin }, option));
+    return joinNotes(`${name} differs in your files`, linesWith({ settings, twin }, option));
   const [value, line] = [settings[name], twin?.lines[name]];
   const isSet = twin?.set?.some((each) => each.startsWith(`${name}=`)) === true;
   // Older records do not list the `--set` options, so a value that is not in the files may not be the default.
@@ -52,16 +52,21 @@ export function settingOf(
 }
 
 /** Joins the defined notes with commas; undefined if there are none. */
-export const together = (...notes: (string | undefined)[]): string | undefined =>
+export const joinNotes = (...notes: (string | undefined)[]): string | undefined =>
   notes.filter(Boolean).join(', ') || undefined;
+
+/** Marks a note as a guess. */
+export const possibly = (note: string | undefined): string | undefined => note && `possibly ${note}`;
 
 /** Formats each of the named settings that the run has. */
 export const settingsOf = (run: RunSettings, names: readonly string[]): string | undefined =>
-  together(...names.map((name) => settingOf(run, [name])));
+  joinNotes(...names.map((name) => settingOf(run, [name])));
 
-/** Returns the names of the settings that begin with `start` and end with `end`. */
-export const namesLike = ({ settings }: RunSettings, start: string, end: string): string[] =>
-  Object.keys(settings).filter((name) => name.startsWith(start) && name.endsWith(end));
+/** Returns the names of the settings that match a pattern with one `*`. */
+export function settingNames({ settings }: RunSettings, pattern: string): string[] {
+  const [start = '', end = ''] = pattern.split('*');
+  return Object.keys(settings).filter((name) => name.startsWith(start) && name.endsWith(end));
+}
 
 /** Cites up to three lines of the user's files that contain `word`. Lines from the files of `server` are preferred. */
 export function linesWith({ twin }: RunSettings, word: RegExp | string, server = ''): string | undefined {
@@ -71,8 +76,18 @@ export function linesWith({ twin }: RunSettings, word: RegExp | string, server =
   const own = all.filter(({ file }) => file.startsWith(`${server}/`));
   const distinct = all.filter((each) => all.find(({ text }) => text === each.text) === each);
   const cited = (own.length > 0 ? own : distinct).slice(0, 3);
-  return together(...cited.map(({ text, file, line }) => `${text.replace(/ ?[{;]$/, '')} (${file}:${line})`));
+  return joinNotes(
+    ...cited.map(({ text, file, line }) => `${text.replace(/ ?[{;]$/, '')} (${file}:${line})`),
+  );
 }
+
+export const isOff = ({ settings }: RunSettings, name: string): boolean =>
+  /^(?:false|no|off|0)$/i.test(String(settings[name]));
+
+export const isFenceDevice = (run: RunSettings, id: string): boolean =>
+  [` ${id} stonith:`, ` ${id} fence_`].some((words) =>
+    run.twin?.statements?.some(({ text }) => text.includes(words)),
+  );
 
 const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, sec: 1000, m: 60_000, min: 60_000 };
 
@@ -96,6 +111,7 @@ export function timerOfWait(run: Run, fromMs: number, toMs: number, server?: str
   if (Math.max(lastTriggerMs(run, toMs + 1), lastMs(run, toMs + 1, { kind: 'fault-lifted' })) > toMs - 2500)
     return undefined;
   const waitMs = toMs - fromMs;
+  const hasRestarted = lastMs(run, toMs, { shows: 'manager-begun' }, { kind: 'manager-started' }) > 0;
   const fits = ([name = '', value]: readonly [string | undefined, unknown]): boolean => {
     const ms = msOf(name, value);
     return (
@@ -104,7 +120,8 @@ export function timerOfWait(run: Run, fromMs: number, toMs: number, server?: str
       // Pacemaker asks systemd only every 2 s whether a unit has started or stopped.
       waitMs < ms + Math.max(name.endsWith('Sec') ? 2500 : 1500, 0.04 * ms) &&
       silentTimer.test(name) &&
-      !excludedTimer.test(name)
+      !excludedTimer.test(name) &&
+      (hasRestarted || !/initdead|wfc|dc-deadtime/.test(name))
     );
   };
   const written = (run.twin?.statements ?? []).flatMap(({ text, file, line }) =>

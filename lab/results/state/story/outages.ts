@@ -4,7 +4,7 @@ import type { Stall } from '../../stall.ts';
 import { unnoticedSeconds, gapsOf } from '../../stalls-outside-windows.ts';
 import { stretchesOf } from '../obstacles.ts';
 import { before, nextMs } from './find-events.ts';
-import { isTrouble, longMs, type Happening, type Run, type Wait } from './happening.ts';
+import { isTrouble, longWaitMs, type Happening, type Run, type Wait } from './happening.ts';
 import { happeningsOf } from './happenings.ts';
 import { silentWait } from './silent-waits.ts';
 import { detectionMs } from './name-settings.ts';
@@ -120,7 +120,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
     Math.min(
       run.happenings.find(({ atMs, weight }) => atMs > one.endMs && weight === 'trigger' && other)?.atMs ??
         Infinity,
-      Math.max(one.endMs, (other?.startMs ?? Infinity) - longMs),
+      Math.max(one.endMs, (other?.startMs ?? Infinity) - longWaitMs),
     );
   const [fromMs, toMs] = [previous ? borderAfter(previous, gap) : 0, borderAfter(gap, next)];
   // An earlier fault or command may still have an effect.
@@ -134,7 +134,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   const relevant = near.filter(({ atMs, weight }) =>
     atMs > endMs
       ? atMs <= lastTroubleMs && weight !== 'detail'
-      : atMs > startMs - longMs || weight !== 'detail',
+      : atMs > startMs - longWaitMs || weight !== 'detail',
   );
   const waits = waitsIn(gap, run, phases);
   const last = phases.at(-1);
@@ -157,7 +157,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   };
   // The phase `outage` only says that the clients waited for a fault to end. Add why the cluster did not react.
   const ignored = phases.flatMap(({ name, startMs: from, endMs: to }): Happening[] => {
-    if (name !== 'outage' || from === null || to === null || to - from < longMs || waits.length > 0)
+    if (name !== 'outage' || from === null || to === null || to - from < longWaitMs || waits.length > 0)
       return [];
     const line = silentWait(run, gap, { startMs: from, endMs: to }, to - from);
     return line.waits === undefined ? [] : [{ ...line, weight: 'step' }];
@@ -169,7 +169,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
     phases,
     run,
   );
-  const actions = relevant.filter((each) => isScenarioAction(each) && each.atMs > startMs - longMs);
+  const actions = relevant.filter((each) => isScenarioAction(each) && each.atMs > startMs - longWaitMs);
   const isInterrupted = actions.some(
     ({ weight, atMs }) => weight === 'trigger' && atMs > startMs + shortestMs && atMs < endMs,
   );
@@ -227,11 +227,11 @@ function causesOf(gap: Gap, relevant: readonly Happening[], waits: readonly Wait
   // The initial cause may occur well before the service stops, or may only be logged during the outage.
   const lastActionMs = (untilMs: number): number =>
     relevant.findLast((each) => isScenarioAction(each) && each.atMs < untilMs)?.atMs ?? 0;
-  const sinceMs = Math.max(lastActionMs(gap.startMs - longMs), lastActionMs(gap.startMs) - longMs);
+  const sinceMs = Math.max(lastActionMs(gap.startMs - longWaitMs), lastActionMs(gap.startMs) - longWaitMs);
   const first = relevant.find(
     ({ atMs, stopsService, waits: [wait] = [] }) =>
       stopsService === true &&
-      atMs > Math.max(sinceMs, gap.startMs - 6 * longMs) &&
+      atMs > Math.max(sinceMs, gap.startMs - 6 * longWaitMs) &&
       Math.min(atMs, wait?.fromMs ?? atMs) < gap.startMs + 1000 &&
       atMs < gap.endMs,
   );
@@ -244,7 +244,7 @@ function withPhaseEnds(relevant: readonly Happening[], phases: readonly Phase[],
   const lines = [...relevant];
   for (const { name, seconds, endMs, governedBy } of phases) {
     if (['held-up', 'trouble', 'outage', 'release'].includes(name)) continue;
-    if (endMs === null || 1000 * (seconds ?? 0) < longMs) continue;
+    if (endMs === null || 1000 * (seconds ?? 0) < longWaitMs) continue;
     const { ends = [], endsWhen = `${name} ends` } = phaseFacts(name) ?? {};
     // A phase that was interrupted has no event at its end.
     if (ends[0] && nextMs(run, endMs - 300, { kind: ends.map(([kind]) => kind) }) > endMs + 100) continue;
@@ -284,7 +284,7 @@ function withLongWaits(
     const exceedsTimers = phases.some(
       (each) =>
         each.name === 'unexplained' &&
-        overlapMs(time, each.startMs ?? 0, each.endMs ?? 0) > (detectionMs(run.settings) ?? longMs),
+        overlapMs(time, each.startMs ?? 0, each.endMs ?? 0) > (detectionMs(run.settings) ?? longWaitMs),
     );
     // The effects of a timer may be logged just before its expiry, so check the next lines too.
     const isTimed =
@@ -295,7 +295,7 @@ function withLongWaits(
           ({ setting, weight, atMs }) =>
             setting !== undefined && weight === 'step' && atMs < gap.endMs && atMs - line.atMs < lateMs,
         );
-    if (restMs < longMs || line.atMs > gap.endMs || isTimed) return [line];
+    if (restMs < longWaitMs || line.atMs > gap.endMs || isTimed) return [line];
     const silent = silentWait(run, gap, time, restMs);
     if (silent.waits === undefined) unexplainedMs += restMs;
     else explained.push(...silent.waits);

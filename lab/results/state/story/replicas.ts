@@ -13,8 +13,8 @@ import {
   stateAt,
   matches,
 } from './find-events.ts';
-import { longMs, type Teller } from './happening.ts';
-import { settingOf, settingsOf, linesWith, namesLike } from './name-settings.ts';
+import { longWaitMs, type Teller } from './happening.ts';
+import { isOff, settingOf, settingsOf, linesWith, settingNames } from './name-settings.ts';
 
 /** Events of the two servers within this time are about the same connection. */
 const sameMs = 1000;
@@ -102,13 +102,13 @@ export const drbdChange: Teller = (event, run) => {
     atMs,
     (each) => each.node === node && each.subject === subject && each.drbd?.['suspended'] === 'no',
   );
-  if (toMs - atMs < longMs) return [];
+  if (toMs - atMs < longWaitMs) return [];
   const isFencing = reason.includes('fencing');
   const text = `DRBD on ${node} suspends writes ${isFencing ? 'while its peer is not fenced' : `(${reason})`}`;
   const setting =
     settingOf(run, [isFencing ? 'drbd.fencing' : 'drbd.on-no-data-accessible']) ??
     (isFencing ? 'fencing resource-and-stonith' : undefined);
-  const quotes = quotesOf(run, node, [atMs + 1, toMs]);
+  const quotes = quotesOf(run, node, [atMs + 1, toMs], { program: /drbd|fence/i });
   return [{ text, weight: 'step', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
 };
 
@@ -128,9 +128,9 @@ const resync: Teller = ({ node, subject, atMs, drbd }, run) => {
     ];
   const isAwaited =
     serversThat(stateAt(run, end.atMs), isPrimary).length === 0 &&
-    nextMs(run, end.atMs, { kind: 'promoted', node }) < end.atMs + 2 * longMs;
+    nextMs(run, end.atMs, { kind: 'promoted', node }) < end.atMs + 2 * longWaitMs;
   const stallBegins = clientsStillWrite(run, atMs) && !clientsStillWrite(run, atMs + 2000);
-  if (!isAwaited || end.atMs - atMs < longMs) return stallBegins ? [begins] : [];
+  if (!isAwaited || end.atMs - atMs < longWaitMs) return stallBegins ? [begins] : [];
   const waits = [
     { fromMs: atMs, toMs: end.atMs, because: `${node} only takes over when its resync has ended` },
   ];
@@ -164,8 +164,7 @@ const promoted: Teller = ({ node, subject, atMs, drbd, source }, run) => {
     );
   if (other === undefined && !isOld) return [{ text, weight: 'step' }];
   const how = other === undefined ? 'with old data' : `while ${other[0]} is still primary`;
-  const isUnfenced =
-    other !== undefined && /^(?:false|no|off|0)$/i.test(String(run.settings['property.stonith-enabled']));
+  const isUnfenced = other !== undefined && isOff(run, 'property.stonith-enabled');
   const setting = settingOf(run, [isUnfenced ? 'property.stonith-enabled' : 'drbd.fencing'], 'dont-care');
   const promotion = { text: `${text} ${how}`, weight: 'trouble', setting, risksData: true } as const;
   if (other !== undefined || serverAt(run, node, behindMs)?.replicas[subject]?.primary) return [promotion];
@@ -174,7 +173,7 @@ const promoted: Teller = ({ node, subject, atMs, drbd, source }, run) => {
 };
 
 const splitBrain: Teller = ({ node, atMs, shows }, run) => {
-  if (atMs - lastMs(run, atMs, { shows }) < longMs) return [];
+  if (atMs - lastMs(run, atMs, { shows }) < longWaitMs) return [];
   const text = 'the replicas refuse each other after a split brain';
   const setting = settingOf(run, ['drbd.after-sb-1pri'], 'disconnect');
   return [{ text, weight: 'trouble', setting, quotes: quotesOf(run, node, [atMs, atMs]) }];
@@ -184,9 +183,9 @@ const handlerCalled: Teller = ({ node, resource = '', atMs }, run) => {
   // Search from 1 ms earlier, because the handler's start and end may be logged with the same timestamp.
   const endedMs = nextMs(run, atMs - 1, { shows: 'handler-ended', node, resource });
   const toMs = Math.min(endedMs, downAfter(run, node, atMs));
-  if (Math.min(toMs, run.events.at(-1)?.atMs ?? 0) - atMs < 2 * longMs) return [];
-  const text = `DRBD on ${node} runs its handler ${resource}, which ${toMs < Infinity && toMs === endedMs ? 'is slow' : 'does not return'}`;
-  const quotes = quotesOf(run, node, [atMs, toMs], { resource });
+  if (Math.min(toMs, run.events.at(-1)?.atMs ?? 0) - atMs < 2 * longWaitMs) return [];
+  const text = `DRBD on ${node} runs its handler ${resource}, which ${toMs < Infinity && toMs === endedMs ? `takes ${((toMs - atMs) / 1000).toFixed(1)} s` : 'does not return'}`;
+  const quotes = quotesOf(run, node, [atMs, toMs - 1000], { resource });
   const setting = linesWith(run, resource, node) ?? `${resource} in the handlers of DRBD`;
   return [{ text, weight: 'trouble', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
 };
@@ -199,8 +198,11 @@ const constraintPlaced: Teller = ({ node, atMs }, run) => {
     nextMs(run, atMs, { shows: 'constraint-removed' }),
     nextMs(run, fromMs, { kind: 'promoted' }),
   );
-  const waits = toMs - fromMs > longMs ? [{ fromMs, toMs, because: text }] : [];
-  const isStale = waits.length > 0 && nextMs(run, atMs, { kind: 'resync-finished' }) < fromMs - 1000;
+  const isStale =
+    toMs - fromMs > longWaitMs && nextMs(run, atMs, { kind: 'resync-finished' }) < fromMs - 1000;
+  // Once a resync runs, the clients are waiting for that.
+  const untilMs = isStale ? toMs : Math.min(toMs, nextMs(run, atMs, { kind: 'resync-started' }));
+  const waits = untilMs - fromMs > longWaitMs ? [{ fromMs, toMs: untilMs, because: text }] : [];
   const setting = isStale
     ? 'no unfence-peer handler lifts this after the resync'
     : settingOf(run, ['drbd.fencing']);
@@ -208,7 +210,7 @@ const constraintPlaced: Teller = ({ node, atMs }, run) => {
 };
 
 /** The story lines for DRBD events, keyed by an event's `shows` or `kind`. */
-export const ofReplicas: Record<string, Teller> = {
+export const replicaTellers: Record<string, Teller> = {
   'replication-lost': replicationLost,
   'replication-connected': () => [{ text: 'the replicas connect', weight: 'detail' }],
   'resync-started': resync,
@@ -220,7 +222,7 @@ export const ofReplicas: Record<string, Teller> = {
       atMs,
       (each) => matches(each, { kind: 'promoted', node, subject }) && each.drbd?.['change'] !== 'exists',
     );
-    return source !== 'kernel' && atMs - promotedMs < longMs
+    return source !== 'kernel' && atMs - promotedMs < longWaitMs
       ? [{ text: `DRBD on ${node} becomes secondary again`, weight: 'step' }]
       : [];
   },
@@ -229,7 +231,7 @@ export const ofReplicas: Record<string, Teller> = {
     {
       text: `DRBD ends a split brain by discarding what ${node} has written`,
       weight: 'trouble',
-      setting: settingsOf(run, namesLike(run, 'drbd.after-sb-', '')),
+      setting: settingsOf(run, settingNames(run, 'drbd.after-sb-*')),
       risksData: true,
     },
   ],

@@ -16,8 +16,18 @@ import {
   lastTriggerMs,
   type Pattern,
 } from './find-events.ts';
-import { longMs, type Happening, type Run, type Teller, type Wait } from './happening.ts';
-import { managerOf, namesLike, settingOf, settingsOf, timerOfWait, together, msOf } from './name-settings.ts';
+import { longWaitMs, type Happening, type Run, type Teller, type Wait } from './happening.ts';
+import {
+  isOff,
+  linesWith,
+  managerOf,
+  settingNames,
+  settingOf,
+  settingsOf,
+  timerOfWait,
+  joinNotes,
+  msOf,
+} from './name-settings.ts';
 
 /** An action that takes this long counts as trouble even if it succeeds. Not even emulated machines are normally this slow. */
 const verySlowMs = 30_000;
@@ -48,7 +58,7 @@ export function restartedMs(subject: string, sinceMs: number, run: Run, action?:
 
 /** Names the time limit of an operation of Pacemaker. */
 function limitOf(run: Run, resource: string, action: string, ms: number | undefined): string | undefined {
-  const own = namesLike(run, `${resource}.${action}`, '.timeout');
+  const own = settingNames(run, `${resource}.${action}*.timeout`);
   const logged = ms === undefined ? undefined : `timeout=${ms / 1000}s of the operation`;
   return (
     (own.length > 1 ? undefined : settingOf(run, own.length > 0 ? own : ['op_defaults.timeout'])) ?? logged
@@ -57,13 +67,13 @@ function limitOf(run: Run, resource: string, action: string, ms: number | undefi
 
 /** Cites the `on-fail` setting that applies to an operation. */
 const onFailOf = (run: Run, resource: string, action: string): string | undefined =>
-  settingOf(run, [...namesLike(run, `${resource}.${action}`, '.on-fail'), 'op_defaults.on-fail']);
+  settingOf(run, [...settingNames(run, `${resource}.${action}*.on-fail`), 'op_defaults.on-fail']);
 
 /** Cites a resource's meta attribute, falling back to the value set on a group, a clone or rsc_defaults. */
 export function metaOf(run: Run, resource: string, name: string): string | undefined {
   const isResource = (id: string): boolean =>
-    run.events.some(({ subject }) => subject === id) || namesLike(run, `${id}.monitor`, '').length > 0;
-  const inherited = namesLike(run, '', `.${name}`).filter(
+    run.events.some(({ subject }) => subject === id) || settingNames(run, `${id}.monitor*`).length > 0;
+  const inherited = settingNames(run, `*.${name}`).filter(
     (each) => !isResource(each.slice(0, -name.length - 1)),
   );
   return settingOf(run, [`${resource}.${name}`, ...inherited]);
@@ -86,7 +96,7 @@ const action: Teller = (begun, run) => {
   const downMs = downAfter(run, node, atMs);
   const end = [endOf(begun, run)].find((each) => each !== undefined && each.atMs <= downMs);
   const endMs = end?.atMs ?? Math.min(downMs, run.events.at(-1)?.atMs ?? atMs);
-  const [isFailed, isSlow] = [end !== undefined && hasFailed(end), endMs - atMs >= longMs];
+  const [isFailed, isSlow] = [end !== undefined && hasFailed(end), endMs - atMs >= longWaitMs];
   if (!isFailed && !isSlow) return [];
   // heartbeat does not log the end of its last script, so treat the action as finished if it has had its effect.
   const server = serverAt(run, node, endMs);
@@ -134,18 +144,24 @@ const action: Teller = (begun, run) => {
           because,
         },
   ];
-  const setting = together(
+  const isRetried = action === 'start' && isOff(run, 'property.start-failure-is-fatal');
+  const setting = joinNotes(
+    isRetried ? settingOf(run, ['property.start-failure-is-fatal']) : undefined,
     end?.timedOut === true ? limitOf(run, subject, action, end.ms) : undefined,
     onFailOf(run, subject, action) ??
       (isStop && !isFenced ? settingOf(run, ['property.stonith-enabled']) : undefined),
   );
+  // A start may fail because it comes too early in its group.
+  const group = isStop
+    ? undefined
+    : linesWith(run, new RegExp(`^group .* ${subject.replace(/\W/g, '.')}(?: |$)`));
   const failure = { atMs: endMs, text, weight: isStop ? 'serious' : 'trouble', waits } as const;
   return isSlow
     ? [
         { ...start, weight: 'step' },
         { ...failure, setting },
       ]
-    : [{ ...failure, quotes, setting: setting ?? start.setting }];
+    : [{ ...failure, quotes, setting: setting ?? joinNotes(start.setting, group) }];
 };
 
 /** Reports when Pacemaker first notices a failed resource. The scheduler repeats the line with each decision. */
@@ -156,7 +172,7 @@ const monitor: Teller = (event, run) => {
   if (before(run, decidedMs, (each) => each.shows === event.shows && plain(each) === plain(event))) return [];
   // The scheduler may run long after the monitor has failed.
   const result = before(run, decidedMs, { shows: ['monitor-result', 'monitor-failed'], resource, server });
-  const isLate = result?.shows === 'monitor-result' && decidedMs - result.atMs > longMs;
+  const isLate = result?.shows === 'monitor-result' && decidedMs - result.atMs > longWaitMs;
   const atMs = isLate ? result.atMs : decidedMs;
   const sinceMs = lastTriggerMs(run, atMs);
   // The interval of the monitor only matters if the clients stopped writing between the last fault or command and now.
@@ -166,7 +182,7 @@ const monitor: Teller = (event, run) => {
       ? `the monitor of ${resource} on ${server} times out`
       : `the resource ${resource} has failed on ${server}`;
   const because = isAwaited && timedOut !== true ? `${text}, which only its next monitor finds` : text;
-  const intervals = namesLike(run, `${resource}.monitor`, '.interval');
+  const intervals = settingNames(run, `${resource}.monitor*.interval`);
   const timer =
     timedOut === true ? limitOf(run, resource, 'monitor', ms) : settingsOf(run, isAwaited ? intervals : []);
   // The clients were waiting for the monitor only if the cluster has reacted to nothing else since the last fault or command.
@@ -175,12 +191,15 @@ const monitor: Teller = (event, run) => {
   );
   const quotes = quotesOf(run, server, [Math.max(sinceMs, atMs - 60_000 - ms), atMs], { resource });
   const longestMs = Math.max(...intervals.map((name) => msOf(name, run.settings[name])));
-  const fromMs = Math.max(sinceMs, longestMs > 0 ? atMs - longestMs - ms - longMs : 0);
+  const fromMs = Math.max(sinceMs, longestMs > 0 ? atMs - longestMs - ms - longWaitMs : 0);
   const stopsService = [sinceMs, atMs].some((each) => hadService(run, server, each));
   const waits: Wait[] =
     stopsService && reactedMs < sinceMs ? [{ fromMs, toMs: atMs, because, phase: 'monitor' }] : [];
-  const setting = together(timer, onFailOf(run, resource, 'monitor'));
-  const lines: Happening[] = [{ atMs, text, weight: 'trouble', setting, quotes, stopsService, waits }];
+  const setting = joinNotes(timer, onFailOf(run, resource, 'monitor'));
+  const failedMs = result?.shows === 'monitor-result' ? result.atMs : atMs;
+  const lines: Happening[] = [
+    { atMs: failedMs, text, weight: 'trouble', setting, quotes, stopsService, waits },
+  ];
   if (isLate) lines.push(lateReaction(run, atMs, decidedMs));
   const again = after(run, atMs, { kind: 'resource-starting', subject: resource });
   const isInPlace =
@@ -208,14 +227,15 @@ function lateReaction(run: Run, fromMs: number, toMs: number): Happening {
   };
 }
 
-/** Reports that heartbeat takes a group over with other arguments than its peer has released it with. */
+/** Reports that heartbeat takes a group over with other entries, or in another order, than its peer has released it. */
 const differentGroup: Teller = ({ node, subject, atMs, value = '' }, run) => {
-  const released = before(run, atMs, { kind: 'release-begun', subject });
-  const entries = value
-    .split(' ')
-    .filter((each) => each !== '' && released?.value?.split(' ').includes(each) === false);
-  const text = `haresources of ${node} has ${entries.join(' ')}, unlike that of ${released?.node ?? ''}`;
-  return entries.length > 0 && released?.node !== node ? [{ text, weight: 'step' }] : [];
+  const { node: peer = node, value: released = value } =
+    before(run, atMs, { kind: 'release-begun', subject }) ?? {};
+  const entries = value.split(' ').filter((each) => !released.split(' ').includes(each));
+  const isReordered = value !== released && value.length === released.length;
+  const difference = entries.join(' ') || (isReordered && `the order ${value.replace(/::\S*/g, '')}`);
+  if (!difference || peer === node) return [];
+  return [{ text: `haresources of ${node} has ${difference}, unlike that of ${peer}`, weight: 'step' }];
 };
 
 /** Reports a resource that heartbeat leaves out of a takeover, although it did not run on that server. */
@@ -224,7 +244,7 @@ const skipped: Teller = ({ node, subject, atMs, value }, run) => {
   const server = serverAt(run, node, atMs);
   if (value === undefined || end?.kind !== 'takeover-complete' || !server || isPrimary(server)) return [];
   const toMs = nextMs(run, atMs, { kind: ['service-holder', 'connection-accepted'] });
-  if (toMs - end.atMs < longMs) return [];
+  if (toMs - end.atMs < longWaitMs) return [];
   const scriptsIn = (group = ''): string[] => group.match(/(?<!\S)[a-z][\w.-]*/gi) ?? [];
   const own = scriptsIn(value);
   const released = scriptsIn(before(run, atMs, { kind: 'release-begun', subject })?.value);
@@ -232,7 +252,7 @@ const skipped: Teller = ({ node, subject, atMs, value }, run) => {
     .filter((script) => nextMs(run, atMs, { kind: 'resource-starting', node, subject: script }) > end.atMs)
     .map((script) => {
       const why = own.includes(script)
-        ? 'whose status action says that it runs'
+        ? 'probably since its status action says that it runs'
         : 'which its haresources lacks';
       const text = `heartbeat on ${node} does not start ${script}, ${why}`;
       const isRefusing = lastMs(run, toMs, { kind: 'connection-refused', node }) > atMs;
@@ -269,7 +289,7 @@ const fileSystem: Teller = (event, run) => {
 };
 
 /** The story lines for resources and their agents, keyed by an event's `shows` or `kind`. */
-export const ofResources: Record<string, Teller> = {
+export const resourceTellers: Record<string, Teller> = {
   'resource-starting': action,
   'resource-stopping': action,
   'monitor-failed': monitor,

@@ -14,8 +14,16 @@ import {
   isServed,
   hadService,
 } from './find-events.ts';
-import { longMs, type Run, type Teller } from './happening.ts';
-import { managerOf, namesLike, settingOf, settingsOf, together, timerOfWait } from './name-settings.ts';
+import { longWaitMs, type Run, type Teller } from './happening.ts';
+import {
+  linesWith,
+  managerOf,
+  settingNames,
+  settingOf,
+  settingsOf,
+  joinNotes,
+  timerOfWait,
+} from './name-settings.ts';
 
 const faultWords: Readonly<Partial<Record<string, readonly [injected: string, healed?: string]>>> = {
   'power-off': ['loses power', 'has power again'],
@@ -52,7 +60,7 @@ const operatorCommand: Teller = (event, run) => {
   const atMs = begunMsOf(run, event);
   const next = after(run, atMs, work);
   const isAwaited =
-    (next?.kind === 'resource-starting' || next?.kind === 'takeover-begun') && next.atMs - atMs < longMs;
+    (next?.kind === 'resource-starting' || next?.kind === 'takeover-begun') && next.atMs - atMs < longWaitMs;
   const fromMs = before(run, atMs, work)?.atMs ?? atMs;
   const waits = isAwaited
     ? [{ fromMs, toMs: atMs, because: 'the cluster starts nothing until an operator acts', isRough: true }]
@@ -82,7 +90,7 @@ const peerDead: Teller = ({ node, subject, atMs }, run) => {
     (managerOf(run) === 'heartbeat' && lastMs(run, atMs, { kind: 'peer-active', node, subject }) < begunMs);
   const consensus =
     managerOf(run) === 'pacemaker' ? `then ${settingOf(run, ['consensus']) ?? 'consensus'}` : undefined;
-  const setting = isNew ? undefined : together(settingsOf(run, ['deadtime', 'token']), consensus);
+  const setting = isNew ? undefined : joinNotes(settingsOf(run, ['deadtime', 'token']), consensus);
   const isAlive = peer.power === 'up' && !before(run, atMs, { kind: 'shutdown-begun', node: subject });
   return [
     {
@@ -101,13 +109,15 @@ const managerBegun: Teller = ({ node, atMs, resource = '' }, run) => {
     kind: ['peer-dead', 'takeover-begun', 'became-master', 'resource-starting'],
   });
   const hasBooted = serverAt(run, node, atMs)?.joining !== null && resource !== 'keepalived';
-  if (hasBooted || toMs === Infinity || toMs - atMs < 2 * longMs || isServed(run, toMs)) return [];
+  const isNeeded = !isServed(run, atMs + 2 * longWaitMs) && !isServed(run, toMs);
+  if (hasBooted || toMs === Infinity || toMs - atMs < 2 * longWaitMs || !isNeeded) return [];
+  if (resource === 'keepalived' && after(run, atMs, { kind: 'became-master' })?.node !== node) return [];
   const text = `${resource} on ${node} has just started, and takes nothing over for ${((toMs - atMs) / 1000).toFixed(1)} s`;
   const waits = [{ fromMs: atMs, toMs, because: text, isRough: true }];
   const setting =
     nextMs(run, atMs, { shows: 'no-dc-found' }) < toMs
       ? (settingOf(run, ['property.dc-deadtime'], '20s') ?? 'dc-deadtime')
-      : timerOfWait(run, atMs, toMs, node);
+      : (linesWith(run, 'vrrp_startup_delay', node) ?? timerOfWait(run, atMs, toMs, node));
   return [{ text, weight: 'trouble', setting, waits }];
 };
 
@@ -151,10 +161,10 @@ const fenceFailed: Teller = ({ node, subject, atMs, timedOut }, run) => {
   const text = `fencing of ${subject} ${timedOut === true ? 'times out' : 'fails'}`;
   const fromMs = before(run, atMs, { shows: 'to-be-fenced', server: subject })?.atMs ?? atMs;
   const toMs = nextMs(run, atMs, { kind: ['fence-confirmed', 'peer-active'], subject });
-  const limits = ['reboot', 'off'].flatMap((action) => namesLike(run, '', `.pcmk_${action}_timeout`));
+  const limits = ['reboot', 'off'].flatMap((action) => settingNames(run, `*.pcmk_${action}_timeout`));
   const limit =
     timedOut === true ? settingOf(run, [...limits, 'property.stonith-timeout'], '60s') : undefined;
-  const setting = together(limit, delayOf(run, subject, atMs));
+  const setting = joinNotes(limit, delayOf(run, subject, atMs));
   const quotes = quotesOf(run, node, [fromMs + 1, atMs], { program: /fence|stonith/i });
   return [{ text, weight: 'serious', setting, quotes, waits: [{ fromMs, toMs, because: text }] }];
 };
@@ -185,17 +195,20 @@ const withoutQuorum: Teller = ({ node, atMs, shows }, run) => {
   const acquired = { kind: 'quorum-acquired', node } as const;
   const toMs = nextMs(run, atMs, acquired);
   const waitsForAll = shows === 'waits-for-all';
-  if (toMs - atMs < longMs || (waitsForAll && before(run, atMs, { node, shows }, acquired)?.shows === shows))
+  if (
+    toMs - atMs < longWaitMs ||
+    (waitsForAll && before(run, atMs, { node, shows }, acquired)?.shows === shows)
+  )
     return [];
   // If the peer is serving, ignore a short wait: Pacemaker may just be slow to report quorum.
-  if (waitsForAll && toMs - atMs < 6 * longMs && isServed(run, atMs)) return [];
+  if (waitsForAll && toMs - atMs < 6 * longWaitMs && isServed(run, atMs)) return [];
   const isPair =
-    Object.keys(stateAt(run, atMs).servers).length === 2 && namesLike(run, 'qdevice.', '').length === 0;
+    Object.keys(stateAt(run, atMs).servers).length === 2 && settingNames(run, 'qdevice.*').length === 0;
   const implied = settingOf(run, ['two_node']);
   const setting = waitsForAll
     ? (settingOf(run, ['wait_for_all']) ??
       (implied === undefined ? 'wait_for_all of Corosync' : `${implied} implies wait_for_all`))
-    : together(
+    : joinNotes(
         isPair ? settingOf(run, ['two_node'], '0') : undefined,
         settingOf(run, ['property.no-quorum-policy'], 'stop'),
       );
@@ -208,7 +221,7 @@ const withoutQuorum: Teller = ({ node, atMs, shows }, run) => {
 };
 
 /** The story lines for faults, commands, membership and fencing, keyed by an event's `shows` or `kind`. */
-export const ofServers: Record<string, Teller> = {
+export const serverTellers: Record<string, Teller> = {
   'fault-injected': fault,
   'fault-lifted': fault,
   order: operatorCommand,

@@ -1,5 +1,5 @@
 import type { Stall } from '../../stall.ts';
-import { isActive, isInSync, isPrimary, serversThat } from '../cluster-state.ts';
+import { hasAddress, isActive, isInSync, isPrimary, serversThat } from '../cluster-state.ts';
 import { busyMs } from '../history.ts';
 import {
   before,
@@ -13,8 +13,18 @@ import {
   work,
   after,
 } from './find-events.ts';
-import { longMs, type Happening, type Run } from './happening.ts';
-import { linesWith, managerOf, timerOfWait, settingOf } from './name-settings.ts';
+import { longWaitMs, type Happening, type Run } from './happening.ts';
+import {
+  isFenceDevice,
+  linesWith,
+  managerOf,
+  possibly,
+  timerOfWait,
+  msOf,
+  settingNames,
+  settingOf,
+  joinNotes,
+} from './name-settings.ts';
 
 type TimeRange = Pick<Stall, 'startMs' | 'endMs'>;
 
@@ -39,7 +49,7 @@ function answersOf(
   // An NFS client hides a refused connection from the application and retries every 3 s, so look at the network events.
   const refused = { kind: 'connection-refused', node: server, subject: client } as const;
   const isRefused =
-    nextMs(run, startMs, refused) < startMs + longMs && lastMs(run, endMs, refused) > endMs - longMs;
+    nextMs(run, startMs, refused) < startMs + longWaitMs && lastMs(run, endMs, refused) > endMs - longWaitMs;
   return isRefused ? refuses : undefined;
 }
 
@@ -68,13 +78,20 @@ const linkWatchers = {
 };
 
 /** Says why the cluster manager has not noticed an outage; undefined if one of its checks did fail. */
-function blindSpotOf(run: Run, { endMs }: TimeRange, isHanging: boolean): string | undefined {
+function blindSpotOf(run: Run, { startMs, endMs }: TimeRange, isHanging: boolean): string | undefined {
   const manager = managerOf(run);
   if (
     manager === undefined ||
     before(run, endMs, { shows: ['monitor-failed', 'monitor-result', 'check-failed'] })
   )
     return undefined;
+  if (before(run, endMs - 1000, work, { shows: 'unmanaged' })?.shows === 'unmanaged')
+    return 'possibly maintenance mode, in which no monitor runs';
+  const rare = settingNames(run, '*.monitor.interval').filter(
+    (name) =>
+      msOf(name, run.settings[name]) > endMs - startMs && !isFenceDevice(run, name.replace(/\..*/, '')),
+  );
+  if (rare.length === 1) return `no monitor fails; see ${settingOf(run, rare) ?? ''}`;
   const hasUnits = isHanging && linesWith(run, / systemd:/) !== undefined;
   return {
     heartbeat: 'heartbeat monitors no resource',
@@ -101,7 +118,7 @@ function lastingFault(
   const cutsOffServer = node === server && ['link-cut', 'interface-down'].includes(subject ?? '');
   // After a cut link, the back-off of TCP can keep the clients waiting for as long again.
   const isCause = cutsOffServer
-    ? toMs > time.endMs - 1500 && outage.endMs > toMs && outage.endMs - toMs < toMs - atMs + longMs
+    ? toMs > time.endMs - 1500 && outage.endMs > toMs && outage.endMs - toMs < toMs - atMs + longWaitMs
     : atMs > time.startMs - 1500 && Math.abs(toMs - time.endMs) < 1500;
   const setting = cutsOffServer
     ? `see ${linkWatchers[managerOf(run) ?? 'keepalived']}`
@@ -138,7 +155,8 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
   const length = `${((endMs - startMs) / 1000).toFixed(1)} s`;
   // If a command or a fault came just before the wait, quote from there.
   const triggerMs = lastTriggerMs(run, startMs + 1);
-  const quotes = quotesOf(run, undefined, [triggerMs > startMs - longMs ? triggerMs : startMs, endMs]);
+  const quoted = [triggerMs > startMs - longWaitMs ? triggerMs : startMs, endMs] as const;
+  const quotes = quotesOf(run, undefined, quoted);
   const line = { atMs: startMs, weight: 'trouble', quotes } as const;
   const explained = (text: string, toMs = endMs): Happening => ({
     ...line,
@@ -151,11 +169,11 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
 
   const [server, other] = serversThat(
     stateAt(run, endMs - 1000),
-    (each) => isActive(each) || (isPrimary(each) && each.addresses.length > 0),
+    (each) => isActive(each) || (isPrimary(each) && hasAddress(each)),
   );
   const isPartly = unexplainedMs < endMs - startMs;
   // The last steps of a takeover may reach into the beginning of the wait.
-  const graceMs = unexplainedMs > 2 * longMs ? longMs : Number(isPartly) * 1000;
+  const graceMs = unexplainedMs > 2 * longWaitMs ? longWaitMs : Number(isPartly) * 1000;
   const isIdle =
     server !== undefined &&
     other === undefined &&
@@ -167,42 +185,56 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
       endMs - 1000;
   const clients = run.clients.filter(({ service }) => service === outage.service);
   const servesOthers = clientsStillWrite({ ...run, clients }, endMs - 1000);
-  const part =
-    unexplainedMs < endMs - startMs - 1000 ? `about ${Math.round(unexplainedMs / 1000)} s of ` : '';
+  const part = unexplainedMs < endMs - startMs - 100 ? `${(unexplainedMs / 1000).toFixed(1)} s of ` : '';
   const text = `nothing that lab saw explains ${part}the next ${length}${isIdle ? `, in which ${server} ${servesOthers ? `serves other clients than ${outage.client}` : 'keeps the service'}` : ''}`;
-  const blindSpot = isIdle && !servesOthers ? blindSpotOf(run, outage, true) : undefined;
-  const setting = timerOfWait(run, startMs, endMs) ?? blindSpot;
+  const suspects = servesOthers
+    ? 'check routes, firewalls and ARP entries'
+    : joinNotes(possibly(linesWith(run, 'vrrp_strict', server)), blindSpotOf(run, outage, true));
+  const setting = timerOfWait(run, startMs, endMs) ?? (isIdle ? suspects : undefined);
   const unknown = { ...line, text, setting, isUnnoticed: isIdle };
+  // If a command starts the wait and nothing reports trouble, any program's progress is a clue, e.g. that of a backup.
+  const isAfterCommand = nextMs(run, startMs - longWaitMs, { kind: 'order' }) <= endMs;
+  if (isAfterCommand && quotes.length === 0 && nextMs(run, quoted[0], work) > endMs)
+    unknown.quotes = quotesOf(run, undefined, quoted, { resource: 'any' }).reverse();
   const state = stateAt(run, endMs - 1000);
   const [primary] = serversThat(state, isPrimary);
-  const [holder, ...further] = serversThat(state, ({ addresses }) => addresses.length > 0);
+  const [holder, ...further] = serversThat(state, hasAddress);
   const isApart = holder && further.length === 0 && !serversThat(state, isPrimary).includes(holder);
-  if (isApart && primary && nextMs(run, startMs + 1000, work) > endMs - 1000) {
+  const isQuiet = primary !== undefined && nextMs(run, startMs + 1000, work) > endMs - 1000;
+  if (isApart && isQuiet) {
     const apart = explained(`${holder} has the service address, but ${primary} has the data`);
-    return { ...apart, setting: linesWith(run, /^colocation \S+ \d/), isUnnoticed: true };
+    return { ...apart, setting: possibly(linesWith(run, /^colocation \S+ \d/)), isUnnoticed: true };
+  }
+  const removed = before(run, endMs - 1000, { kind: ['address-added', 'address-removed'] });
+  // If the cluster manager has done nothing, something else has removed the address.
+  const hasVanished = isQuiet && lastMs(run, startMs + 1000, work) < (removed?.atMs ?? 0) - longWaitMs;
+  if (removed?.kind === 'address-removed' && holder === undefined && (isIdle || hasVanished)) {
+    const gone = explained(`no server has the service address ${removed.subject ?? ''}`);
+    return { ...gone, setting: hasVanished ? blindSpotOf(run, outage, false) : undefined, isUnnoticed: true };
   }
   if (!isIdle) return unknown;
 
-  const removed = before(run, endMs - 1000, { kind: ['address-added', 'address-removed'] });
-  if (removed?.kind === 'address-removed' && holder === undefined)
-    return { ...explained(`no server has the service address ${removed.subject ?? ''}`), isUnnoticed: true };
   const noReaction = 'the cluster neither restarts nor moves the service';
   const [answers, fault] = [
     answersOf(run, server, outage.client, time),
     lastingFault(run, outage, time, server),
   ];
   if (answers !== undefined) {
-    const during = outage.endMs - endMs > longMs ? `for ${length} ` : '';
+    const blindSpot = servesOthers ? undefined : blindSpotOf(run, outage, false);
+    const isOfExport = /ESTALE|EACCES|EROFS/.test(answers) && 'nfs.mountOptions' in run.settings;
+    const suspect = isOfExport
+      ? `check ${linesWith(run, /^\/\S* \S*\(|[ :]exportfs .*directory=/, server) ?? `the export on ${server}`}`
+      : blindSpot;
+    // The wait may begin while the server is still starting the service.
+    const servingMs = lastMs(run, startMs + longWaitMs, { kind: ['serving', 'first-reply'], node: server });
+    const atMs = Math.max(startMs, servingMs);
+    const during = outage.endMs - endMs > longWaitMs ? `for ${((endMs - atMs) / 1000).toFixed(1)} s ` : '';
     return {
       ...explained(
-        `${server} ${servesOthers ? `serves other clients, but for ${outage.client}` : 'has the service but'} ${answers}, and ${during}${noReaction}`,
+        `${server} ${servesOthers ? `serves other clients, but ${answers} for ${outage.client}` : `has the service but ${answers}`}, and ${during}${noReaction}`,
       ),
-      // The wait may begin while the server is still starting the service.
-      atMs: Math.max(
-        startMs,
-        lastMs(run, startMs + longMs, { kind: ['serving', 'first-reply'], node: server }),
-      ),
-      setting: fault?.setting ?? (servesOthers ? undefined : blindSpotOf(run, outage, false)),
+      atMs,
+      setting: fault?.setting ?? suspect,
       isUnnoticed: true,
       isRefusing: answers === refuses && !servesOthers,
     };

@@ -50,6 +50,12 @@ describe('the retries of a client', () => {
     );
   });
 
+  it('do not say that the service was back if the next retry failed', () => {
+    expect(told(seen('retransmission', 1, 2, 9, 11), 15_000)).to.equal(
+      'sv01 retried 1.0, 2.0, 9.0 and 11.0 s into its stall',
+    );
+  });
+
   it('claim no rhythm where there is none', () => {
     expect(told(seen('retransmission', 1, 2, 9, 11))).to.equal(
       'sv01 retried 1.0, 2.0, 9.0 and 11.0 s into its stall',

@@ -1,5 +1,7 @@
+import { spawnSync } from 'node:child_process';
 import { expect } from 'chai';
 import {
+  awaitDisk,
   diskPath,
   initiatorTerms,
   iscsidConf,
@@ -101,6 +103,13 @@ describe('an iSCSI target', () => {
 
   it('has a resource script that prints the words heartbeat looks for', () => {
     expect(targetResourceScript()).to.include('echo running').and.include('info: iscsi-target $1');
+  });
+});
+
+describe('the wait for an iSCSI disk', () => {
+  it('gives up even in a shell that ignores failed commands', () => {
+    const script = `sleep() { :; }; ${awaitDisk('/dev/null')} && true`;
+    expect(spawnSync('sh', ['-c', script], { timeout: 10_000 }).status).to.equal(1);
   });
 });
 
