@@ -11,7 +11,7 @@ import {
   stateAt,
 } from './find-events.ts';
 import { longWaitMs, type Run, type Teller, type Wait } from './happening.ts';
-import { inFilesOf, linesWith, settingOf, settingsOf, timerOfWait } from './name-settings.ts';
+import { inFilesOf, linesWith, settingNames, settingOf, settingsOf, timerOfWait } from './name-settings.ts';
 
 /** Describes a change to MASTER. keepalived does not log what its notify scripts do, so problems are inferred from their effects. */
 const becameMaster: Teller = ({ node, atMs }, run) => {
@@ -59,10 +59,8 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
       : `DRBD on ${holder} stays primary, so ${node} cannot promote it`;
   // After a prompt promotion, only what the script and the service log can explain the wait.
   const promotedMs = nextMs(run, atMs, { kind: 'promoted', node });
-  const quotes =
-    promotedMs < atMs + longWaitMs
-      ? quotesOf(run, node, [promotedMs, toMs], { resource: 'any' })
-      : quotesOf(run, holder ?? node, [atMs - 2 * longWaitMs, toMs - 100]);
+  const fromMs = promotedMs < atMs + longWaitMs ? promotedMs : atMs - 2 * longWaitMs;
+  const quotes = quotesOf(run, holder ?? node, [fromMs, toMs - 100], holder ? {} : { resource: 'any' });
   const weight = toMs - atMs > 3 * longWaitMs || holder !== undefined ? 'trouble' : 'step';
   const startScript = linesWith(run, /^notify(?:_master)? /, node) ?? 'the script of notify_master';
   const script =
@@ -137,7 +135,10 @@ const checkFailed: Teller = ({ node, resource = '', atMs, timedOut }, run) => {
   const text = `the vrrp_script ${resource} ${timedOut === true ? 'times out' : 'fails'} on ${node}`;
   const quotes = quotesOf(run, node, [atMs - 30_000, atMs], { resource });
   const failure = { text, weight: 'trouble', quotes } as const;
-  if (!serverAt(run, node, atMs - 1000)?.addresses.length) return [failure];
+  // With several checks, the record does not show which script belongs to this one.
+  const isOnlyCheck = settingNames(run, '*.interval').join() === `${resource}.interval`;
+  const script = isOnlyCheck ? linesWith(run, /^script /, node) : undefined;
+  if (!serverAt(run, node, atMs - 1000)?.addresses.length) return [{ ...failure, setting: script }];
   const timers = settingsOf(run, [
     `${resource}.${timedOut === true ? 'timeout' : 'interval'}`,
     `${resource}.fall`,

@@ -7,6 +7,7 @@ import {
   clientsStillWrite,
   downAfter,
   lastMs,
+  lastTriggerMs,
   nextMs,
   quotesOf,
   serverAt,
@@ -33,8 +34,9 @@ const replicationLost: Teller = (event, run) => {
   const warnedMs = lastMs(run, atMs, { shows: 'request-timed-out', node });
   const isSlow = drbd?.['connection'] === 'Timeout' || atMs - warnedMs < 100 * value('timeout', 60) + sameMs;
   const isSilent = near.some((each) => each.kind === 'replication-silent' && each.node === node);
+  const isByScenario = lastTriggerMs(run, atMs) > atMs - sameMs;
   if (!own.primary || !(isSlow || isSilent))
-    return [{ text: `DRBD on ${node} is disconnected`, weight: 'detail' }];
+    return [{ text: `DRBD on ${node} is disconnected`, weight: isByScenario ? 'step' : 'detail' }];
   const timers = isSlow ? { 'ko-count': 7, timeout: 60 } : { 'ping-int': 10 };
   const names = Object.entries(timers).map(
     ([name, defaultValue]) => settingOf(run, [`drbd.${name}`], String(defaultValue)) ?? `${name} of DRBD`,

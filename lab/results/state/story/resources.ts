@@ -158,8 +158,8 @@ const action: Teller = (begun, run) => {
   const failure = { atMs: endMs, text, weight: isStop ? 'serious' : 'trouble', waits } as const;
   return isSlow
     ? [
-        { ...start, weight: 'step' },
-        { ...failure, setting },
+        { ...start, weight: 'step', quotes: early.length > 0 ? quotes : [] },
+        { ...failure, setting, quotes: early.length > 0 ? [] : quotes },
       ]
     : [{ ...failure, quotes, setting: setting ?? joinNotes(start.setting, group) }];
 };

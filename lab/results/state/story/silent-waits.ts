@@ -165,7 +165,7 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
   });
   const actions = actionsIn(run, time);
   if (actions !== undefined)
-    return { ...explained(`Pacemaker takes ${length} to ${actions}`), weight: 'step' };
+    return { ...explained(`Pacemaker takes ${length} to ${actions}`), weight: 'step', quotes: [] };
 
   const [server, other] = serversThat(
     stateAt(run, endMs - 1000),
