@@ -87,7 +87,7 @@ function reasonOf({ causes, unexplainedSeconds, windows, seconds }: Outage): str
       : '';
   if (causes.length > 0) return `, because ${causes.join(', and ')}${retries}${unknown}`;
   const [longest] = phases.toSorted((a, b) => (b.seconds ?? 0) - (a.seconds ?? 0));
-  if (longest === undefined || unknown !== '' || /^(?:open|write|unexplained|trouble)$/.test(longest.name))
+  if (longest === undefined || unknown !== '' || /^(?:open|write|trouble)$/.test(longest.name))
     return unknown;
   const share = (longest.seconds ?? 0) > seconds / 2 ? 'most of it' : 'the longest part';
   return `; ${share} is “${phaseLabel(longest.name)}”${longest.governedBy === undefined ? '' : `, ${longest.governedBy}`}`;
