@@ -91,7 +91,7 @@ function blindSpotOf(run: Run, { startMs, endMs }: TimeRange, isHanging: boolean
     (name) =>
       msOf(name, run.settings[name]) > endMs - startMs && !isFenceDevice(run, name.replace(/\..*/, '')),
   );
-  if (rare.length === 1) return `no monitor fails; see ${settingOf(run, rare) ?? ''}`;
+  if (rare.length === 1 && !isHanging) return `no monitor fails; possibly ${settingOf(run, rare) ?? ''}`;
   const hasUnits = isHanging && linesWith(run, / systemd:/) !== undefined;
   return {
     heartbeat: 'heartbeat monitors no resource',

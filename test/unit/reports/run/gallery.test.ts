@@ -110,6 +110,20 @@ describe('the gallery of real failures', () => {
     expect(lines.join()).to.contain('nfs02 keeps the service').and.not.contain('other clients');
   });
 
+  it('marks a rare monitor as a guess, because it may belong to another resource', () => {
+    const notes = outagesOf(galleryRun('rare-monitor')).flatMap(({ story }) =>
+      story.map(({ setting }) => setting),
+    );
+    expect(notes).to.include('no monitor fails; possibly address.monitor.interval=15min (crm.txt:5)');
+  });
+
+  it('cites the export of a twin whose server rejects writes', () => {
+    const statements = [{ file: 'exports', line: 2, text: '/data *(ro)' }];
+    const twin = { path: '.', writes: true, standIns: [], lines: {}, statements };
+    const [outage] = outagesOf({ ...galleryRun('blank-in-exports'), twin });
+    expect(outage?.story.map(({ setting }) => setting)).to.include('check /data *(ro) (exports:2)');
+  });
+
   it('does not blame a resource that has failed on the standby', () => {
     const record = galleryRun('address-deleted');
     const events = record.events.map((each) =>
