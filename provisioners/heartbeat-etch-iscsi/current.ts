@@ -219,7 +219,7 @@ function initiator(settings: Settings): PlanSection {
           ],
           {
             why: 'The path identifies the LUN; names such as sda can change. With noauto, the disk is mounted by hand after the login, as in the article.',
-            // A client that is created anew runs these commands instead, to keep the file system on its LUN.
+            // A recreated client runs these commands instead, to keep the file system on its LUN.
             onReplacement: [
               awaitDisk(diskOf(name, ha)),
               `blkid -p ${diskOf(name, ha)} || mkfs.ext4 -q ${diskOf(name, ha)}`,

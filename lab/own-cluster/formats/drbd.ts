@@ -150,7 +150,7 @@ async function askDrbdadm(lines: readonly Line[], tools: Tools): Promise<Record<
   const readingOf = ({ config, error }: z.infer<typeof Dump>): Reading => {
     const number = Math.min(Number(/drbd\.conf:(\d+)/.exec(error)?.[1] ?? 1), lines.length);
     const text = error
-      // Remove the name of the temporary file, and drbdadm's notice that it was told to act as another host.
+      // Strip the temporary file name, and drbdadm's warning about the overridden host name.
       .replaceAll(/\/tmp\/drbd\.conf:\d+:?|.*(?:__DRBD_NODE__|PRETENDING).*/g, '')
       .replaceAll(/\s+/g, ' ')
       // drbdadm lists every keyword that it expected.
