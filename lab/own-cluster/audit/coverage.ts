@@ -144,16 +144,24 @@ export function notRead(cluster: OwnCluster): AuditFinding[] {
   );
 }
 
+/** Removes `-n <node>` and the quotes from SBD_OPTS. Other lines stay as they are. */
+function withoutNodeName(line: string): string {
+  const options = /^(?:export )?SBD_OPTS=(.*)/.exec(line)?.[1]?.replace(/["']/g, '');
+  if (options === undefined) return line;
+  return `SBD_OPTS=${options.replace(/(?:^| )-n ?\S+/, '').trim()}`;
+}
+
 export function serversDiffer({ configurations: [first, ...further] }: OwnCluster): AuditFinding[] {
   // Ignore the lines that name the server itself or its peer, because they are expected to differ.
   const comparableLines = (source: Source): Line[] =>
     statementsOf(source)
-      .filter(({ text }) => !/^(?:ucast|bindnetaddr|stonith|SBD_OPTS=.?-n )/i.test(text))
-      .map(({ text, at }) => ({ text: text.replace(/\s+/g, ' '), at }));
+      .filter(({ text }) => !/^(?:ucast|bindnetaddr|stonith)/i.test(text))
+      .map(({ text, at }) => ({ text: text.replace(/\s+/g, ' '), at }))
+      .filter(({ text }) => withoutNodeName(text) !== 'SBD_OPTS=');
   const onlyIn = (one: Source, other: Source): AuditFinding[] => {
-    const known = new Set(comparableLines(other).map(({ text }) => text));
+    const known = new Set(comparableLines(other).map(({ text }) => withoutNodeName(text)));
     return comparableLines(one)
-      .filter(({ text }) => !known.has(text))
+      .filter(({ text }) => !known.has(withoutNodeName(text)))
       .map(({ text, at }) =>
         finding('servers-differ', 'warning', at, {
           message: `${other.file} does not have '${text}'.`,

@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import { audit } from '../../../lab/own-cluster/audit/audit.ts';
 import { exampleCluster } from '../../fakes/recorded-tools.ts';
+import { serversDiffer } from '../../../lab/own-cluster/audit/coverage.ts';
 
 const serious = async (...example: Parameters<typeof exampleCluster>) =>
   audit(await exampleCluster(...example)).flatMap(({ id, severity, file }) =>
@@ -28,6 +29,24 @@ describe('the audit, with recorded answers of the tools', () => {
     expect(gaps.map(({ message }) => message)).to.deep.equal([
       'The agent of disk did not answer within 20 s, so its parameters were not checked.',
     ]);
+  });
+
+  it('ignores only the node name when it compares SBD_OPTS', async () => {
+    const cluster = await exampleCluster('pacemaker-postgres');
+    const server = (name: string, text: string) => ({
+      ...cluster.configurations[0],
+      sources: [{ file: `${name}/sbd`, kind: 'sbd' as const, text }],
+    });
+    const differences = (a: string, b: string) =>
+      serversDiffer({ ...cluster, configurations: [server('a', a), server('b', b)] }).map(
+        ({ message }) => message,
+      );
+    expect(differences('SBD_OPTS="-n a"', 'SBD_OPTS="-n b -v"')).to.deep.equal([
+      `a/sbd does not have 'SBD_OPTS="-n b -v"'.`,
+    ]);
+    expect(differences('SBD_OPTS="-n a -v"', 'SBD_OPTS="-n b -v"')).to.deep.equal([]);
+    expect(differences('SBD_OPTS="-v -n a"', 'SBD_OPTS="-v -n b"')).to.deep.equal([]);
+    expect(differences('SBD_OPTS="-n a"', '')).to.deep.equal([]);
   });
 
   const edits: [Parameters<typeof exampleCluster>[0], RegExp, string, string[]][] = [
