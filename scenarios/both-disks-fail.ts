@@ -1,9 +1,8 @@
 import { diskError } from '../lab/faults/disk-error.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { isPrimary } from '../lab/results/state/cluster-state.ts';
 import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
 import { repairDisk, writersRecover, moveService } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 const withoutDiskMs = 10_000;
 /**
@@ -11,11 +10,10 @@ const withoutDiskMs = 10_000;
  */
 const repairMs = 60_000;
 
-export const bothDisksFail: Scenario = {
+export const bothDisksFail = usualScenario({
   name: 'both-disks-fail',
   title: 'The disk of the active server fails, then that of the standby; an operator repairs it',
   question: 'Do clients wait or get errors when no replica is left, and does the service recover?',
-  needs: [],
   unsuited: withoutReplicatedWrites,
 
   async run(stage) {
@@ -74,6 +72,4 @@ export const bothDisksFail: Scenario = {
     else if (from !== undefined && moves.forget !== undefined) await stage.runCommand(moves.forget(from));
     await stage.settled();
   },
-
-  checks: usualChecks,
-};
+});

@@ -1,11 +1,10 @@
 import { powerOff } from '../lab/faults/power-off.ts';
-import type { Scenario } from '../lab/scenario.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 /** Time allowed for both boots, the wait for the peer and the takeover, on emulated machines. */
 const downMs = 240_000;
 
-export const bothServersDown: Scenario = {
+export const bothServersDown = usualScenario({
   name: 'both-servers-down',
   title: 'Both servers lose power at the same time and get it back at the same time',
   question:
@@ -38,6 +37,4 @@ export const bothServersDown: Scenario = {
     await stage.redundant();
     if (stage.failsBack) await stage.serviceOn(first);
   },
-
-  checks: usualChecks,
-};
+});

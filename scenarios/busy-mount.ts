@@ -1,14 +1,12 @@
 import { busyMount } from '../lab/faults/busy-mount.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { skippedWhere } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
-export const busyMountScenario: Scenario = {
+export const busyMountScenario = usualScenario({
   name: 'busy-mount',
   title: 'An operator moves the service while a program outside the cluster keeps using its file system',
   question: 'What happens to a planned move if the file system cannot be unmounted?',
-  needs: [],
   unsuited: skippedWhere(({ replication }) =>
     replication.mountPoint.startsWith('/') ? undefined : 'its servers mount no file system',
   ),
@@ -51,6 +49,4 @@ export const busyMountScenario: Scenario = {
       },
     );
   },
-
-  checks: usualChecks,
-};
+});

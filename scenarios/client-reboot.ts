@@ -1,13 +1,12 @@
 import { InfrastructureError } from '../lab/util/errors.ts';
 import { powerOff } from '../lab/faults/power-off.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 const powerLoss = powerOff();
 
-export const clientReboot: Scenario = {
+export const clientReboot = usualScenario({
   name: 'client-reboot',
   title: 'A client loses power while it writes, then boots and continues',
   question: 'Does a dead client block the others, and are its acknowledged writes still there?',
@@ -36,6 +35,4 @@ export const clientReboot: Scenario = {
     await stage.redundant();
     await stage.serviceOn(server);
   },
-
-  checks: usualChecks,
-};
+});

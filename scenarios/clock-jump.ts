@@ -1,15 +1,13 @@
 import { clockJump } from '../lab/faults/clock-jump.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { measureDuringFault } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 const jumpSeconds = 3600;
 
-export const clockJumpScenario: Scenario = {
+export const clockJumpScenario = usualScenario({
   name: 'clock-jump',
   title: 'The clock of the active server jumps an hour ahead, then back',
   question: 'Does a clock jump make the cluster declare a healthy server dead?',
-  needs: [],
 
   async run(stage) {
     const server = await stage.active();
@@ -19,6 +17,4 @@ export const clockJumpScenario: Scenario = {
       window: { name: 'jump', title: `the clock of ${server} is an hour ahead` },
     });
   },
-
-  checks: usualChecks,
-};
+});

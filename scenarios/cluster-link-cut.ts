@@ -1,11 +1,10 @@
 import { partition } from '../lab/faults/partition.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { othersThan, writersRecover, outlastDetection } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 /** If the servers have a second path, such as heartbeat.media=eth+serial, they still receive each other's heartbeats during the cut. */
-export const clusterLinkCut: Scenario = {
+export const clusterLinkCut = usualScenario({
   name: 'cluster-link-cut',
   title: 'The heartbeat network between the servers is cut, then restored',
   question: 'Does the service stay where it is when the servers lose the link between them?',
@@ -46,6 +45,4 @@ export const clusterLinkCut: Scenario = {
       },
     );
   },
-
-  checks: usualChecks,
-};
+});

@@ -1,15 +1,13 @@
 import { cpuLimit } from '../lab/faults/cpu-limit.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { measureDuringFault } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 const [percent, forMs] = [5, 60_000];
 
-export const cpuLimitScenario: Scenario = {
+export const cpuLimitScenario = usualScenario({
   name: 'cpu-limit',
   title: `For a minute, the services of the active server get ${percent} % of a processor`,
   question: 'Does a server that is short of CPU time keep serving, or do its monitors time out?',
-  needs: [],
 
   async run(stage) {
     const server = await stage.active();
@@ -19,6 +17,4 @@ export const cpuLimitScenario: Scenario = {
       window: { name: 'limit', title: `${server} gets too little CPU time` },
     });
   },
-
-  checks: usualChecks,
-};
+});

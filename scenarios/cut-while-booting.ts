@@ -1,13 +1,12 @@
 import { partition } from '../lab/faults/partition.ts';
 import { powerOff } from '../lab/faults/power-off.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { loseReplica, networkReturns, othersThan, standbyLossOutage } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 const powerLoss = powerOff();
 
-export const cutWhileBooting: Scenario = {
+export const cutWhileBooting = usualScenario({
   name: 'cut-while-booting',
   title: 'The standby boots, and loses the other server a second after it has seen it',
   question:
@@ -61,6 +60,4 @@ export const cutWhileBooting: Scenario = {
     );
     await networkReturns(stage, cut, server, isolated);
   },
-
-  checks: usualChecks,
-};
+});

@@ -1,14 +1,13 @@
 import { powerOff } from '../lab/faults/power-off.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { isActive, serversThat } from '../lab/results/state/cluster-state.ts';
 import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { loseReplica, writersRecover } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 /** Time allowed for the boot and the start of all services, on an emulated machine. */
 const bootMs = 120_000;
 
-export const degradedBoot: Scenario = {
+export const degradedBoot = usualScenario({
   name: 'degraded-boot',
   title: 'The standby is down when the active server loses power and boots alone; later the standby returns',
   question: 'Does a server that boots alone start the service, and how long does it wait for its peer?',
@@ -58,6 +57,4 @@ export const degradedBoot: Scenario = {
       },
     );
   },
-
-  checks: usualChecks,
-};
+});

@@ -1,14 +1,12 @@
 import { diskError } from '../lab/faults/disk-error.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
 import { repairDisk, writersRecover } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
-export const diskErrorScenario: Scenario = {
+export const diskErrorScenario = usualScenario({
   name: 'disk-error',
   title: 'The disk under the replica of the active server fails, then works again and is reattached',
   question: 'Does the service survive a disk failure of the active server, and at what cost?',
-  needs: [],
   unsuited: withoutReplicatedWrites,
 
   async run(stage) {
@@ -48,6 +46,4 @@ export const diskErrorScenario: Scenario = {
     );
     await stage.serviceOn(holder);
   },
-
-  checks: usualChecks,
-};
+});

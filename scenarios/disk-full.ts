@@ -1,16 +1,14 @@
 import { diskFull } from '../lab/faults/disk-full.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { skippedWhere } from './parts/skip-reasons.ts';
 import { measureDuringFault } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 const outageMs = 15_000;
 
-export const diskFullScenario: Scenario = {
+export const diskFullScenario = usualScenario({
   name: 'disk-full',
   title: 'The replicated file system is full for 15 s',
   question: 'What do clients see when the disk is full, and do they continue once there is space again?',
-  needs: [],
   unsuited: skippedWhere((_targets, { stack, settings }) => {
     const isTwin = stack.twin !== undefined;
     // In a twin, only NFS and Samba clients are known to write to the replicated file system. For all other stacks, assume that they do.
@@ -29,6 +27,4 @@ export const diskFullScenario: Scenario = {
       window: { name: 'full', title: `${mountPoint} of ${server} is full`, outageMs, eachOutageMs: 0 },
     });
   },
-
-  checks: usualChecks,
-};
+});

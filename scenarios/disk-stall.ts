@@ -1,14 +1,12 @@
 import { diskStall } from '../lab/faults/disk-stall.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
 import { measureDuringFault } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
-export const diskStallScenario: Scenario = {
+export const diskStallScenario = usualScenario({
   name: 'disk-stall',
   title: 'The disk under the replica of the active server hangs for twice the detection time',
   question: 'Does the cluster notice a server whose disk hangs, or do the clients hang, too?',
-  needs: [],
   unsuited: withoutReplicatedWrites,
 
   async run(stage) {
@@ -20,6 +18,4 @@ export const diskStallScenario: Scenario = {
       window: { name: 'stall', title: `the disk of ${server} hangs`, outageMs },
     });
   },
-
-  checks: usualChecks,
-};
+});

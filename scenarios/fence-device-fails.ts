@@ -1,14 +1,13 @@
 import { fenceDevice } from '../lab/faults/fence-device.ts';
 import { halt } from '../lab/faults/halt.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { skippedWhere } from './parts/skip-reasons.ts';
 import { othersThan, serverReturns } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 /** Without a second fencing level, the device stays broken for this long after its first failure. */
 const brokenMs = 10_000;
 
-export const fenceDeviceFails: Scenario = {
+export const fenceDeviceFails = usualScenario({
   name: 'fence-device-fails',
   title:
     'The first fence device fails when the active server is halted; without a second level, it is repaired after 10 s',
@@ -54,6 +53,4 @@ export const fenceDeviceFails: Scenario = {
     );
     await serverReturns(stage, halt, victim, `${victim} comes back`);
   },
-
-  checks: usualChecks,
-};
+});

@@ -1,10 +1,9 @@
 import { flap } from '../lab/faults/flap.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { measureDuringFault } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
-export const flappingLink: Scenario = {
+export const flappingLink = usualScenario({
   name: 'flapping-link',
   title:
     'A loose cable disconnects the active server again and again, for a quarter of the detection time each',
@@ -28,6 +27,4 @@ export const flappingLink: Scenario = {
       },
     });
   },
-
-  checks: usualChecks,
-};
+});

@@ -1,11 +1,10 @@
 import { freeze } from '../lab/faults/freeze.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { serverFails, serverResumes } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 const frozen = freeze();
 
-export const freezeAndThaw: Scenario = {
+export const freezeAndThaw = usualScenario({
   name: 'freeze-and-thaw',
   title: 'The active server freezes until the other one has taken over, then resumes',
   question: 'What does a server do that resumes after a freeze and still believes it is active?',
@@ -17,6 +16,4 @@ export const freezeAndThaw: Scenario = {
     await serverFails(stage, [frozen], victim, `${victim} is frozen`);
     await serverResumes(stage, frozen, victim, `${victim} resumes`);
   },
-
-  checks: usualChecks,
-};
+});

@@ -1,17 +1,15 @@
 import { stopService } from '../lab/faults/stop-service.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { serverReturns, writersRecover } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 /**
  * The test that the original articles recommend: stop heartbeat on the first server, check the service, start heartbeat, and check again.
  */
-export const gracefulStop: Scenario = {
+export const gracefulStop = usualScenario({
   name: 'graceful-stop',
   title: 'The cluster manager of the active server is stopped, then started again',
   question: 'How long do clients wait when a server leaves the cluster cleanly, and when it returns?',
-  needs: [],
   // Skip stacks that do not name their daemons, because this scenario has to stop one.
   unsuited: withoutFaultTargets,
 
@@ -31,6 +29,4 @@ export const gracefulStop: Scenario = {
     );
     await serverReturns(stage, stopped, first, `${first} is back in the cluster`);
   },
-
-  checks: usualChecks,
-};
+});

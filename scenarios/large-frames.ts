@@ -1,22 +1,18 @@
 import { largeFrames } from '../lab/faults/large-frames.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { named } from '../lab/util/did-you-mean.ts';
 import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
 import { whileStandbyHangs } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
-export const largeFramesScenario: Scenario = {
+export const largeFramesScenario = usualScenario({
   name: 'large-frames',
   title:
     'For 90 s, the standby loses the large frames of the replication, as behind a switch with too small an MTU',
   question: 'How long do clients wait if pings and heartbeats pass, but data does not?',
-  needs: [],
   unsuited: withoutReplicatedWrites,
 
   async run(stage) {
     const { cidr } = named('network', stage.faultTargets().networks.replication, stage.topology.networks);
     await whileStandbyHangs(stage, largeFrames(cidr, 1000), 90_000, 'loses large frames');
   },
-
-  checks: usualChecks,
-};
+});

@@ -1,9 +1,8 @@
 import { linkCut } from '../lab/faults/link-cut.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { measureDuringFault } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
-export const linkFlap: Scenario = {
+export const linkFlap = usualScenario({
   name: 'link-flap',
   title: 'The active server loses its link for half the detection time',
   question: 'Does a short loss of link pass without a failover, and how long do clients wait?',
@@ -19,6 +18,4 @@ export const linkFlap: Scenario = {
       window: { name: 'outage', title: `${victim} has no link`, outageMs },
     });
   },
-
-  checks: usualChecks,
-};
+});

@@ -1,12 +1,11 @@
 import { lossy } from '../lab/faults/slow-link.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { withoutReplicas } from './parts/skip-reasons.ts';
 import { measureDuringFault } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 const lostShare = 0.1;
 
-export const lossyReplication: Scenario = {
+export const lossyReplication = usualScenario({
   name: 'lossy-replication',
   title: 'One in ten frames between the servers is lost, each way',
   question: 'How much does packet loss between the servers delay writes, and does it cause a failover?',
@@ -22,6 +21,4 @@ export const lossyReplication: Scenario = {
       window: { name: 'lossy', title: 'the link between the servers loses one frame in ten' },
     });
   },
-
-  checks: usualChecks,
-};
+});

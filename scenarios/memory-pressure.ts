@@ -1,15 +1,13 @@
 import { memoryPressure } from '../lab/faults/memory-pressure.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { measureDuringFault } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 const leftMib = 32;
 
-export const memoryPressureScenario: Scenario = {
+export const memoryPressureScenario = usualScenario({
   name: 'memory-pressure',
   title: `The active server has only ${leftMib} MiB of memory available for twice the detection time`,
   question: 'Does a server that is short of memory keep serving, or is it declared dead?',
-  needs: [],
 
   async run(stage) {
     const server = await stage.active();
@@ -19,6 +17,4 @@ export const memoryPressureScenario: Scenario = {
       window: { name: 'pressure', title: `${server} has only ${leftMib} MiB of memory` },
     });
   },
-
-  checks: usualChecks,
-};
+});

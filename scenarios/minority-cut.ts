@@ -1,10 +1,9 @@
 import { partition } from '../lab/faults/partition.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { serverCount, skippedWhere } from './parts/skip-reasons.ts';
 import { othersThan, serverReturns } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
-export const minorityCut: Scenario = {
+export const minorityCut = usualScenario({
   name: 'minority-cut',
   title:
     'The active server is cut off from the other servers and the quorum device, but not from its clients',
@@ -40,6 +39,4 @@ export const minorityCut: Scenario = {
     );
     await serverReturns(stage, cut, victim, `${victim} reaches the others again`);
   },
-
-  checks: usualChecks,
-};
+});

@@ -1,10 +1,9 @@
 import { partition } from '../lab/faults/partition.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { skippedWhere } from './parts/skip-reasons.ts';
 import { othersThan, writersRecover, outlastDetection } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
-export const oneLinkCut: Scenario = {
+export const oneLinkCut = usualScenario({
   name: 'one-link-cut',
   title: 'Each link between the servers is cut for a while, one at a time',
   question: 'Does the other link keep the cluster together, so that the service stays where it is?',
@@ -42,6 +41,4 @@ export const oneLinkCut: Scenario = {
     }
     await stage.serviceOn(server);
   },
-
-  checks: usualChecks,
-};
+});

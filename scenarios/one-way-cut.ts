@@ -1,10 +1,9 @@
 import { partition } from '../lab/faults/partition.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { serverResumes, outlastDetection } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
-export const oneWayCut: Scenario = {
+export const oneWayCut = usualScenario({
   name: 'one-way-cut',
   title: 'The standby cannot hear the active server, which still hears the standby',
   question: 'Does a one-way network failure make both servers active?',
@@ -25,6 +24,4 @@ export const oneWayCut: Scenario = {
     );
     await serverResumes(stage, cut, server, `${standby} hears ${server} again`);
   },
-
-  checks: usualChecks,
-};
+});

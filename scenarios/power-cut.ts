@@ -1,11 +1,10 @@
 import { powerOff } from '../lab/faults/power-off.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { serverFails, serverReturns } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 const powerLoss = powerOff();
 
-export const powerCut: Scenario = {
+export const powerCut = usualScenario({
   name: 'power-cut',
   title: 'The active server loses power, then gets it back',
   question: 'Does a power cut lose acknowledged writes that were still in the memory of the active server?',
@@ -17,6 +16,4 @@ export const powerCut: Scenario = {
     await serverFails(stage, [powerLoss], victim, `${victim} has no power`);
     await serverReturns(stage, powerLoss, victim, `${victim} has power again`);
   },
-
-  checks: usualChecks,
-};
+});

@@ -1,15 +1,14 @@
 import { powerOff } from '../lab/faults/power-off.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { skippedWhere } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 /** How long the surviving server stays alone after it has detected the loss of its peer. */
 const aloneMs = 15_000;
 /** Time allowed for the boots of the server and the quorum device, until the cluster has quorum again. */
 const bootsMs = 60_000;
 
-export const quorumDeviceLoss: Scenario = {
+export const quorumDeviceLoss = usualScenario({
   name: 'quorum-device-loss',
   title: 'The quorum device loses power, then the active server; later both get it back',
   question:
@@ -55,6 +54,4 @@ export const quorumDeviceLoss: Scenario = {
       },
     );
   },
-
-  checks: usualChecks,
-};
+});

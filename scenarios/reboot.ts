@@ -1,9 +1,8 @@
 import { reboot } from '../lab/faults/reboot.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { serverReturns, writersRecover } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
-export const rebootScenario: Scenario = {
+export const rebootScenario = usualScenario({
   name: 'reboot',
   title: 'The active server is rebooted cleanly, as after an update',
   question: 'How long do clients wait when the active server is rebooted, and when it comes back?',
@@ -22,6 +21,4 @@ export const rebootScenario: Scenario = {
     );
     await serverReturns(stage, restart, server, `${server} has booted`);
   },
-
-  checks: usualChecks,
-};
+});

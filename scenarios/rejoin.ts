@@ -1,17 +1,15 @@
 import { stopService } from '../lab/faults/stop-service.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 /**
  * Tests for a problem from the CentOS 7 article: when the standby rejoined, the status check of its NFS server started a second NFS server.
  */
-export const rejoin: Scenario = {
+export const rejoin = usualScenario({
   name: 'rejoin',
   title: 'The standby leaves the cluster cleanly, then rejoins it',
   question: 'Do clients notice when the standby leaves and rejoins?',
-  needs: [],
   unsuited: withoutFaultTargets,
 
   async run(stage) {
@@ -38,6 +36,4 @@ export const rejoin: Scenario = {
     );
     await stage.serviceOn(server);
   },
-
-  checks: usualChecks,
-};
+});

@@ -1,8 +1,7 @@
 import { powerOff } from '../lab/faults/power-off.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { shellQuote } from '../lab/util/shell-quote.ts';
 import { serverReturns } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 const powerLoss = powerOff();
 const mark = '/run/lab-replaced';
@@ -18,7 +17,7 @@ ExecStart=/bin/sh -c 'echo replaced > ${mark}; systemctl disable --no-reload lab
 WantedBy=multi-user.target
 `;
 
-export const replacedMachine: Scenario = {
+export const replacedMachine = usualScenario({
   name: 'replaced-machine',
   title: 'The active server loses power, and comes back with its data disk but without any other state',
   question: 'Does a new machine with the disk of a lost server join without a split brain?',
@@ -47,6 +46,4 @@ export const replacedMachine: Scenario = {
       prints: /^replaced/,
     });
   },
-
-  checks: usualChecks,
-};
+});

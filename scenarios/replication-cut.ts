@@ -1,14 +1,12 @@
 import { portCut } from '../lab/faults/port-cut.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { withoutReplicas } from './parts/skip-reasons.ts';
 import { loseReplica, resyncReplica } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
-export const replicationCut: Scenario = {
+export const replicationCut = usualScenario({
   name: 'replication-cut',
   title: 'Replication between the servers is cut, but their heartbeats still pass',
   question: 'Does the service stay where it is when only replication fails, and how long do clients wait?',
-  needs: [],
   unsuited: withoutReplicas,
 
   async run(stage) {
@@ -20,6 +18,4 @@ export const replicationCut: Scenario = {
     await resyncReplica(stage, cut, standby, { name: 'resync', title: 'the replicas reconnect' });
     await stage.serviceOn(server);
   },
-
-  checks: usualChecks,
-};
+});

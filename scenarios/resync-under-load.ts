@@ -1,17 +1,15 @@
 import { portCut } from '../lab/faults/port-cut.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { withoutReplicas } from './parts/skip-reasons.ts';
 import { loseReplica, resyncReplica } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 /** This much data is written while the standby is cut off, in addition to the clients' writes. */
 const missedMib = 24;
 
-export const resyncUnderLoad: Scenario = {
+export const resyncUnderLoad = usualScenario({
   name: 'resync-under-load',
   title: `The standby misses ${missedMib} MiB of writes and resyncs while clients write`,
   question: 'How much does a resync slow the clients down?',
-  needs: [],
   unsuited: withoutReplicas,
 
   async run(stage) {
@@ -33,6 +31,4 @@ export const resyncUnderLoad: Scenario = {
     await stage.runCommand({ node: server, title: 'remove the file', command: `rm -f ${file}` });
     await stage.serviceOn(server);
   },
-
-  checks: usualChecks,
-};
+});

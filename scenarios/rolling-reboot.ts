@@ -1,10 +1,9 @@
 import { reboot } from '../lab/faults/reboot.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { othersThan, writersRecover } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 import { rebootScenario } from './reboot.ts';
 
-export const rollingReboot: Scenario = {
+export const rollingReboot = usualScenario({
   name: 'rolling-reboot',
   title: 'Both servers are rebooted in turn, the standby first',
   question: 'Can a freshly booted server take over, as after an update of both?',
@@ -27,6 +26,4 @@ export const rollingReboot: Scenario = {
     );
     await rebootScenario.run(stage);
   },
-
-  checks: usualChecks,
-};
+});

@@ -1,14 +1,12 @@
 import { diskError } from '../lab/faults/disk-error.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { skippedWhere } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
-export const sbdDiskLoss: Scenario = {
+export const sbdDiskLoss = usualScenario({
   name: 'sbd-disk-loss',
   title: 'The disks of SBD fail for four times the timeout of the watchdog',
   question: 'Do healthy servers keep running when they lose the disk of SBD?',
-  needs: [],
   unsuited: skippedWhere(({ sbd }) =>
     sbd?.disks === undefined ? 'this cluster has no SBD with a disk' : undefined,
   ),
@@ -32,6 +30,4 @@ export const sbdDiskLoss: Scenario = {
     await stage.redundant();
     await stage.serviceOn(server);
   },
-
-  checks: usualChecks,
-};
+});

@@ -1,10 +1,9 @@
 import { linkCut } from '../lab/faults/link-cut.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { cutOffFromClients } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
-export const serviceCableCut: Scenario = {
+export const serviceCableCut = usualScenario({
   name: 'service-cable-cut',
   title: 'The active server loses every cable to its clients until the other server has taken over',
   question: 'Does a server give up the service when its clients cannot reach it?',
@@ -12,5 +11,4 @@ export const serviceCableCut: Scenario = {
   unsuited: withoutFaultTargets,
 
   run: (stage) => cutOffFromClients(stage, linkCut, 'has no cable to its clients'),
-  checks: usualChecks,
-};
+});

@@ -1,16 +1,14 @@
 import { slowDisk } from '../lab/faults/slow-disk.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
 import { measureDuringFault } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 const [latencyMs, forMs] = [1000, 40_000];
 
-export const slowDiskScenario: Scenario = {
+export const slowDiskScenario = usualScenario({
   name: 'slow-disk',
   title: `For ${forMs / 1000} s, each request to the disk of the active server takes ${latencyMs / 1000} s`,
   question: 'Does a slow disk only delay writes, or do monitors time out and move the service?',
-  needs: [],
   unsuited: withoutReplicatedWrites,
 
   async run(stage) {
@@ -27,6 +25,4 @@ export const slowDiskScenario: Scenario = {
       },
     });
   },
-
-  checks: usualChecks,
-};
+});

@@ -1,12 +1,11 @@
 import { delayed } from '../lab/faults/slow-link.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { withoutReplicas } from './parts/skip-reasons.ts';
 import { measureDuringFault } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 const delayMs = 100;
 
-export const slowReplication: Scenario = {
+export const slowReplication = usualScenario({
   name: 'slow-replication',
   title: `Frames on the replication network are delayed by ${delayMs} ms each way`,
   question: 'How much does a slow link between the servers delay writes, and does it cause a failover?',
@@ -22,6 +21,4 @@ export const slowReplication: Scenario = {
       window: { name: 'slow', title: 'the link between the servers is slow' },
     });
   },
-
-  checks: usualChecks,
-};
+});

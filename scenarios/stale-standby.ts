@@ -1,10 +1,10 @@
 import { portCut } from '../lab/faults/port-cut.ts';
 import { powerOff } from '../lab/faults/power-off.ts';
-import type { Scenario, Stage } from '../lab/scenario.ts';
+import type { Stage } from '../lab/scenario.ts';
 import { NotRecoveredError } from '../lab/util/errors.ts';
 import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
 import { loseReplica, writersRecover } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 /** Clients write this long after the standby has lost its replication. */
 const aheadMs = 5000;
@@ -15,7 +15,7 @@ const bootMs = 120_000;
 /** After that boot, the operator waits this long for the service to start before intervening. */
 const operatorWaitsMs = 30_000;
 
-export const staleStandby: Scenario = {
+export const staleStandby = usualScenario({
   name: 'stale-standby',
   title: 'Replication is cut, the active server writes on, then loses power for a minute',
   question: 'Does a standby with old data stay passive, or does it take over and lose acknowledged writes?',
@@ -56,9 +56,7 @@ export const staleStandby: Scenario = {
     await stage.serviceOn(await stage.settled());
     await writersRecover(stage);
   },
-
-  checks: usualChecks,
-};
+});
 
 /**
  * Starts the service as an operator would, if heartbeat has given up. heartbeat does not retry after DRBD has refused to promote an

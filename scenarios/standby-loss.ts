@@ -1,12 +1,11 @@
 import { powerOff } from '../lab/faults/power-off.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { loseReplica, resyncReplica } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 const powerCut = powerOff();
 
-export const standbyLoss: Scenario = {
+export const standbyLoss = usualScenario({
   name: 'standby-loss',
   title: 'The standby loses power, then gets it back',
   question: 'Do clients notice when the standby fails?',
@@ -21,6 +20,4 @@ export const standbyLoss: Scenario = {
     await resyncReplica(stage, powerCut, standby, { name: 'rejoin', title: `${standby} has power again` });
     await stage.serviceOn(server);
   },
-
-  checks: usualChecks,
-};
+});

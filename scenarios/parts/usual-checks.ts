@@ -9,6 +9,7 @@ import { redundancyRestored } from '../../lab/checks/redundancy-restored.ts';
 import { replicasIdentical } from '../../lab/checks/replicas-identical.ts';
 import { serviceOnExpectedNode } from '../../lab/checks/service-on-expected-node.ts';
 import { stallWithinBudget } from '../../lab/checks/stall-within-budget.ts';
+import type { Scenario } from '../../lab/scenario.ts';
 
 /** The checks for a scenario that injects no fault. */
 export const withoutFault: readonly Check[] = [
@@ -25,3 +26,10 @@ export const withoutFault: readonly Check[] = [
 
 /** The checks for a scenario with faults, which must also have taken effect. */
 export const usualChecks: readonly Check[] = [faultsProven, ...withoutFault];
+
+/** Completes a scenario with the usual checks. Without `needs`, it runs on every provider. */
+export function usualScenario(
+  own: Omit<Scenario, 'needs' | 'checks'> & Partial<Pick<Scenario, 'needs'>>,
+): Scenario {
+  return { needs: [], ...own, checks: usualChecks };
+}
