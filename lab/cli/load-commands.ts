@@ -1,7 +1,6 @@
+import { extname } from 'node:path';
 import { subcommandOf, type CliContext, type Program, type Examples, type Subcommand } from './program.ts';
 import { commandGroups, examplesText } from './help.ts';
-
-type CommandName = (typeof commandGroups)[number]['commands'][number]['name'];
 
 interface CommandModule {
   define: (subcommand: Subcommand, context: CliContext, all: readonly KnownCommand[]) => void;
@@ -16,40 +15,18 @@ export interface KnownCommand {
 }
 
 /** A command's module is loaded only when it is asked for, so that lab starts fast. */
-const loaders: Record<CommandName, () => Promise<CommandModule>> = {
-  audit: () => import('./commands/audit.ts'),
-  baseline: () => import('./commands/baseline.ts'),
-  collect: () => import('./commands/collect.ts'),
-  compare: () => import('./commands/compare.ts'),
-  completion: () => import('./commands/completion.ts'),
-  doctor: () => import('./commands/doctor.ts'),
-  down: () => import('./commands/down.ts'),
-  explain: () => import('./commands/explain.ts'),
-  heal: () => import('./commands/heal.ts'),
-  hunt: () => import('./commands/hunt.ts'),
-  image: () => import('./commands/image.ts'),
-  inject: () => import('./commands/inject.ts'),
-  list: () => import('./commands/list.ts'),
-  logs: () => import('./commands/logs.ts'),
-  nightly: () => import('./commands/nightly.ts'),
-  plan: () => import('./commands/plan.ts'),
-  prune: () => import('./commands/prune.ts'),
-  replay: () => import('./commands/replay.ts'),
-  report: () => import('./commands/report.ts'),
-  scenario: () => import('./commands/scenario.ts'),
-  ssh: () => import('./commands/ssh.ts'),
-  status: () => import('./commands/status.ts'),
-  sweep: () => import('./commands/sweep.ts'),
-  up: () => import('./commands/up.ts'),
-  vagrantfile: () => import('./commands/vagrantfile.ts'),
-};
+async function loadCommand(name: string): Promise<CommandModule> {
+  // Like this file, it ends with .js once it is compiled.
+  const file = new URL(`commands/${name}${extname(import.meta.url)}`, import.meta.url);
+  return (await import(file.href)) as CommandModule;
+}
 
 export const knownCommands: KnownCommand[] = commandGroups.flatMap((group) =>
   group.commands.map(({ name, summary }) => ({
     name,
     summary,
     addTo: async (program, context) => {
-      const { define, examples } = await loaders[name]();
+      const { define, examples } = await loadCommand(name);
       define(
         subcommandOf(program, name).addHelpText('after', examplesText(examples)),
         context,
