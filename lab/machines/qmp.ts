@@ -75,7 +75,7 @@ export async function connectQmp(path: string, owner: string, timeoutMs = 10_000
   const event: Qmp['event'] = async (name, eventTimeoutMs = 10_000) => {
     if (socket.destroyed) throw closed();
     const came = Promise.race([once(events, `event ${name}`), ended.then(() => Promise.reject(closed()))]);
-    await hostWork(within(`${owner}: ${name} of QEMU`, eventTimeoutMs, came, hostClock));
+    await inTime(`${owner}: ${name} of QEMU`, eventTimeoutMs, 'no answer', came);
   };
   try {
     const closedEarly = ended.then(() => {
@@ -104,23 +104,8 @@ export async function runState(qmp: Qmp): Promise<string> {
  * Waits for `work` with a time limit on the host's clock; virtual time stays paused meanwhile.
  * @throws TimeoutError that names `lastState`
  */
-async function inTime<T>(
-  awaited: string,
-  timeoutMs: number,
-  lastState: string,
-  work: Promise<T>,
-): Promise<T> {
-  let timer: NodeJS.Timeout | undefined;
-  const expiry = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => {
-      reject(new TimeoutError(awaited, timeoutMs, lastState));
-    }, timeoutMs);
-  });
-  try {
-    return await hostWork(Promise.race([work, expiry]));
-  } finally {
-    clearTimeout(timer);
-  }
+function inTime<T>(awaited: string, timeoutMs: number, lastState: string, work: Promise<T>): Promise<T> {
+  return hostWork(within(awaited, timeoutMs, work, hostClock, lastState));
 }
 
 async function open(path: string, owner: string, timeoutMs: number): Promise<Socket> {

@@ -106,11 +106,12 @@ export async function within<T>(
   timeoutMs: number,
   work: Promise<T>,
   clock: LabClock = labClock,
+  lastState = 'no answer',
 ): Promise<T> {
   let cancel = (): void => undefined;
   const expiry = new Promise<never>((_, reject) => {
     cancel = clock.after(timeoutMs, () => {
-      reject(new TimeoutError(awaited, timeoutMs, 'no answer'));
+      reject(new TimeoutError(awaited, timeoutMs, lastState));
     });
   });
   try {
