@@ -117,10 +117,8 @@ export function ensureOneCluster(configurations: readonly Configuration[], isTem
       `these folders have the files of different clusters: ${configurations.map(({ folder }) => folder).join(', ')}`,
       oneClusterHint,
     );
-  const [only, other] = lists
-    .flat()
-    .filter((node, n, nodes) => nodes.findIndex(({ name }) => name === node.name) === n);
+  const [only, ...rest] = lists.flat();
   const hasAutojoin = configurations.some(({ haCf }) => (valueOf(haCf, 'autojoin') ?? 'none') !== 'none');
-  if (only !== undefined && other === undefined && !hasAutojoin && !isTemplate)
+  if (only !== undefined && rest.every(({ name }) => name === only.name) && !hasAutojoin && !isTemplate)
     throw unreadable(only.at, `a node is missing: found only ${only.name}`, 'name both servers');
 }

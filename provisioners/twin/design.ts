@@ -11,7 +11,7 @@ import {
   resourcesOf,
   type ResourceKind,
 } from '../../lab/own-cluster/resources.ts';
-import { linesOf, valueOf } from '../../lab/own-cluster/source.ts';
+import { linesOf, valueOf, startOf } from '../../lab/own-cluster/source.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import { versionsOf } from '../../lab/own-cluster/versions.ts';
 import { isUnknownStorage, selfReplicating } from '../../lab/own-cluster/audit/needs.ts';
@@ -47,10 +47,9 @@ export function designOf(given: OwnCluster, options: TwinOptions, standIn: Input
   const cluster = withAddressAndExport(given, options, standIn);
   const [configuration] = cluster.configurations;
   const { cib, haresources, keepalived, sources } = configuration;
-  const start = {
-    file: cib?.source.file ?? haresources?.[0]?.at.file ?? keepalived?.source.file ?? sources[0]?.file ?? '',
-    line: 1,
-  };
+  const start = startOf(
+    cib?.source.file ?? haresources?.[0]?.at.file ?? keepalived?.source.file ?? sources[0]?.file,
+  );
   ensureSupported(cluster);
   const kind = managerOf(configuration);
   if (kind === undefined)

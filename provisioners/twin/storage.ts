@@ -87,6 +87,7 @@ export function storageOf(
   const holders = servers.slice(0, 2);
   const devices = devicesOf(input, used);
   const given = configuration.drbd?.resources ?? [];
+  const volumesOf = ({ hosts }: Pick<DrbdResource, 'hosts'>) => hosts.flatMap(({ volumes }) => volumes);
   for (const { name, hosts, at } of given) {
     if (!holders.every(({ host }) => hosts.some((each) => each.name === host)))
       throw new NoTwinError(
@@ -94,13 +95,11 @@ export function storageOf(
         `${name} has no section 'on' for ${holders.map(({ host }) => host).join(' and ')}`,
         'in a twin, all resources are on the same two servers, and none is floating or stacked',
       );
-    for (const word of [
-      name,
-      ...hosts.flatMap(({ volumes }) =>
-        volumes.flatMap(({ disk, metaDisk }) => [disk, metaDisk.replace(/\[\d+\]$/, '')]),
-      ),
-    ])
-      plainWord(word, 'the name or disk', at);
+    const paths = volumesOf({ hosts }).flatMap(({ disk, metaDisk }) => [
+      disk,
+      metaDisk.replace(/\[\d+\]$/, ''),
+    ]);
+    for (const word of [name, ...paths]) plainWord(word, 'the name or disk', at);
   }
   const added = addedResources(input, holders, networks, devices);
   const all = [...given, ...added];
@@ -113,9 +112,7 @@ export function storageOf(
         ? 'add the resource that mounts its file system, and tie it to the address'
         : 'add the scripts that keepalived calls, with their commands drbdadm and mount /dev/drbd<number> <folder>',
     );
-  const disks = new Set(
-    given.flatMap(({ hosts }) => hosts.flatMap(({ volumes }) => volumes.map(({ disk }) => disk))),
-  );
+  const disks = new Set(given.flatMap(volumesOf).map(({ disk }) => disk));
   if (disks.size > 0)
     input.standIn(
       first.at,

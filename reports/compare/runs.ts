@@ -41,11 +41,7 @@ export interface WindowComparison {
 
 type Band = NonNullable<RunSummary['predicted']>;
 
-export type RunSide = { run: string } & Pick<
-  RunSummary,
-  'stack' | 'edition' | 'scenario' | 'startedAt' | 'hostClass' | 'provider'
-> &
-  Pick<RunSummary, 'verdict' | 'broken' | 'lost' | 'damaged' | 'lock'>;
+export type RunSide = ReturnType<typeof sideOf>;
 
 export interface RunComparison {
   kind: 'runs';
@@ -102,7 +98,7 @@ export function hostWarning(a: string, b: string): string[] {
     : [`the runs are from different kinds of hosts (${a}; ${b}), so no differences are calculated`];
 }
 
-function sideOf(summary: RunSummary): RunSide {
+function sideOf(summary: RunSummary) {
   const { id: run, stack, edition, scenario, startedAt, hostClass, provider } = summary;
   const { broken, lost, damaged, lock } = summary;
   const result = { verdict: shownVerdict(summary), broken, lost, damaged, lock };

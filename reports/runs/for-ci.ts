@@ -1,6 +1,6 @@
 import type { RunSummary } from '../../lab/results/run-summary.ts';
 import { summaryOf } from '../../lab/results/summarise.ts';
-import { csvOf, summaryColumns, type Value } from '../shared/csv.ts';
+import { csvOf, summaryColumns, type Column } from '../shared/csv.ts';
 import { reasonsOf, runsSentence, stallText, worstVerdict, type ListedRun } from './listed-run.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { renderJunit, withoutAttachments, type Problem, type TestCase } from '../shared/junit.ts';
@@ -10,7 +10,7 @@ import { sum } from '../../lab/results/figures.ts';
 import { assignments, verdictSigns } from '../shared/figures.ts';
 
 /** Columns with their values, named as in the CSV of a night. */
-const columns: readonly (readonly [string, (summary: RunSummary) => Value])[] = [
+const columns: readonly Column<RunSummary>[] = [
   ['run', ({ id }) => id],
   ['stack', ({ stack }) => stack],
   ['edition', ({ edition }) => edition],
@@ -28,11 +28,8 @@ const columns: readonly (readonly [string, (summary: RunSummary) => Value])[] = 
 
 /** Renders a row for each run (RFC 4180). */
 export function renderRunsCsv(runs: readonly ListedRun[]): string {
-  const rows = runs.map(({ record }) => {
-    const summary = summaryOf(record, null);
-    return columns.map(([, value]) => value(summary));
-  });
-  return csvOf([columns.map(([name]) => name), ...rows]);
+  const summaries = runs.map(({ record }) => summaryOf(record, null));
+  return csvOf(columns, summaries);
 }
 
 /** Renders runs as JUnit XML, with a suite for each stack and a test case for each run. */

@@ -1,10 +1,11 @@
 import type { RunSummary } from '../../lab/results/run-summary.ts';
 import { assignments } from './figures.ts';
 
-export type Value = string | number | null;
+type Value = string | number | null;
+export type Column<Item> = readonly [name: string, value: (item: Item) => Value];
 
 /** The columns with the stalls, errors and losses of a run. */
-export const summaryColumns: readonly (readonly [string, (summary: RunSummary) => Value])[] = [
+export const summaryColumns: readonly Column<RunSummary>[] = [
   ['stall_seconds', ({ stallSeconds }) => stallSeconds],
   ['phases_seconds', ({ phases }) => phases.map(({ name, seconds }) => `${name}=${seconds ?? ''}`).join(';')],
   [
@@ -20,8 +21,9 @@ export const summaryColumns: readonly (readonly [string, (summary: RunSummary) =
   ['failed_checks', ({ failed }) => failed.map(({ name }) => name).join(';')],
 ];
 
-/** Renders rows (RFC 4180). */
-export function csvOf(rows: readonly (readonly Value[])[]): string {
+/** Renders the names of the columns, and a row for each item (RFC 4180). */
+export function csvOf<Item>(columns: readonly Column<Item>[], items: readonly Item[]): string {
+  const rows = [columns.map(([name]) => name), ...items.map((item) => columns.map(([, of]) => of(item)))];
   return rows.map((row) => `${row.map(field).join(',')}\r\n`).join('');
 }
 

@@ -3,14 +3,13 @@ import { vagrantFolder, vagrantfile } from '../../../Vagrantfile.ts';
 import { ensureProviderSupports } from '../../stack/provider-support.ts';
 import { parseBox, type Box } from '../../machines/platforms/box.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
-import { didYouMean } from '../../util/did-you-mean.ts';
 import { sourceVariables, type PackageSource } from '../../machines/platforms/package-source.ts';
 import { defaultBox, publicBox, type Platform } from '../../machines/platforms/platform.ts';
 import { providerCapabilities } from '../../providers/capabilities.ts';
 import type { VagrantProvider, VagrantfileRequest } from '../../providers/vagrantfile/request.ts';
 import { configFile, readConfig } from '../labs/config.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
-import { oneStack, withStackArgument } from '../options.ts';
+import { oneStack, withStackArgument, choiceOf } from '../options.ts';
 import { printResult } from '../output.ts';
 import { checkedName, planRequest, type PlanRequest } from '../labs/request.ts';
 import { standaloneFolder, type StandaloneCluster } from '../../providers/vagrantfile/standalone.ts';
@@ -124,16 +123,11 @@ function filesOf(
   });
 }
 
-function checkedProvider(given: string | undefined): VagrantProvider {
-  if (given === undefined) return 'virtualbox';
-  const provider = vagrantProviders.find((each) => each === given);
-  if (provider !== undefined) return provider;
-  throw new UsageError(
-    `lab cannot write a Vagrantfile for provider ${inQuotes(given)}`,
-    given === 'qemu'
-      ? 'qemu works without Vagrant; use --provider virtualbox or libvirt'
-      : didYouMean(given, vagrantProviders),
-  );
+function checkedProvider(given = 'virtualbox'): VagrantProvider {
+  const problem = 'lab cannot write a Vagrantfile for provider';
+  if (given !== 'qemu') return choiceOf(vagrantProviders, given, problem);
+  const hint = 'qemu works without Vagrant; use --provider virtualbox or libvirt';
+  throw new UsageError(`${problem} ${inQuotes(given)}`, hint);
 }
 
 /** Returns the package mirrors of lab.yaml without credentials and without the proxy, because a Vagrantfile is often shared. */

@@ -23,10 +23,7 @@ export async function newHuntFolder(results: string, { name, shard }: Hunt): Pro
 
 /** @throws UsageError if there is none */
 export async function latestHuntFolder(results: string): Promise<string> {
-  const name = (await readdir(results).catch(() => []))
-    .filter((each) => each.startsWith('hunt-'))
-    .sort()
-    .at(-1);
+  const name = (await readdir(results).catch(() => [])).sort().findLast((each) => each.startsWith('hunt-'));
   if (name === undefined)
     throw new UsageError(`there is no hunt in ${results}`, "start one with 'lab hunt <stack> --for 1h'");
   return join(results, name);

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join, dirname, isAbsolute } from 'node:path';
 import { createHash } from 'node:crypto';
-import { LabError } from '../../util/errors.ts';
+import { LabError, ignoring } from '../../util/errors.ts';
 import { labDirectory, readLabJson, readLabs, labsHome, type KnownLab } from '../../run/lab-folder.ts';
 import type { ProviderName } from '../../provider.ts';
 import { runsOnQemu } from '../../providers/qemu/running.ts';
@@ -27,13 +27,8 @@ export async function isRunning(
     lab.provider === 'libvirt'
       ? (await import('../../providers/libvirt/hypervisor.ts')).libvirtHypervisor()
       : (await import('../../providers/virtualbox.ts')).installedHypervisor();
-  try {
-    return await runsOnVagrant(home, lab.name, hypervisor);
-  } catch (error) {
-    // If the hypervisor does not respond, its machines cannot be reached and count as stopped.
-    if (error instanceof LabError) return false;
-    throw error;
-  }
+  // If the hypervisor does not respond, its machines cannot be reached and count as stopped.
+  return (await runsOnVagrant(home, lab.name, hypervisor).catch(ignoring(LabError))) ?? false;
 }
 
 /** Returns the provider of a lab's machines, even if the lab is only half built; undefined if its folder has no machines. */

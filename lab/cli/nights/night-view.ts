@@ -6,8 +6,7 @@ import type { Task } from '../../campaigns/nightly/order.ts';
 import { forecast, readyLabs, type Fits } from '../../campaigns/nightly/schedule.ts';
 import { printable, printableLines } from '../../util/printable.ts';
 import { silent } from '../../util/progress.ts';
-import type { OutputStream } from '../program.ts';
-import { openScreen, type Row } from '../terminal/screen.ts';
+import { openScreen, type Row, type ScreenOptions } from '../terminal/screen.ts';
 import { flatSteps } from '../terminal/progress.ts';
 import { painter } from '../output.ts';
 import { variantNameOf } from '../../campaigns/nightly/lab-name.ts';
@@ -29,12 +28,10 @@ const symbols: Record<RepeatState, string> = {
 /** A cell shows one symbol per repeat up to this many repeats. With more, it shows a count such as `3/10`. */
 const maxSymbols = 4;
 
-interface NightViewOptions {
+interface NightViewOptions extends Omit<ScreenOptions, 'style'> {
   night: Pick<Night, 'id' | 'cells' | 'attempts'>;
-  stream: OutputStream;
   style: 'live' | 'plain' | 'quiet';
   fits: Fits;
-  nowMs?: () => number;
 }
 
 /**

@@ -6,6 +6,7 @@ import { durationsIn, type Durations } from '../../util/durations.ts';
 import { openScreen, type ScreenOptions } from './screen.ts';
 import { allowsAnimation, painter } from '../output.ts';
 import { printable, printableLines } from '../../util/printable.ts';
+import { inSeconds } from '../../results/figures.ts';
 
 /** A progress display on the terminal. `end` clears it and saves the durations of the steps. */
 export interface DrawnProgress extends Progress {
@@ -74,7 +75,7 @@ export function drawProgress({
       const startedMs = nowMs();
       const row = { text: `${indent}${title}`, startedMs, expectedMs };
       screen.add(row);
-      if (isPlain) line(`${row.text}${expectedMs === undefined ? '' : ` (about ${seconds(expectedMs)})`}`);
+      if (isPlain) line(`${row.text}${expectedMs === undefined ? '' : ` (about ${inSeconds(expectedMs)})`}`);
       try {
         const value = await work(
           progressAt([...path, title], () => {
@@ -84,11 +85,12 @@ export function drawProgress({
         const tookMs = nowMs() - startedMs;
         durations.remember(key, tookMs);
         screen.remove(row);
-        if (isPlain) line(`${row.text}: done in ${seconds(tookMs)}`);
-        else if (isSection) line(`${indent}${paint('green', '✔')} ${title} ${paint('dim', seconds(tookMs))}`);
+        if (isPlain) line(`${row.text}: done in ${inSeconds(tookMs)}`);
+        else if (isSection)
+          line(`${indent}${paint('green', '✔')} ${title} ${paint('dim', inSeconds(tookMs))}`);
         return value;
       } catch (error) {
-        const failed = `failed after ${seconds(nowMs() - startedMs)}`;
+        const failed = `failed after ${inSeconds(nowMs() - startedMs)}`;
         screen.remove(row);
         line(
           isPlain
@@ -128,8 +130,4 @@ export function flatSteps(onBegin: (step: string) => void, note: (text: string) 
     },
   });
   return progressAt([]);
-}
-
-function seconds(ms: number): string {
-  return `${(ms / 1000).toFixed(1)} s`;
 }

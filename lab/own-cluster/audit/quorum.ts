@@ -1,6 +1,6 @@
 import type { Configuration } from '../cluster.ts';
 import { isFencingOff } from '../fencing.ts';
-import { sectionsOf } from '../formats/corosync.ts';
+import { sectionsOf, type Section } from '../formats/corosync.ts';
 import { nodeLists } from '../nodes.ts';
 import { kindOf, managerOf, resourcesOf } from '../resources.ts';
 import { isOn, optionOf, valueOf } from '../source.ts';
@@ -19,15 +19,11 @@ export function votesOf(configuration: Configuration) {
   const expected = optionOf(quorum.options, 'expected_votes');
   const [device] = sectionsOf(corosync, 'quorum.device');
   const nodes = listed.length || (nodeLists(configuration).at(-1)?.length ?? Number(expected?.value));
-  const extra = listed.reduce(
-    (sum, { options }) => sum + Number(valueOf(options, 'quorum_votes') ?? 1) - 1,
-    0,
-  );
+  const votesOfNode = ({ options }: Section): number => Number(valueOf(options, 'quorum_votes') ?? 1);
+  const extra = listed.reduce((sum, node) => sum + votesOfNode(node) - 1, 0);
   const ofDevice = device === undefined ? 0 : Number(valueOf(device.options, 'votes') ?? nodes - 1);
   const total = nodes + extra + ofDevice;
-  const heavy = listed.find(
-    ({ options }) => 2 * Number(valueOf(options, 'quorum_votes') ?? 1) >= total && total > 2,
-  );
+  const heavy = listed.find((node) => 2 * votesOfNode(node) >= total && total > 2);
   const [twoNode, tieBreaker] = [on('two_node'), on('auto_tie_breaker')];
   return { quorum, total, expected, ofDevice, heavy, twoNode, tieBreaker };
 }

@@ -1,5 +1,5 @@
 import { createReadStream } from 'node:fs';
-import { open, readFile, readdir, readlink, stat } from 'node:fs/promises';
+import { readFile, readdir, readlink, stat } from 'node:fs/promises';
 import { basename, join, posix } from 'node:path';
 import type { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
@@ -97,11 +97,6 @@ function damaged(path: string, error: unknown): UsageError {
 }
 
 async function unpackerOf(path: string): Promise<string | undefined> {
-  const file = await open(path).catch(refused);
-  try {
-    const start = (await file.read(Buffer.alloc(4), 0, 4, 0)).buffer.toString('hex');
-    return Object.entries(unpackers).find(([magic]) => start.startsWith(magic))?.[1];
-  } finally {
-    await file.close();
-  }
+  const start = (await buffer(createReadStream(path, { end: 3 })).catch(refused)).toString('hex');
+  return Object.entries(unpackers).find(([magic]) => start.startsWith(magic))?.[1];
 }

@@ -1,4 +1,4 @@
-import { open, rename, truncate, type FileHandle } from 'node:fs/promises';
+import { open, rename, truncate, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { z } from 'zod';
@@ -52,7 +52,7 @@ export async function appendToIndex(folder: string, entries: readonly IndexEntry
   const path = join(folder, indexFile);
   const file = await open(path, 'a+');
   try {
-    const completeBytes = await completeLength(file);
+    const completeBytes = (await readFile(path)).lastIndexOf('\n') + 1;
     // Truncate by path, because Windows cannot truncate through a handle that was opened for appending.
     if (completeBytes !== (await file.stat()).size) await truncate(path, completeBytes);
     try {
@@ -65,20 +65,6 @@ export async function appendToIndex(folder: string, entries: readonly IndexEntry
   } finally {
     await file.close();
   }
-}
-
-/** Returns the end of the last complete line. */
-async function completeLength(file: FileHandle): Promise<number> {
-  let end = (await file.stat()).size;
-  const chunk = Buffer.alloc(65_536);
-  while (end > 0) {
-    const from = Math.max(0, end - chunk.length);
-    const { bytesRead } = await file.read(chunk, 0, end - from, from);
-    const newline = chunk.subarray(0, bytesRead).lastIndexOf(10);
-    if (newline !== -1) return from + newline + 1;
-    end = from;
-  }
-  return 0;
 }
 
 /** Replaces the index. Requires its lock. A file without any entry may be the user's own, and is kept as index.jsonl.old. */

@@ -1,4 +1,4 @@
-import { readFile, readdir } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { z } from 'zod';
@@ -9,7 +9,7 @@ import { summaryOf } from '../summarise.ts';
 import type { IndexEntry } from './index-file.ts';
 import { readRecordFile, recordFile } from './record-files.ts';
 import { readSummaryFile, recordBytes, runFolders } from './run-folder.ts';
-import { validJson } from '../../util/strict-schema.ts';
+import { readJson } from '../../util/strict-schema.ts';
 
 /** Yield to the event loop after this many folders, because a measurement may be running in this process. */
 const foldersPerTurn = 100;
@@ -122,8 +122,7 @@ const NightOfRuns = z.looseObject({ id: z.string(), attempts: z.array(z.looseObj
 export async function nightsOfRuns(folder: string): Promise<Map<string, string>> {
   const runs = new Map<string, string>();
   for (const name of (await readdir(join(folder, 'nights')).catch(() => [])).sort()) {
-    const text = await readFile(join(folder, 'nights', name, 'night.json'), 'utf8').catch(() => '');
-    const night = validJson(NightOfRuns, text);
+    const night = await readJson(join(folder, 'nights', name, 'night.json'), NightOfRuns);
     if (night !== undefined) for (const { run } of night.attempts) runs.set(run, night.id);
   }
   return runs;

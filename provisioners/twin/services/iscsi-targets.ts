@@ -1,7 +1,7 @@
 import { dirname } from 'node:path/posix';
 import type { Resource } from '../../../lab/own-cluster/cluster.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
-import { statementsOf, valueOf, type Source } from '../../../lab/own-cluster/source.ts';
+import { statementsOf, valueOf, type Source, startOf } from '../../../lab/own-cluster/source.ts';
 import { file, run } from '../../parts/guest/steps.ts';
 import { plainWord, type Input } from '../input.ts';
 import type { Preparation } from './service.ts';
@@ -46,10 +46,7 @@ export function prepareIscsi(input: Input & { nodes: string[] }): Preparation {
   const files = tgtFiles(input).map((source) => {
     const text = source.text.replace(/^[ \t#]*(?:\w+user|initiator-\w+)\b.*/gm, '');
     if (text !== source.text)
-      input.standIn(
-        { file: source.file, line: 1 },
-        'The targets let every initiator in, without a password.',
-      );
+      input.standIn(startOf(source.file), 'The targets let every initiator in, without a password.');
     return file(input.nodes, source.file.replace(/.*etc\/tgt\//, '/etc/tgt/'), text);
   });
   return {
