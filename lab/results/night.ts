@@ -87,6 +87,13 @@ export function isRunOf(
   );
 }
 
+/** Returns the measured runs of a cell, except those whose record is missing. */
+export function measuredRuns(night: Night, key: string, byId: ReadonlyMap<string, RunSummary>): RunSummary[] {
+  return night.attempts
+    .filter(({ cell, outcome }) => cell === key && outcome === 'measured')
+    .flatMap(({ run }) => byId.get(run) ?? []);
+}
+
 export function sameSettings(a: RunSummary['settings'], b: RunSummary['settings']): boolean {
   const names = Object.keys(a);
   return names.length === Object.keys(b).length && names.every((name) => a[name] === b[name]);

@@ -1,5 +1,5 @@
 import { withImplied } from '../../lab/results/implied-settings.ts';
-import type { Night } from '../../lab/results/night.ts';
+import { measuredRuns, type Night } from '../../lab/results/night.ts';
 import type { RunRecord, Verdict } from '../../lab/results/record.ts';
 import type { RunSummary } from '../../lab/results/run-summary.ts';
 import {
@@ -99,7 +99,7 @@ function compareCell(
   versions: VersionsByDigest,
 ): CellComparison {
   const comparable = a.night.hostClass === b.night.hostClass;
-  const [runsA, runsB] = [measuredRuns(key, a), measuredRuns(key, b)];
+  const [runsA, runsB] = [runsOf(key, a), runsOf(key, b)];
   const stall = pairOf(medianOf(runsA), medianOf(runsB), comparable);
   const [lastA, lastB] = [runsA.at(-1), runsB.at(-1)];
   const [versionsA, versionsB] = [lastA, lastB].map((run) => run && versions.get(run.versionsDigest));
@@ -125,10 +125,8 @@ function compareCell(
   };
 }
 
-function measuredRuns(key: string, { night, runs }: ComparedNight): RunSummary[] {
-  return night.attempts
-    .filter(({ cell, outcome }) => cell === key && outcome === 'measured')
-    .flatMap(({ run }) => runs.find(({ id }) => id === run) ?? []);
+function runsOf(key: string, { night, runs }: ComparedNight): RunSummary[] {
+  return measuredRuns(night, key, new Map(runs.map((run) => [run.id, run])));
 }
 
 function countsOf(key: string, { cells, attempts }: Night, measured: readonly RunSummary[]): CellSide | null {

@@ -24,17 +24,14 @@ export function partingOf(a: RunRecord | null, b: RunRecord | null): 'identical'
     const [one, other] = [eventsA[i], eventsB[i]];
     if (one && other && eventKey(one) === eventKey(other)) continue;
     const times = [one, other].flatMap((each) => each?.atMs ?? []);
-    const [textA, textB] = [textOf(one), textOf(other)];
-    const [timeA, timeB] = textA === textB ? times.map((ms) => `, at ${(ms / 1000).toFixed(6)} s`) : [];
-    return {
-      atMs: Math.min(...times),
-      a: textA === null ? null : `${textA}${timeA ?? ''}`,
-      b: textB === null ? null : `${textB}${timeB ?? ''}`,
-    };
+    const needsTime = textOf(one) === textOf(other);
+    return { atMs: Math.min(...times), a: textOf(one, needsTime), b: textOf(other, needsTime) };
   }
   return { atMs: Math.max(0, ...a.events.map(({ atMs }) => atMs)), a: null, b: null };
 }
 
-function textOf(event: RunRecord['events'][number] | undefined): string | null {
-  return event === undefined ? null : `${event.node ?? ''} ${event.text}`.trim();
+function textOf(event: RunRecord['events'][number] | undefined, withTime = false): string | null {
+  if (event === undefined) return null;
+  const time = withTime ? `, at ${(event.atMs / 1000).toFixed(6)} s` : '';
+  return `${event.node ?? ''} ${event.text}`.trim() + time;
 }

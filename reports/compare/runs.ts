@@ -63,6 +63,7 @@ export interface RunComparison {
 
 export function compareRuns(a: ComparedRun, b: ComparedRun): RunComparison {
   const comparable = a.summary.hostClass === b.summary.hostClass;
+  const [testA, testB] = [a, b].map(({ summary }) => `${summary.scenario} on ${summary.stack}`);
   return {
     kind: 'runs',
     a: sideOf(a.summary),
@@ -70,11 +71,7 @@ export function compareRuns(a: ComparedRun, b: ComparedRun): RunComparison {
     comparable,
     warnings: [
       ...hostWarning(a.summary.hostClass, b.summary.hostClass),
-      ...(a.summary.scenario === b.summary.scenario && a.summary.stack === b.summary.stack
-        ? []
-        : [
-            `the runs are not of the same experiment: ${a.summary.scenario} on ${a.summary.stack} and ${b.summary.scenario} on ${b.summary.stack}`,
-          ]),
+      ...(testA === testB ? [] : [`the runs are not of the same experiment: ${testA} and ${testB}`]),
       ...[a, b].flatMap(({ summary: { id, broken } }) =>
         broken === null ? [] : [`infrastructure failure in ${id}: ${broken}`],
       ),
@@ -109,9 +106,8 @@ function windowsOf(a: readonly Window[], b: readonly Window[], comparable: boole
   const names = [...new Set([...a, ...b].map(({ name }) => name))];
   return names.map((name) => {
     const [inA, inB] = [a, b].map((windows) => windows.find((window) => window.name === name));
-    const clients = [
-      ...new Set([...(inA?.stalls ?? []), ...(inB?.stalls ?? [])].map(({ client }) => client)),
-    ];
+    const stalls = [inA, inB].flatMap((window) => window?.stalls ?? []);
+    const clients = [...new Set(stalls.map(({ client }) => client))];
     const stallOf = (window: Window | undefined, client: string): number | null =>
       window?.stalls.find((stall) => stall.client === client)?.seconds ?? null;
     return {

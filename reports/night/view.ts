@@ -96,29 +96,18 @@ export function cellsInRow({ scenarios, cells }: NightView, row: string): (CellV
 
 function gapsOf(cells: readonly CellView[], { setAside }: NightReport): Gap[] {
   return [
-    ...cells.flatMap(({ cell, infrastructure }) =>
-      infrastructure.map((run): Gap => ({
-        kind: 'infrastructure failure',
-        name: cell.key,
-        runs: runName(run),
-        why: whyNotMeasured(run.summary),
-      })),
+    ...cells.flatMap(({ cell, infrastructure: runs }) =>
+      runs.map((run) => gap('infrastructure failure', cell.key, runName(run), whyNotMeasured(run.summary))),
     ),
     ...cells.flatMap(({ cell, leftOut }) =>
-      leftOut.map(({ repeats, why }): Gap => ({
-        kind: 'skipped',
-        name: cell.key,
-        runs: counted(repeats, 'run'),
-        why,
-      })),
+      leftOut.map(({ repeats, why }) => gap('skipped', cell.key, counted(repeats, 'run'), why)),
     ),
-    ...setAside.map(({ run, problem }): Gap => ({
-      kind: 'no usable record',
-      name: run,
-      runs: '',
-      why: problem,
-    })),
+    ...setAside.map(({ run, problem }) => gap('no usable record', run, '', problem)),
   ];
+}
+
+function gap(kind: Gap['kind'], name: string, runs: string, why: string): Gap {
+  return { kind, name, runs, why };
 }
 
 function cellView(cell: NightCell, id: string, report: NightReport): CellView {

@@ -89,14 +89,11 @@ export function renderRunsMarkdown(runs: readonly ListedRun[]): string {
     plain(record.id),
   ]);
   const head = ['Scenario', 'Stack', 'Verdict', 'Longest stall', 'Run'];
-  const reasons = shown.flatMap(({ record }) =>
-    shownVerdict(record) === 'pass'
-      ? []
-      : [
-          `- **${plain(`${record.scenario} on ${record.stack}`)}**`,
-          ...reasonsOf(record).map((reason) => `  - ${plain(reason)}`),
-        ],
-  );
+  const notPassed = shown.filter(({ record }) => shownVerdict(record) !== 'pass');
+  const reasons = notPassed.flatMap(({ record }) => [
+    `- **${plain(`${record.scenario} on ${record.stack}`)}**`,
+    ...reasonsOf(record).map((reason) => `  - ${plain(reason)}`),
+  ]);
   const parts = [
     `## ${verdictSigns[verdict]} ${verdict}: ${plain(runsSentence(runs))}`,
     [head, head.map(() => '---'), ...rows].map(tableLine).join('\n'),

@@ -35,20 +35,19 @@ ${summariseRepeats(runs.map(({ record }) => record)).map(distributionSection)}
 
 /** A bar for the longest stall of each run, and why it did not pass. */
 function runSection(runs: readonly ListedRun[]): Html {
-  const stalls = runs.map(({ record }) => worstOf(record.windows)?.stallSeconds ?? 0);
-  const longest = Math.max(...stalls, 0.001);
+  const longest = Math.max(...runs.map(({ record }) => worstOf(record.windows)?.stallSeconds ?? 0), 0.001);
   return h`<section aria-labelledby="runs" class="stalls"><h2 id="runs">Longest stall of each run</h2>${table(
     'Runs',
     ['Run', 'Verdict', 'Longest stall'],
     runs.map(({ record, page }, i) => {
-      const seconds = stalls[i] ?? 0;
+      const worst = worstOf(record.windows);
       const reasons = reasonsOf(record);
       return [
         h`<a href="${relativeUrl(page)}">${count(i + 1)} ${record.scenario}</a> on ${record.stack}`,
         verdictBadge(shownVerdict(record)),
         [
-          worstOf(record.windows) !== undefined &&
-            h`<span class="stall-bar" style="${`width:${((seconds / longest) * 100).toFixed(2)}%`}"></span>${unbroken(stallText(record))}`,
+          worst !== undefined &&
+            h`<span class="stall-bar" style="${`width:${(((worst.stallSeconds ?? 0) / longest) * 100).toFixed(2)}%`}"></span>${unbroken(stallText(record))}`,
           reasons.length > 0 && h`<ul>${reasons.map((reason) => h`<li>${reason}</li>`)}</ul>`,
         ],
       ];

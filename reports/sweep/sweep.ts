@@ -95,20 +95,17 @@ export function sweepOf(records: readonly RunRecord[]): Sweep {
 
 function cellOf(at: Record<string, Value>, records: readonly RunRecord[]): SweptCell {
   const runs = [...records].sort((a, b) => (a.id < b.id ? -1 : 1));
-  const names = [...new Set(runs.flatMap((run) => run.windows.map((window) => window.name)))];
+  const windows = runs.flatMap((run) => run.windows.map((window) => ({ run, window })));
   return {
     at,
     verdicts: countVerdicts(runs),
     runs: runs.map((run) => ({ id: run.id, verdict: shownVerdict(run) })),
-    windows: names.map((name) => windowOf(name, runs)),
+    windows: [...groupBy(windows, ({ window }) => window.name)].map(([name, own]) => windowOf(name, own)),
     broken: runs.flatMap((run) => run.broken?.split('\n')[0] ?? []),
   };
 }
 
-function windowOf(name: string, runs: readonly RunRecord[]): SweptWindow {
-  const own = runs.flatMap((run) =>
-    run.windows.filter((window) => window.name === name).map((window) => ({ run, window })),
-  );
+function windowOf(name: string, own: readonly { run: RunRecord; window: Window }[]): SweptWindow {
   const measured = own
     .filter(({ run, window }) => shownVerdict(run) !== 'unknown' && window.stallSeconds !== null)
     .map(({ run, window }) => ({

@@ -1,8 +1,8 @@
 import { stringify } from 'yaml';
 import type { NightCell } from '../../results/night.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
-import { labNameOf, variantNameOf } from './lab-name.ts';
-import { splitCells, type Shard } from './shard.ts';
+import { variantNameOf } from './lab-name.ts';
+import { shardSeconds, splitCells, type Shard } from './shard.ts';
 
 /** A shard as a job of a CI system. */
 interface CiJob {
@@ -20,16 +20,12 @@ export function ciJobs(cells: readonly NightCell[], shards: number, moreArgs: re
     if (shardCells.length === 0) return [];
     const shard = { index: i + 1, of: shards };
     const shardText = `${shard.index}/${shards}`;
-    const secondsByLab = new Map(shardCells.map((cell) => [labNameOf(cell), cell.estimate.provisionSeconds]));
-    const seconds =
-      [...secondsByLab.values()].reduce((sum, each) => sum + each, 0) +
-      shardCells.reduce((sum, { repeats, estimate }) => sum + repeats * estimate.runSeconds, 0);
     return [
       {
         shard,
         name: `${shardText} ${[...new Set(shardCells.map(variantNameOf))].join(' ')}`,
         args: ['--shard', shardText, ...moreArgs].map(shellQuote).join(' '),
-        minutes: Math.ceil(seconds / 60),
+        minutes: Math.ceil(shardSeconds(shardCells, ({ estimate }) => estimate) / 60),
         cells: shardCells.map(({ key }) => key),
       },
     ];

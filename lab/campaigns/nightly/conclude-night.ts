@@ -67,13 +67,10 @@ export async function concludeNight(
   const judgement = judgeNight({ ...gathered, rules, versionsOf: (run) => versions.get(run) });
   const report = judgedNight(gathered, judgement);
 
-  const attempt = async (failure: string, work: () => Promise<void>): Promise<void> => {
-    try {
-      await work();
-    } catch (error) {
+  const attempt = (failure: string, work: () => Promise<void>): Promise<void> =>
+    work().catch((error: unknown) => {
       note(`note: ${failure}: ${messageOf(error)}`);
-    }
-  };
+    });
   const directory = nightDirectory(out, nightId);
   if (!again) await attempt('the judgement could not be saved', () => keepJudgement(out, judgement));
   if (reports !== undefined) await attempt(`${reports} could not be created`, () => makeFolder(reports));

@@ -21,6 +21,8 @@ type CellToEstimate = Pick<NightCell, 'stack' | 'edition' | 'label' | 'scenario'
   all: Settings;
 };
 
+export type Times = Omit<NightCell['estimate'], 'from'>;
+
 /** Names of these times in durations.json. */
 export const durationKeys = {
   /** How long it took to provision a lab of this stack the last time. */
@@ -46,9 +48,7 @@ const typicalProvisionSeconds = 200;
 const newestRuns = 10;
 
 /** Returns fixed typical times and ignores this host's measurements, so that all hosts split a night into the same shards. */
-export function typicalSeconds({
-  scenario,
-}: Pick<NightCell, 'scenario'>): Omit<NightCell['estimate'], 'from'> {
+export function typicalSeconds({ scenario }: Pick<NightCell, 'scenario'>): Times {
   const run = Object.hasOwn(typicalRunSeconds, scenario) ? typicalRunSeconds[scenario] : undefined;
   return {
     runSeconds: (run ?? otherRunSeconds) + typicalOverheadSeconds,

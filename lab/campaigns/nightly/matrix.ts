@@ -155,23 +155,17 @@ function refuseUnusedSettings(
   chosen: readonly Variant[],
   inFile: readonly Variant[],
 ): void {
-  const namesIn = (variants: readonly Variant[]): string[] => [
-    ...new Set(variants.flatMap(({ stack }) => allSettingsOf(stack).map(({ name }) => name))),
-  ];
-  const given = [
-    ...flattenSettings(config.settings ?? {}).map(({ path }) => ({
-      name: path.join('.'),
-      where: lineOf(['settings', ...path]),
-      known: namesIn([...chosen, ...inFile]),
-    })),
-    ...Object.keys(choice.set ?? {}).map((name) => ({ name, where: '--set', known: namesIn(chosen) })),
-  ].filter(({ name }) => name !== '');
-  for (const { name, where, known } of given)
-    if (!known.includes(name))
-      throw new UsageError(
-        `${where}: no stack of this night has a setting ${inQuotes(name)}`,
-        didYouMean(name, known),
-      );
+  const ensureKnown = (name: string, where: string, variants: readonly Variant[]): void => {
+    const known = new Set(variants.flatMap(({ stack }) => allSettingsOf(stack).map((each) => each.name)));
+    if (name === '' || known.has(name)) return;
+    throw new UsageError(
+      `${where}: no stack of this night has a setting ${inQuotes(name)}`,
+      didYouMean(name, [...known]),
+    );
+  };
+  for (const { path } of flattenSettings(config.settings ?? {}))
+    ensureKnown(path.join('.'), lineOf(['settings', ...path]), [...chosen, ...inFile]);
+  for (const name of Object.keys(choice.set ?? {})) ensureKnown(name, '--set', chosen);
 }
 
 /** Merges the top-level settings, the settings of the stack's entry and those from the command line. Later ones override earlier ones. */

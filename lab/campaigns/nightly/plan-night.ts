@@ -106,13 +106,9 @@ export async function planNight(
 }
 
 function pastOf(planned: PlannedCell | undefined, runs: readonly RunSummary[]): CellPast {
-  const at = runs.findLastIndex(
-    (run) => planned !== undefined && isRunOf(run, planned.cell, planned.settings),
-  );
-  const last = runs[at];
-  return last === undefined
-    ? { conspicuous: false, lastRun: null }
-    : { conspicuous: isConspicuous(last), lastRun: at };
+  const last = planned && runs.findLast((run) => isRunOf(run, planned.cell, planned.settings));
+  if (last === undefined) return { conspicuous: false, lastRun: null };
+  return { conspicuous: isConspicuous(last), lastRun: runs.lastIndexOf(last) };
 }
 
 /** The same facts as in records (lab/run/host-facts.ts). */

@@ -66,7 +66,7 @@ export function forecast(
   const pending = [...tasks];
   const provisioned = new Set(ready);
   const running = new Map<Task, number>();
-  const result: Forecast = { seconds: 0, starts: [], leftOut: [] };
+  const result: Omit<Forecast, 'seconds'> = { starts: [], leftOut: [] };
   let now = 0;
   for (;;) {
     const leftSeconds = budgetSeconds === undefined ? undefined : Math.max(0, budgetSeconds - now);
@@ -74,11 +74,10 @@ export function forecast(
     const step = nextStep(pending, { ready: provisioned, running: labs, leftSeconds }, fits);
     if (step.kind === 'wait') {
       const [task, ends] = [...running].sort((a, b) => a[1] - b[1])[0] ?? [];
-      if (task === undefined || ends === undefined) return result;
+      if (task === undefined || ends === undefined) return { seconds: now, ...result };
       running.delete(task);
       provisioned.add(task.lab);
       now = ends;
-      result.seconds = Math.max(result.seconds, now);
       continue;
     }
     pending.splice(pending.indexOf(step.task), 1);

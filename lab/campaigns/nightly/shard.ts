@@ -1,7 +1,8 @@
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { mostShards, type Night, type NightCell } from '../../results/night.ts';
-import { typicalSeconds } from './estimate.ts';
-import { labNameOf } from './lab-name.ts';
+import { typicalSeconds, type Times } from './estimate.ts';
+import { sum } from '../../results/figures.ts';
+import { variantNameOf } from './lab-name.ts';
 import { groupBy } from '../../util/group-by.ts';
 
 export type Shard = NonNullable<Night['shard']>;
@@ -18,13 +19,6 @@ export function parseShard(text: string): Shard {
 
 type Splittable = Pick<NightCell, 'key' | 'stack' | 'edition' | 'label' | 'scenario' | 'repeats'>;
 
-interface Timed<T> {
-  cell: T;
-  lab: string;
-  seconds: number;
-  provisionSeconds: number;
-}
-
 /**
  * Splits cells into `of` shards of about the same duration. Each shard gets few labs, because it has to provision them itself. Whole labs
  * are assigned first, each time the longest lab to the shortest shard (longest processing time first, Graham 1969). Then single cells are
@@ -33,36 +27,31 @@ interface Timed<T> {
  */
 export function splitCells<T extends Splittable>(cells: readonly T[], of: number): T[][] {
   const sorted = [...cells].sort((a, b) => (a.key < b.key ? -1 : 1));
-  const timed = sorted.map((cell): Timed<T> => {
-    const { runSeconds, provisionSeconds } = typicalSeconds(cell);
-    return { cell, lab: labNameOf(cell), seconds: cell.repeats * runSeconds, provisionSeconds };
-  });
-  const labs = [...groupBy(timed, ({ lab }) => lab).values()];
+  const labs = [...groupBy(sorted, variantNameOf).values()];
   labs.sort((a, b) => secondsOf(b) - secondsOf(a));
-  const shards = Array.from({ length: of }, (): Timed<T>[] => []);
+  const shards = Array.from({ length: of }, (): T[] => []);
   for (const lab of labs) {
     const lengths = shards.map(secondsOf);
     shards[lengths.indexOf(Math.min(...lengths))]?.push(...lab);
   }
   while (moveOne(shards));
-  return shards.map((shard) => {
-    const inShard = new Set(shard.map(({ cell }) => cell));
-    return cells.filter((cell) => inShard.has(cell));
-  });
+  return shards.map((shard) => cells.filter((cell) => shard.includes(cell)));
 }
 
-function secondsOf(shard: readonly Timed<unknown>[]): number {
-  const labs = new Map(shard.map(({ lab, provisionSeconds }) => [lab, provisionSeconds]));
-  const provisioning = [...labs.values()].reduce((sum, each) => sum + each, 0);
-  return shard.reduce((sum, { seconds }) => sum + seconds, provisioning);
+/** How long it takes to provision the labs of a shard and to run its cells. */
+export function shardSeconds<T extends Splittable>(cells: readonly T[], timesOf: (cell: T) => Times): number {
+  const labs = new Map(cells.map((cell) => [variantNameOf(cell), timesOf(cell).provisionSeconds]));
+  return sum([...labs.values()]) + sum(cells.map((cell) => cell.repeats * timesOf(cell).runSeconds));
 }
+
+const secondsOf = (shard: readonly Splittable[]): number => shardSeconds(shard, typicalSeconds);
 
 /** Moves one cell from the longest shard to another shard, choosing the move that saves most time. @returns false if no move saves time */
-function moveOne<T>(shards: Timed<T>[][]): boolean {
+function moveOne(shards: Splittable[][]): boolean {
   const lengths = shards.map(secondsOf);
   const longest = Math.max(...lengths);
   const from = shards[lengths.indexOf(longest)] ?? [];
-  let best: { cell: Timed<T>; to: Timed<T>[]; seconds: number } | undefined;
+  let best: { cell: Splittable; to: Splittable[]; seconds: number } | undefined;
   for (const cell of from)
     for (const to of shards) {
       if (to === from) continue;

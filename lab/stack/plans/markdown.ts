@@ -70,11 +70,7 @@ function renderErratum(erratum: Erratum): string {
 
 /** Replaces each line with a fixed number of dots, which hides the length of the secret. */
 function dotted(content: string): string {
-  return content
-    .trimEnd()
-    .split('\n')
-    .map((line) => (line === '' ? '' : '••••••••'))
-    .join('\n');
+  return content.trimEnd().replaceAll(/[^\n]+/g, '••••••••');
 }
 
 function fenced(language: string, content: string): string {

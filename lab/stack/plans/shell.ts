@@ -134,8 +134,5 @@ function writeCommand(content: string, file: string): string {
 }
 
 function comment(text: string): string {
-  return text
-    .split('\n')
-    .map((line) => `# ${line}`)
-    .join('\n');
+  return `# ${text.replaceAll('\n', '\n# ')}`;
 }

@@ -45,14 +45,11 @@ function groupSentence({ phases, terms }: Group, window: Window): string {
   const own = window.phases.filter((phase) => phases.includes(phase.name));
   const took = sum(own.map((phase) => phase.seconds ?? 0));
   const allowed = sum(terms.map((term) => term.seconds));
-  const countedElsewhere = own
-    .filter((phase) => phase.seconds === null)
-    .flatMap((phase) => {
-      const holder = window.phases.find((each) => each.includes.includes(phase.name));
-      return holder === undefined || phases.includes(holder.name)
-        ? []
-        : [`${phaseLabel(phase.name)} is part of ${phaseLabel(holder.name)}`];
-    });
+  const countedElsewhere = own.flatMap(({ name, seconds }) => {
+    const holder = window.phases.find((each) => each.includes.includes(name));
+    if (seconds !== null || holder === undefined || phases.includes(holder.name)) return [];
+    return `${phaseLabel(name)} is part of ${phaseLabel(holder.name)}`;
+  });
   const aside = countedElsewhere.length === 0 ? '' : ` (${countedElsewhere.join(', ')})`;
   const reasons = terms
     .filter((term) => term.seconds > 0)

@@ -110,11 +110,8 @@ function eventOf(
   // A fault, or the end of the window, may cut a phase short.
   if (ended !== undefined && /^(?:fault-injected|node-lost|window-closed)$/.test(ended.kind))
     return ended.kind === 'window-closed' ? 'the window ends' : ended.text;
-  if (
-    happens !== undefined &&
-    ended?.node !== undefined &&
-    (ended.subject !== undefined || !happens.includes('{subject}'))
-  )
+  const lacksSubject = happens?.includes('{subject}') === true && ended?.subject === undefined;
+  if (happens !== undefined && ended?.node !== undefined && !lacksSubject)
     return happens.replace('{node}', ended.node).replace('{subject}', ended.subject ?? '');
   return phaseFacts(name)?.endsWhen.replace('the client', client) ?? `${label} ends`;
 }

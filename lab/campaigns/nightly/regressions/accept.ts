@@ -1,6 +1,6 @@
 import type { AcceptedRuns, Baseline } from '../../../results/baseline.ts';
 import { Rules, type CellJudgement, type Judgement } from '../../../results/judgement.ts';
-import type { Night } from '../../../results/night.ts';
+import { measuredRuns, type Night } from '../../../results/night.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import { emptyBaseline, changeBaseline } from '../../../results/store/baseline-file.ts';
 import { nightNamed } from '../../../results/store/night-files.ts';
@@ -41,10 +41,7 @@ export function acceptNight({ baseline, night, runs, judgement, by }: NightToAcc
   const acceptance: Acceptance = { baseline: structuredClone(baseline), accepted: [], left: [] };
   const byId = new Map(runs.map((run) => [run.id, run]));
   for (const judged of judgement.cells) {
-    const measured = night.attempts
-      .filter(({ cell, outcome }) => cell === judged.cell && outcome === 'measured')
-      .flatMap(({ run }) => byId.get(run) ?? [])
-      .filter(({ verdict }) => verdict !== 'unknown');
+    const measured = measuredRuns(night, judged.cell, byId).filter(({ verdict }) => verdict !== 'unknown');
     const why = whyNotAccepted(judged, measured, judgement, by);
     if (why !== undefined) {
       acceptance.left.push({ cell: judged.cell, why });
@@ -100,10 +97,8 @@ function appendedOnce(earlier: readonly string[], ids: readonly string[]): strin
 /** Removes a cell, or all of them, from the accepted history. The records of the runs are not deleted. */
 export function resetBaseline(baseline: Baseline, cell?: string): Baseline {
   if (cell === undefined) return emptyBaseline;
-  return {
-    ...baseline,
-    cells: Object.fromEntries(Object.entries(baseline.cells).filter(([key]) => key !== cell)),
-  };
+  const { [cell]: _removed, ...cells } = baseline.cells;
+  return { ...baseline, cells };
 }
 
 interface HistoryQuery {
@@ -158,12 +153,9 @@ export async function acceptByHand(
   let acceptance: Acceptance = { baseline: emptyBaseline, accepted: [], left: [] };
   await changeBaseline(folder, (baseline) => {
     const asked = { baseline, runs, before: night.id };
-    const known = {
-      history: historyOf(asked),
-      anchors: historyOf(asked, 'anchor'),
-      versionsOf: () => undefined,
-    };
-    const judgement = judgeNight({ night, runs, rules, ...known });
+    const history = historyOf(asked);
+    const anchors = historyOf(asked, 'anchor');
+    const judgement = judgeNight({ night, runs, rules, history, anchors, versionsOf: () => undefined });
     acceptance = acceptNight({ baseline, night, runs, judgement, by: 'hand' });
     return acceptance.baseline;
   });

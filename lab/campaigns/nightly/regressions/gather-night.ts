@@ -1,9 +1,9 @@
 import type { Baseline } from '../../../results/baseline.ts';
 import { historyOf } from './accept.ts';
-import { figuresOf } from './night-figures.ts';
+import { figuresOf, stallsOf } from './night-figures.ts';
 import type { CellJudgement, Judgement, Rules } from '../../../results/judgement.ts';
 import type { NightPoint, NightReport } from '../../../results/night-report.ts';
-import { inOrderOfHistory, inOrderOfPlan, type Night } from '../../../results/night.ts';
+import { inOrderOfHistory, inOrderOfPlan, measuredRuns, type Night } from '../../../results/night.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import type { SetAside } from '../../../results/store.ts';
 import { nightNamed } from '../../../results/store/night-files.ts';
@@ -94,16 +94,11 @@ function pointOf(
   byId: ReadonlyMap<string, RunSummary>,
   judged: NightSources['judged'],
 ): NightPoint {
-  const measured = night.attempts
-    .flatMap(({ cell, outcome, run }) =>
-      cell === key && outcome === 'measured' ? (byId.get(run) ?? []) : [],
-    )
-    .filter((run) => run.hostClass === hostClass);
-  const stalls = measured.flatMap(({ stallSeconds }) => stallSeconds ?? []);
+  const measured = measuredRuns(night, key, byId).filter((run) => run.hostClass === hostClass);
   return {
     night: night.id,
     startedAt: night.startedAt,
-    medianSeconds: distributionOf(stalls)?.median ?? null,
+    medianSeconds: distributionOf(stallsOf(measured))?.median ?? null,
     measuredRuns: measured.length,
     verdict:
       (['fail', 'unknown', 'pass'] as const).find((verdict) =>

@@ -131,11 +131,8 @@ export function confirmations(asked: NightRuns): { cell: string; repeats: number
     // In virtual time, another run would give exactly the same result.
     if (isVirtual) return [];
     // Several attempts at one repeat count once.
-    const extraRepeatsDone = new Set(
-      night.attempts.flatMap((attempt) =>
-        attempt.cell === cell.key && attempt.repeat > cell.repeats ? attempt.repeat : [],
-      ),
-    ).size;
+    const extra = night.attempts.filter((each) => each.cell === cell.key && each.repeat > cell.repeats);
+    const extraRepeatsDone = new Set(extra.map(({ repeat }) => repeat)).size;
     const repeats = Math.min(cell.repeats, rules.confirmRepeats - extraRepeatsDone);
     // Only the first window is confirmed, to save time.
     const first = series.find(({ window }) => window === null);

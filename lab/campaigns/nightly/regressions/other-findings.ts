@@ -68,10 +68,8 @@ export function lostLocks({ runs, history }: CellFigures, rules: Rules): NightFi
     { kind: 'lost-lock', weight, message: `${message}${more}`, runs: idsOf(losing) },
   ];
   if (kept >= rules.leastHistory) return finding('regression', `; none in ${counted(kept, 'accepted run')}`);
-  return finding(
-    'notice',
-    kept === 0 ? '; not checked in accepted runs' : `; checked in only ${counted(kept, 'accepted run')}`,
-  );
+  if (kept === 0) return finding('notice', '; not checked in accepted runs');
+  return finding('notice', `; checked in only ${counted(kept, 'accepted run')}`);
 }
 
 /** Reports client errors that did not occur in any accepted run. */
@@ -220,13 +218,11 @@ function failedUnderCurrentRules(run: RunSummary, budgets: readonly number[]): s
   const workload = 'smb.mount' in run.settings ? 'smb-append' : undefined;
   const harm = harmfulErrors(errors, { lock, diskWasFull: true, workload });
   return [
-    ...new Set([
-      ...failedChecks(run),
-      ...(lossOf(run) > 0 ? [lossCheck] : []),
-      ...(Object.keys(harm).length > 0 ? [errorCheck] : []),
-      ...(lock === 'lost' ? [lockCheck] : []),
-      ...(stalls.some((seconds, i) => (seconds ?? 0) > (budgets[i] ?? Infinity)) ? [stallCheck] : []),
-    ]),
+    ...failedChecks(run),
+    ...(lossOf(run) > 0 ? [lossCheck] : []),
+    ...(Object.keys(harm).length > 0 ? [errorCheck] : []),
+    ...(lock === 'lost' ? [lockCheck] : []),
+    ...(stalls.some((seconds, i) => (seconds ?? 0) > (budgets[i] ?? Infinity)) ? [stallCheck] : []),
   ];
 }
 

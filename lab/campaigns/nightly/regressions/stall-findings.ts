@@ -23,13 +23,10 @@ export function stallFindings(figures: CellFigures, testing: Significance, rules
     if (!isComparable(series, rules)) continue;
     const compared = compareStalls(series.now, series.before, testing, rules);
     if (compared === null) continue;
-    if (series.window === null) {
-      const { seconds, share, pValue } = compared;
-      found.shift = { seconds, share, pValue };
-    }
-    if (compared.way === 'same') continue;
     const isFirst = series.window === null;
-    if (isFirst) found.phase = phaseThatChanged(figures.runs, figures.history, compared.way === 'slower');
+    if (isFirst) found.shift = { seconds: compared.seconds, share: compared.share, pValue: compared.pValue };
+    if (compared.way === 'same') continue;
+    if (isFirst) found.phase = phaseThatChanged(figures, compared.way === 'slower');
     const phase = isFirst && found.phase !== null ? `; largest change: ${phaseText(found.phase)}` : '';
     found.findings.push({
       kind: compared.way,
@@ -49,11 +46,7 @@ function phaseText({ name, beforeSeconds, nowSeconds, governedBy }: Phase): stri
 }
 
 /** The phase whose median grew or shrank most; null if none did. */
-function phaseThatChanged(
-  now: readonly RunSummary[],
-  before: readonly RunSummary[],
-  grew: boolean,
-): Phase | null {
+function phaseThatChanged({ runs: now, history: before }: CellFigures, grew: boolean): Phase | null {
   let most: Phase | null = null;
   let mostMoved = 0;
   for (const name of new Set(now.flatMap(({ phases }) => phases.map((phase) => phase.name)))) {
