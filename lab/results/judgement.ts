@@ -10,7 +10,7 @@ export const Rules = z.strictObject({
   nightShare: z.number().nonnegative().default(0.02),
   /** The accepted probability of a false alarm in a night. */
   falseAlarmsPerNight: z.number().positive().max(1).default(0.01),
-  /** A cell is compared once it has this many accepted runs. */
+  /** A cell is compared once it has this many accepted runs. In virtual time, one is enough. */
   leastHistory: z.int().positive().default(2),
   /** Only this many of the newest accepted runs are used. */
   mostHistory: z.int().positive().default(50),

@@ -18,6 +18,7 @@ export function storedRecords(layout: Layout, records: Records): Stored {
     const table =
       device.logical && (await lab.machine(active).exec(`dmsetup table ${device.path}`, { signal })).stdout;
     const replica = {
+      // Without DRBD, the disk is shared, and is read on the machine that provides it.
       ...(storage.resources.length === 0
         ? { servers: [storageHelper(layout) ?? ''] }
         : { minor: device.minor, servers: storage.holders.map(({ node }) => node) }),

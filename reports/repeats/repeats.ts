@@ -13,7 +13,7 @@ export interface RepeatSummary extends Pick<RunRecord, 'stack' | 'edition' | 'sc
   settings: RunRecord['settings'];
   runs: string[];
   verdicts: Record<Verdict, number>;
-  /** The number of infrastructure failures, which are also counted as unknown. */
+  /** The number of runs in which a machine, a connection or lab broke. They are also counted as unknown. */
   broken: number;
   /** Seeds of the timing of the faults. */
   seeds: number[];

@@ -30,13 +30,13 @@ export async function search(
   const planned: Planned[] = [];
   const running: Promise<unknown>[] = [];
   const failures: unknown[] = [];
-  // The next try is chosen from the results of the first `known` tries. The newest `lag - 1` tries may still be running.
+  // Up to `lag` tries run at once. The next one is chosen from the results of the first `known` tries, which have ended.
   for (let known = 0; ;) {
     known = Math.max(known, planned.length - setup.lag + 1);
     await Promise.all(running.slice(0, known));
     const next = nextTry(setup, tries.slice(0, known), planned);
     if (next === undefined && known < planned.length) {
-      known += 1;
+      known += 1; // There is no candidate yet, but the next result may offer one.
       continue;
     }
     if (next === undefined || !(await goesOn(next.steps, planned.length + 1)) || failures.length > 0) break;
@@ -62,8 +62,8 @@ function nextTry(
   const openings = isRandom === true ? [] : openingsFor(suspects, allowed);
   const opening = openings.filter((_, n) => isInThisShard(n))[planned.length];
   if (opening !== undefined) {
-    // These tries start from the healthy state. One may name the situation that it is meant to reach, e.g. both servers down, which the
-    // report then lists as covered.
+    // These tries start from the healthy state. Record the situation in which the last step runs, e.g. both servers down,
+    // so that the report counts it as tested.
     const situations = opening.situation ? [opening.situation] : healthyStart.servers.situations;
     return {
       steps: opening.steps,

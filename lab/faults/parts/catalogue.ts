@@ -49,7 +49,10 @@ const mount = {
     .describe('mount point, e.g. / (default: that of the data)'),
 };
 const disk = {
-  path: z.string().optional().describe('mount point of a service (default: that of the first one)'),
+  path: z
+    .string()
+    .optional()
+    .describe('selects the disk by its mount point (default: the disk of the first service)'),
 };
 
 const unitName = z

@@ -20,7 +20,7 @@ export const filterSchema = z.strictObject({
   serverOf: z.exactOptional(addresses),
   /**
    * TCP segments to or from this port: those with SYN, FIN or RST, the first with payload in each direction of a connection,
-   * retransmissions, and those with new payload whose receiver has sent nothing for over a second.
+   * retransmissions, and new data for a peer that has been silent for over a second.
    */
   tcpPort: z.exactOptional(z.number().int().min(1).max(65_535)),
   /** Servers that power each other off or on. */

@@ -11,7 +11,7 @@ export async function rememberStart(provider: string, env: NodeJS.ProcessEnv): P
   await writeFile(fileOf(provider, env), `${release()}\n`);
 }
 
-/** Returns the release of the kernel under which a machine last started; undefined if none ever did. */
+/** Returns the host's kernel release at the time when a machine last started; undefined if none ever did. */
 export async function kernelOfLastStart(
   provider: string,
   env: NodeJS.ProcessEnv,

@@ -3,7 +3,7 @@ import { managerOf, resourcesOf } from '../resources.ts';
 import { optionOf, valueOf } from '../source.ts';
 import { finding, type Rule } from './finding.ts';
 
-/** Finds `drbdadm primary --force` in a script of keepalived. lab represents such a command as a resource whose agent begins with `script:`. */
+/** Finds `drbdadm primary --force` in a script of keepalived. Every `drbdadm primary` there is read as a resource with the agent `script:…`. */
 export const forcedPromotion: Rule = (configuration) =>
   resourcesOf(configuration, 'drbd')
     .filter(({ agent, params }) => agent.startsWith('script:') && valueOf(params, 'force') !== undefined)
@@ -37,12 +37,12 @@ export const weightWithoutPreemption: Rule = ({ keepalived }) =>
 export const stopKeepsDisk: Rule = (configuration) => {
   const { keepalived } = configuration;
   const [disk] = managerOf(configuration) === 'keepalived' ? resourcesOf(configuration, 'drbd') : [];
-  const shutdown = keepalived?.lines.find(({ text }) => /^[^#!]*\bshutdown_script\s/.test(text));
-  const script = keepalived?.scripts.find(({ text }) => shutdown?.text.includes(text))?.source;
+  const shutdownLine = keepalived?.lines.find(({ text }) => /^[^#!]*\bshutdown_script\s/.test(text));
+  const script = keepalived?.scripts.find(({ text: path }) => shutdownLine?.text.includes(path))?.source;
   // A script that is not among the files may demote the disk, and so may one that calls another script.
   const mayDemote =
     script === undefined || /^[^#\n]*(?:drbd|\.sh\b|\/(?:etc|usr\/local)\/)/m.test(script.text);
-  if (disk === undefined || (shutdown !== undefined && mayDemote)) return [];
+  if (disk === undefined || (shutdownLine !== undefined && mayDemote)) return [];
   const { at } = optionOf(keepalived?.instances[0]?.options, 'notify_stop') ?? disk;
   return finding('stop-keeps-disk', 'warning', at, {
     message: `When keepalived stops, it does not wait until ${disk.id} is demoted.`,

@@ -7,17 +7,17 @@ import { finding, seriousIf, type Rule } from './finding.ts';
 
 export const unknownNode: Rule = (configuration) => {
   const { haCf, haresources = [], drbd, cib, corosync, sources } = configuration;
-  const nodes = wordsOf(haCf, 'node').map(({ value }) => value.toLowerCase());
+  const haCfNodes = wordsOf(haCf, 'node').map(({ value }) => value.toLowerCase());
   const members = membersNamed(configuration);
   // In a template, a node name may be a placeholder such as `{{ host }}`, which cannot be compared.
   if ([...members.map(({ name }) => name), ...haresources.map(({ node }) => node)].some(hasPlaceholder))
     return [];
   const corosyncNames = corosyncNodes(corosync).map(({ name }) => name);
-  const replicas = (drbd?.resources ?? []).flatMap(({ hosts }) => hosts);
+  const drbdHosts = (drbd?.resources ?? []).flatMap(({ hosts }) => hosts);
   const hostNameFile = sources.find(({ kind }) => kind === 'hostname');
   const hostName = hostNameFile?.text.replace(/#.*/g, '').trim() ?? '';
   // DRBD 9 compares host names case-insensitively, and ignores the domain if only one of the two names has a domain.
-  const matchesInDrbd9 = replicas.some(({ name }) =>
+  const matchesInDrbd9 = drbdHosts.some(({ name }) =>
     name.includes('.') && hostName.includes('.')
       ? name.toLowerCase() === hostName.toLowerCase()
       : shortName(name) === shortName(hostName),
@@ -25,15 +25,15 @@ export const unknownNode: Rule = (configuration) => {
   const mayBeAcceptedByDrbd9 = matchesInDrbd9 && possibleDrbdVersions(configuration).includes('9');
   // The names to compare with /etc/hostname: none, if this is certainly DRBD 9 and it accepts the host name.
   const hostsToCheck =
-    mayBeAcceptedByDrbd9 && !possibleDrbdVersions(configuration).includes('8.4') ? [] : replicas;
-  const nodesUseHostNames = haCf !== undefined || replicas.some((host) => isAmong(members, host));
+    mayBeAcceptedByDrbd9 && !possibleDrbdVersions(configuration).includes('8.4') ? [] : drbdHosts;
+  const nodesUseHostNames = haCf !== undefined || drbdHosts.some((host) => isAmong(members, host));
   const remedy = 'Use the names that uname -n prints, in all files.';
   return [
-    ...(nodes.length === 0 || startsPacemaker(haCf) ? [] : haresources)
-      .filter(({ node }) => !nodes.includes(node.toLowerCase()))
+    ...(haCfNodes.length === 0 || startsPacemaker(haCf) ? [] : haresources)
+      .filter(({ node }) => !haCfNodes.includes(node.toLowerCase()))
       .map(({ node, at }) =>
         finding('unknown-node', 'serious', at, {
-          message: `haresources names ${node}, but the nodes of ha.cf are ${nodes.join(' and ')}.`,
+          message: `haresources names ${node}, but the nodes of ha.cf are ${haCfNodes.join(' and ')}.`,
           consequence: 'heartbeat reports a bad node name and does not start.',
           remedy,
         }),
@@ -63,7 +63,7 @@ export const unknownNode: Rule = (configuration) => {
         }),
       ),
     ...[
-      { program: 'heartbeat', names: nodes, name: hostName.toLowerCase(), isSure: true },
+      { program: 'heartbeat', names: haCfNodes, name: hostName.toLowerCase(), isSure: true },
       {
         program: 'DRBD',
         names: hostsToCheck.map(({ name }) => name),

@@ -59,6 +59,7 @@ export function neverPromoted(configuration: Configuration): AuditFinding[] {
   const disks = resourcesOf(configuration, 'drbd');
   const needs = storageNeedsOf(configuration);
   const versions = possibleDrbdVersions(configuration);
+  // A cluster with heartbeat is assumed to run DRBD 8.
   const isSurely84 = !versions.includes('9') || managerOf(configuration) === 'heartbeat';
   const unpromoted = resourcesOf(configuration).filter(
     (each) => isDrbdDevice(deviceOf(each)) && !storageBelow(needs, each).some((one) => disks.includes(one)),

@@ -59,6 +59,7 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
   const start = { file: sources[0]?.file ?? '', line: 1 };
   const answer = await askDrbdadm(lines, tools);
   const is84 = answer['8.4'].config !== undefined;
+  // drbdadm 9 refuses a `syncer` section, so move its options to other sections and ask again.
   const hasSyncer = !is84 && lines.some(({ text }) => /(?<![\w-])syncer\b/.test(text));
   if (hasSyncer) answer['9'] = (await askDrbdadm(withoutSyncer(lines), tools))['9'];
   const config = answer['8.4'].config ?? answer['9'].config;
@@ -74,23 +75,23 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
     );
   }
   const translated = is84 ? answer['8.4'] : (await askDrbdadm(spelledFor84(lines), tools))['8.4'];
-  const linesFrom = (pattern: string, among: Line[]): Line[] => {
+  const fromFirstMatch = (pattern: string, among: Line[]): Line[] => {
     const index = among.findIndex(({ text }) => new RegExp(pattern).test(text));
     return among.slice(Math.max(0, index));
   };
   const placeOf = (name: string, among: Line[]): Place =>
-    linesFrom(`${wordPattern(name)}|${wordPattern(olderNames.get(name) ?? `no-${name}`)}`, among)[0]?.at ??
-    start;
+    fromFirstMatch(`${wordPattern(name)}|${wordPattern(olderNames.get(name) ?? `no-${name}`)}`, among)[0]
+      ?.at ?? start;
   const optionsOf = (parent: Element | undefined, among: Line[]): Option[] =>
     descendantsOf(parent, 'option').map(({ attributes: { name = '', value = 'yes' } }) => ({
       name,
       value,
       at: placeOf(name, among),
     }));
-  const common = optionsOf(childrenOf(config, 'common')[0], linesFrom(wordPattern('common'), lines));
+  const common = optionsOf(childrenOf(config, 'common')[0], fromFirstMatch(wordPattern('common'), lines));
   const resources = childrenOf(config, 'resource').map((resource) => {
     const name = attribute(resource, 'name');
-    const section = linesFrom(`resource\\s*"?${wordPattern(name)}`, lines);
+    const section = fromFirstMatch(`resource\\s*"?${wordPattern(name)}`, lines);
     // DRBD 9 prints the addresses under `connection`, and 8.4 under `host`.
     const peers = childrenOf(resource, 'connection').flatMap((each) => descendantsOf(each, 'host'));
     const addressOf = (host: Element): Element | undefined => {
@@ -102,7 +103,7 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
       address: addressOf(host)?.text ?? '',
       port: Number(attribute(addressOf(host), 'port')),
       volumes: childrenOf(host, 'volume').map(volumeOf),
-      at: linesFrom(`(?<!-)on\\s*"?${wordPattern(attribute(host, 'name'))}`, section)[0]?.at ?? start,
+      at: fromFirstMatch(`(?<!-)on\\s*"?${wordPattern(attribute(host, 'name'))}`, section)[0]?.at ?? start,
     }));
     const options = [...common, ...optionsOf(resource, section), ...volumeOptions(section)];
     return { name, hosts, options, at: section[0]?.at ?? start };

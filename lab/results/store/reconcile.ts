@@ -39,7 +39,7 @@ export type Inspections = Map<string, Found | string | undefined>;
  * Compares the index with the folders of runs. Runs that the index lacks are added at the end: first those without a sequence in
  * summary.json, sorted by id, then the others by sequence number. So a lost index is restored in its old order, independent of clocks.
  * @param known entries of the index, by run
- * @param trusted if true, skip the folders of runs that the index has
+ * @param trusted if true, keep the entries of the index without reading their folders again
  * @param except a run to ignore
  * @param inspections results of an earlier call, which are used again
  */

@@ -3,7 +3,7 @@ import type { Lab } from '../../provider.ts';
 import type { Workload } from '../../stack.ts';
 import { inSeconds } from '../../results/figures.ts';
 
-/** One try of the contender, on the clock of the run: `refused`, `granted`, `disputed` (F_GETLK and F_SETLK disagree), or an errno name. */
+/** One attempt by the second client (the contender) to take the lock. `disputed` means refused, although F_GETLK reports no holder. */
 export type LockTry = NfsLock['tries'][number];
 
 /** What was seen of a lock. Times are on the clock of the run. */

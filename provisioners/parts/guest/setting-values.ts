@@ -70,7 +70,7 @@ export function onOffSetting(name: string, description: string, isOn = false): S
   return { name, description, defaults: both(isOn), schema: flag };
 }
 
-/** Accepts comma-separated options without characters that are special to a shell, fstab(5) or haresources. */
+/** Accepts comma-separated options without characters that are special to a shell or fstab(5). */
 export function optionWords(rule: string): z.ZodType<string> {
   return z
     .string(rule)

@@ -76,7 +76,7 @@ function governedBy(runs: readonly RunSummary[], name: string): string | null {
   return null;
 }
 
-/** To find slow growth, this many of the newest runs are compared with the anchor (see `anchorRuns` in accept.ts). */
+/** To find slow growth, this many of the newest runs are compared with the anchor (see `fullAnchorRuns` in accept.ts). */
 const recentRuns = 20;
 
 /**

@@ -70,15 +70,20 @@ const addressRemoved: Teller = (event, run) => {
  * wrong MAC address until their next ARP request.
  */
 const staleArp: Teller = ({ node, subject, atMs }, run) => {
-  const arp = { kind: 'address-announcer', subject } as const;
-  const arpReply = after(run, atMs, arp);
-  if (before(run, atMs, arp)?.node !== node || arpReply === undefined || arpReply.atMs - atMs < longWaitMs)
+  const announcement = { kind: 'address-announcer', subject } as const;
+  const arpReply = after(run, atMs, announcement);
+  // Entries are only stale if the releasing server was the last to announce the address.
+  if (
+    before(run, atMs, announcement)?.node !== node ||
+    arpReply === undefined ||
+    arpReply.atMs - atMs < longWaitMs
+  )
     return [];
   // The stale ARP entry does no harm if the other server releases the address too.
   if (nextMs(run, atMs, { kind: 'address-removed', node: arpReply.node, subject }) < arpReply.atMs) return [];
   const because = `the clients keep sending to the MAC address of ${node}`;
   const waits = run.clients.flatMap(({ name: client }): Wait[] => {
-    // A client's wait ends with its own ARP request. The first request comes just before the reply, so search from a second earlier.
+    // A client's wait ends with its own ARP request. `arpReply` answers the earliest of these, so search from a second before it.
     const toMs = nextMs(run, arpReply.atMs - 1000, { kind: 'address-asked', node: client });
     return toMs === Infinity ? [] : [{ fromMs: atMs, toMs, because, phase: 'arp', client }];
   });
