@@ -8,7 +8,7 @@ import type { Capability, Lab } from './provider.ts';
 import type { Phase, Advice, FinalState, Window } from './results/record.ts';
 import type { TimelineEvent } from './results/timeline.ts';
 import type { Topology } from './machines/topology.ts';
-import type { TwinFacts } from './results/twin-facts.ts';
+import type { Script, TwinFacts } from './results/twin-facts.ts';
 
 export type Settings = Readonly<Record<string, SettingValue>>;
 
@@ -193,6 +193,8 @@ export interface Stack {
   readonly article?: { title: string; author: string; date: string; language: string };
   /** Present if the stack is a twin, i.e. a copy of a user's cluster that is built from its configuration files. */
   twin?(settings: Settings): TwinFacts;
+  /** Returns the user's scripts in a twin, for excerpts on the terminal. Records do not keep them. */
+  scripts?(): Script[];
   /** Audits the files of a twin once. Afterwards, the result of `twin` includes the findings. Never throws. */
   audit?(): Promise<void>;
   /** The longest stall that passes, unless the user gives another limit for the run. */

@@ -17,6 +17,7 @@ const logPatterns = {
   'script-failed': /Return code \d+ from \S*\/(?<resource>[^/\s]+)/,
   'resource-group': /(?:Acquiring|Releasing) resource group: \S+ (?<value>.*)/,
   barred: /(?<resource>[^\s:]+)(?::\d+)? cannot run on (?<server>\S+) due to reaching migration threshold/,
+  'fatal-failure': /Preventing (?<resource>\S+) from restarting (?:anywhere|on \S+) because/,
   decided:
     /Actions: (?:Stop|Demote|Restart|Recover|Move|Start|Promote) +(?<resource>[\w.-]+)(?:[^)]* (?<server>\S+) \))?(?:.* due to required (?<value>[\w.-]+))?/,
   // Excludes Pacemaker's internal attributes, and an attribute's first value after a boot (unless it is red, yellow or negative).
@@ -24,11 +25,12 @@ const logPatterns = {
     /Setting (?!master-|fail-count|last-failure|shutdown|terminate|#(?!health))(?<resource>[^\s[]+)\[(?<server>[^\]]+)\].*: (?!\(unset\) -> (?!red|yellow|-))\S+ -> (?<value>\S+)/,
   unmanaged: /Unmanaged (?:instance|resource) (?<resource>[^\s:]+)/,
   'manager-begun': /^systemd: Started (?<resource>heartbeat|keepalived|pacemaker)\.service/,
+  'joins-in-standby': /Forcing node \S+ to join in standby/,
   'no-dc-found': /Input I_DC_TIMEOUT/,
   'failure-expired': /Clearing failure of (?<resource>[^\s:]+)\S* on (?<server>\S+) because it expired/,
   'to-be-fenced': /node (?<server>\S+) will be fenced/i,
   'fence-delayed': /Delaying '\w+' action targeting (?<server>\S+) using (?<resource>\S+)/,
-  'fence-refused': /\bOperation '(?:reboot|off)' (?:\[\d+\] )?targeting (?<server>\S+)/,
+  'fence-refused': /\bOperation '(?:reboot|off)' (?:\[\d+\] )?targeting (?!.*: OK\b)(?<server>\S+)/,
   'heard-of-own-fencing': /We were allegedly just fenced/,
   'waits-for-all': /Waiting for all cluster members/,
   'check-failed': /VRRP_Script\((?<resource>[^)]+)\) (?:failed|timed_out)/,

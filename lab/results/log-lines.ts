@@ -45,7 +45,7 @@ const trouble = anyOf(
   /\b(?:cannot|can't|could ?n[o']t|did not|unable|refus\w+|reject\w+|denied|invalid|unknown (?:option|parameter|keyword|file ?system)|unrecognized|wrong|bad|mismatch\w*|incompatible|broken|unsafe)\b/,
   /\b(?:missing|not (?:found|set|running|installed|configured)|no such|no space|is down|dead|corrupt\w*|read-only)\b/,
   /\b(?:timed[ _]out|(?<!-)timeout|does not (?:match|exist)|expired|busy|in use|held|locked|blocked|waiting for|split-brain)\b/,
-  /\b(?:higher|lower|effective) priority|\boutput \[|Scheduled restart/,
+  /\b(?:higher|lower|effective) priority|\boutput \[|Scheduled restart|unmet condition|ordering cycle|repeated too quickly/,
 );
 
 const noise = anyOf(
@@ -56,6 +56,7 @@ const noise = anyOf(
   /no active links|Watchdog not enabled|missing a recovery key|Blind faith|empty value in mapping|No pkts missing|: 1 lost packet/,
   /Logging daemon is disabled|Core dumps could be lost|Consider setting|No STONITH device|disks are not protected/,
   /Failed to read \/var\/lib\/nfs\/state: Success|cld_pipe_read_msg|systemd-ssh-generator/,
+  /^systemd: (?:systemd-|getty|first-boot|\S*gss).*unmet condition|\(Condition(?!Path|File)|\(Condition\w+=!?\/(?:sys|proc)\//,
   /is not a TTY|pam_unix|cldcb: |shutdown host module|loop_device_mapping|nfs-idmapd is not running|INFO: Running (?:start|stop) for/,
   // Messages that only repeat an event or another line.
   /\btransition \d|State transition|Input I_|is unrunnable|Setting \S+\[|Scheduling node|Actions:(?!.*blocked)/,
@@ -89,8 +90,9 @@ export interface Reason {
   text: string;
   /** True if the line reports a problem, false if it reports progress. */
   isTrouble: boolean;
-  /** How often exactly this line was logged. */
+  /** How often this line was logged in the time that was searched. It may have gone on afterwards. */
   times: number;
+  atMs?: number;
 }
 
 /** Replaces every number with 0, so that lines that differ only in numbers compare equal. Digits in names such as db1 are kept. */
@@ -132,12 +134,12 @@ export function reasonsIn(lines: readonly LogLine[], most: number, resource?: st
     const { node, program, text, isTrouble } = reason;
     const isOwn = resource !== undefined && isOf(resource, program, text);
     // The agent of another resource says nothing about this one.
-    if (resource !== undefined && !isOwn && /^\w+\((?!default\))|_monitor_0@/.test(`${program} ${text}`))
+    if (resource !== undefined && !isOwn && /^[\w/.]+\((?!default\))|_monitor_0@/.test(`${program} ${text}`))
       continue;
     const troubleRank = isOwn ? 0 : managerLine.test(line.text) ? 4 : line.source === 'kernel' ? 2 : 1;
     const known = found.get(shapeOf(text));
     if (known === undefined)
-      found.set(shapeOf(text), { ...reason, rank: isTrouble ? troubleRank : isOwn ? 3 : 5 });
+      found.set(shapeOf(text), { ...reason, atMs: line.atMs, rank: isTrouble ? troubleRank : isOwn ? 3 : 5 });
     else if (known.node === node && known.program === program && known.text === text) known.times += 1;
   }
   const all = [...found.values()].sort((a, b) => a.rank - b.rank);

@@ -47,6 +47,10 @@ export const TwinFacts = z.strictObject({
 });
 export type TwinFacts = z.infer<typeof TwinFacts>;
 
+export type Statement = NonNullable<TwinFacts['statements']>[number];
+/** The lines of one of the user's scripts, agents or units. */
+export type Script = readonly Statement[];
+
 export function lacksReplicas(twin: TwinFacts | undefined): boolean {
   return (twin?.sharedDisk ?? twin?.noDisk) === true;
 }

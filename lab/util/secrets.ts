@@ -63,6 +63,10 @@ export function withoutSecrets(text: string): string {
   return clean.replace(/^.*\bhttps?:\/\/.*/gm, withoutWebhookSecrets);
 }
 
+/** Replaces long words of letters and digits. Scripts often keep such tokens under names that `withoutSecrets` does not know. */
+export const withoutTokens = (text: string): string =>
+  text.replace(/[a-z\d+]{12,}/gi, (word) => (/\d[a-z]/i.test(word) ? secretStandIn : word));
+
 const isSecretPair = new RegExp(String.raw`\bname\s*=\s*["']${name}["']`, 'i');
 
 /** Keeps the quotes around a secret, which XML and JSON need. */

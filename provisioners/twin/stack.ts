@@ -19,6 +19,7 @@ import { designOf, type Design } from './design.ts';
 import { modelOf } from './model.ts';
 import { sectionsOf } from './plan.ts';
 import { asWrittenSetting, tunablesOf, withDefault } from './tunables.ts';
+import { quotableScripts } from './own-scripts.ts';
 import { changedTunables, citableLines, settingLines } from './tuned-files.ts';
 
 /** The packages whose versions a record notes. Every twin has all of them installed. */
@@ -114,6 +115,7 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
       )
         .catch(() => [])
         .then((answers) => void (findings = audit(cluster, answers)))),
+    scripts: () => quotableScripts(cluster.configurations.flatMap(({ sources }) => sources)),
     versionsCommand: versionsOf(notedPackages),
     phases: (takeover, values) => stack.phases(takeover, values).map(withLine),
   };

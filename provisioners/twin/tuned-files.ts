@@ -9,7 +9,7 @@ import {
   type Source,
 } from '../../lab/own-cluster/source.ts';
 import { keepsFileValues } from '../../lab/results/implied-settings.ts';
-import type { SettingLine, TwinFacts } from '../../lab/results/twin-facts.ts';
+import type { SettingLine, Statement } from '../../lab/results/twin-facts.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { addedOptions, corosyncSections, drbdSections, sectionOf } from './additions.ts';
 import { hasSeveralValues, tunablesOf, type Tunable } from './tunables.ts';
@@ -24,6 +24,7 @@ export function changedTunables(
     // If the files disagree on an option and --set does not override it, each keeps its own value.
     if (value === undefined || keepsFileValues(settings, each.setting.name)) return [];
     const valueInFiles = each.setting.defaults.current;
+    // Nothing changes if every file already has this value.
     if (value === valueInFiles && !hasSeveralValues(each)) return [];
     // The setting warntime=0 stands for heartbeat's default, which is half of deadtime.
     if (each.setting.name === 'warntime' && value === 0)
@@ -125,7 +126,7 @@ const citable = [
 ];
 
 /** Returns the lines that a report may cite as the reason for what a cluster did. */
-export function citableLines(ofServers: readonly Configuration[]): NonNullable<TwinFacts['statements']> {
+export function citableLines(ofServers: readonly Configuration[]): Statement[] {
   return [...new Set(ofServers.flatMap(({ sources }) => sources))]
     .flatMap((source) => statementsOf(source))
     .filter(({ text }) => citable.some((pattern) => pattern.test(text)))

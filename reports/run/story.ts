@@ -1,6 +1,6 @@
 import { shapeOf, type Reason } from '../../lab/results/log-lines.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
-import { isSame, isTrouble, type Happening } from '../../lab/results/state/story/happening.ts';
+import { isSame, isTrouble, longWaitMs, type Happening } from '../../lab/results/state/story/happening.ts';
 import { happeningsOf } from '../../lab/results/state/story/happenings.ts';
 import { outagesOf } from '../../lab/results/state/story/outages.ts';
 import { printable } from '../../lab/util/printable.ts';
@@ -35,7 +35,8 @@ export interface StoryRow {
 export function storiesOf(record: RunRecord): Story[] {
   const outages = outagesOf(record);
   const { happenings } = happeningsOf(record);
-  if (outages.length === 0 && happenings.some(isTrouble)) {
+  const isLost = happenings.length > 0 && record.clients.some(({ lost }) => (lost ?? 0) > 0);
+  if (outages.length === 0 && (isLost || happenings.some(isTrouble))) {
     const title = 'What happened, since the run began';
     return [{ title, seconds: 0, windows: [], isMain: true, rows: rowsOf(happenings, 0) }];
   }
@@ -71,23 +72,31 @@ export function storiesOf(record: RunRecord): Story[] {
 export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] {
   const seen = new Set<string>();
   const isNew = (text: string): boolean => seen.size < seen.add(shapeOf(text)).size;
-  const quoted = ({ node, program, text, times }: Reason, event: string): string =>
-    `${[event.includes(node) ? '' : node, program].filter(Boolean).join(' ')}: ${text}${times > 1 ? ` (${times} times)` : ''}`.replace(
-      /^: /,
-      '',
-    );
+  const at = (ms: number): number => Math.round(ms - zeroMs) / 1000;
+  const quoted = ({ node, program, text, times, atMs }: Reason, row: Happening): string => {
+    const source = [row.text.includes(node) ? '' : node, program].filter(Boolean).join(' ');
+    const isApart = atMs !== undefined && Math.abs(atMs - row.atMs) >= longWaitMs;
+    const note = times > 1 ? ` (${times}+ times)` : isApart ? ` (at ${at(atMs).toFixed(1)} s)` : '';
+    return (source && `${source}: `) + text + note;
+  };
   return story.flatMap((happening) => {
     const { atMs, text, setting = '', quotes = [], weight } = happening;
     const same = story.filter((each) => isSame(each, happening));
-    const at = (ms: number): number => Math.round(ms - zeroMs) / 1000;
     if (same.length > 2 && same[0] !== happening) return [];
     const count =
       same.length > 2 ? ` (${same.length} times, until ${at(same.at(-1)?.atMs ?? 0).toFixed(1)} s)` : '';
-    const lines = quotes
+    const lines = inOrder(quotes)
       .filter((each) => weight === 'trigger' || isNew(each.text))
-      .map((each) => quoted(each, text));
+      .map((each) => quoted(each, happening));
     return { at: at(atMs), event: text + count, note: isNew(setting) ? setting : '', quotes: lines, weight };
   });
+}
+
+/** Quotes are ranked by importance, but the first two would mislead if they were from one program and not in its order. */
+function inOrder(quotes: readonly Reason[]): readonly Reason[] {
+  const [first, second, ...rest] = quotes;
+  const isAlike = first && second?.program === first.program && second.isTrouble === first.isTrouble;
+  return isAlike && (second.atMs ?? Infinity) < (first.atMs ?? 0) ? [second, first, ...rest] : quotes;
 }
 
 /** If less room than this is left beside an event, its note moves to the next line. */
@@ -107,13 +116,17 @@ export function timelineLines(
   );
   const dim = (lines: readonly string[]): string[] => lines.map((line) => paint('dim', line));
   const below = ' '.repeat(13);
-  return rows.flatMap(({ at, event, note, quotes = [] }) => {
+  return rows.flatMap(({ at, event, note, quotes = [], weight }) => {
     const time = `${`${(Math.abs(at) < 0.05 ? 0 : at).toFixed(1)} s`.padStart(9)}  `;
     const lead = `${time}${printable(event).padEnd(eventWidth)}   `;
+    const [command] = weight === 'trigger' ? quotes.map(printable) : [];
+    if (command !== undefined && lead.length + command.length <= width) return lead + paint('dim', command);
     const proof = quotes.flatMap((quote) => {
       const line = below + printable(quote);
       if (wraps) return hanging(below, quote, width);
-      return line.length > width ? `${line.slice(0, width - 1)}…` : line;
+      // A message often ends with the reason, so cut it in the middle.
+      const tail = command === undefined ? line.slice(-width / 4) : '';
+      return line.length > width ? `${line.slice(0, width - tail.length - 1)}…${tail}` : line;
     });
     if (note === '' || lead.length + Math.min(note.length, leastNoteWidth) > width)
       return [
@@ -126,29 +139,49 @@ export function timelineLines(
   });
 }
 
+/** Which rows a shortened story keeps, with how many quotes each. The weight `noted` stands for all rows that have a note. */
+type Cut = [quotes: number, weights: string, wraps?: boolean];
+
+const essentials: Cut = [2, 'trigger repair serious trouble noted'];
+/** The first cut that fits is used. */
+const cuts: Cut[] = [
+  [2, 'trigger repair serious trouble step detail', true],
+  [2, 'trigger repair serious trouble step', true],
+  [2, 'trigger repair serious trouble step'],
+  essentials,
+  [1, 'trigger repair serious trouble noted'],
+  [1, 'trigger serious trouble'],
+];
+
+function cutLines(
+  rows: StoryRow[],
+  [most, weights, wraps = false]: Cut,
+  width: number,
+  paint: Paint,
+): string[] {
+  const kept = rows
+    .map((row) => ({ ...row, quotes: row.quotes?.slice(0, most) ?? [] }))
+    .filter(
+      ({ quotes, weight = '', note }, n) =>
+        n === rows.length - 1 ||
+        quotes.length > 0 ||
+        weights.includes(weight) ||
+        (note !== '' && weights.includes('noted')),
+    );
+  return timelineLines(kept, width, paint, wraps);
+}
+
+/** Returns how many lines a story needs without the steps that went normally. */
+export const essentialHeight = ({ rows }: Story, width: number, paint: Paint): number =>
+  1 + cutLines(rows, essentials, width, paint).length;
+
 /** Renders a story in about `most` lines, by leaving out the least important rows. If that is not enough, it refers to `lab explain`. */
 export function storyLines({ title, rows }: Story, most: number, width: number, paint: Paint): string[] {
-  const isKept = (weights: string) => (row: StoryRow, n: number) =>
-    n === rows.length - 1 ||
-    (row.quotes?.length ?? 0) > 0 ||
-    weights.includes(row.weight ?? '') ||
-    (row.note !== '' && weights.includes('noted'));
-  // The first cut that fits is used. Each gives the quotes per row and the weights to keep; `noted` keeps all rows that have a note.
-  const cuts: [quotes: number, weights: string, wraps?: boolean][] = [
-    [2, 'trigger repair serious trouble step detail', true],
-    [2, 'trigger repair serious trouble step', true],
-    [2, 'trigger repair serious trouble step'],
-    [2, 'trigger repair serious trouble noted'],
-    [1, 'trigger repair serious trouble noted'],
-    [1, 'trigger serious trouble'],
+  const versions = cuts.map((cut) => cutLines(rows, cut, width, paint));
+  const [room, shortest = []] = [
+    Math.max(most - 1, Math.min(6, cutLines(rows, essentials, width, paint).length)),
+    versions.at(-1),
   ];
-  const versions = cuts.map(([quotes, weights, wraps = false]) => {
-    const kept = rows
-      .filter(isKept(weights))
-      .map((row) => ({ ...row, quotes: row.quotes?.slice(0, quotes) ?? [] }));
-    return timelineLines(kept, width, paint, wraps);
-  });
-  const [room, shortest = []] = [Math.max(most - 1, 6), versions.at(-1)];
   // Keep the last command, because it may be what ended the outage.
   const command = rows.findLast(({ weight, quotes = [] }) => weight === 'trigger' && quotes.length > 0);
   const commandLines = timelineLines(command ? [command] : [], width, paint, false);

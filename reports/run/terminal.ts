@@ -1,5 +1,6 @@
 import { phaseColour } from '../../lab/results/phases.ts';
 import { worstOf, type ClientResult, type RunRecord } from '../../lab/results/record.ts';
+import type { Script } from '../../lab/results/twin-facts.ts';
 import { count } from '../../lab/util/counted.ts';
 import { printable } from '../../lab/util/printable.ts';
 import { sum } from '../../lab/results/figures.ts';
@@ -9,17 +10,20 @@ import {
   hanging,
   paragraphs,
   screenOf,
+  titled,
   verdictStyle,
   wrap,
   type Layout,
   type Paint,
+  type Screen,
   type Style,
 } from '../shared/terminal-text.ts';
 import { changesOf } from './changes.ts';
+import { excerptLines } from './excerpts.ts';
 import { isSurprising, predictionLine } from './explain/prediction.ts';
 import { confirmedFindings, findingLines, preventionSentence } from './findings.ts';
 import { isTooLong, stallIn } from './stall-sentences.ts';
-import { storiesOf, storyLines } from './story.ts';
+import { essentialHeight, storiesOf, storyLines, type Story } from './story.ts';
 import { phaseParts, type PhasePart } from './phase-parts.ts';
 import {
   brokenDetail,
@@ -34,7 +38,7 @@ import {
 const screenLines = 26;
 
 /** Renders a run for a terminal: what happened, the clients, and the phases of the longest stall. */
-export function renderTerminal(record: RunRecord, options: Layout): string {
+export function renderTerminal(record: RunRecord, options: Layout, scripts: Script[] = []): string {
   const { width, paint } = screenOf(options);
   const story = storiesOf(record).find(({ isMain }) => isMain);
   const head = headLines(record, width, paint);
@@ -48,12 +52,29 @@ export function renderTerminal(record: RunRecord, options: Layout): string {
   const middle =
     story === undefined
       ? [clientLines(record, paint), stallLines(record, width, paint)]
-      : [storyLines(story, room, width, paint)];
+      : storyAndExcerpts(record, story, scripts, room, { width, paint });
   // Drop the table or the bars if a failed run needs the room. The bars matter only if the stall was too long.
   const isCrowded = (): boolean => middle.flat().length + middle.length - 1 > Math.max(room, 0);
   while (story === undefined && record.verdict !== 'pass' && isCrowded())
     middle.splice(isTooLong(record) ? 0 : -1, 1);
   return paragraphs([head, ...middle, surprises, advice]);
+}
+
+/** Renders a story. If the run has failed, excerpts of the user's files get the room that the story only needs for its details. */
+function storyAndExcerpts(
+  record: RunRecord,
+  story: Story,
+  scripts: Script[],
+  room: number,
+  { width, paint }: Screen,
+): string[][] {
+  const spare = room - essentialHeight(story, width, paint) - 1;
+  const lines =
+    record.verdict === 'fail' && confirmedFindings(record).length === 0
+      ? excerptLines(record, scripts, spare, width)
+      : [];
+  const excerpts = titled('From your files', lines, paint);
+  return [[...storyLines(story, room - excerpts.length, width, paint), ...excerpts]];
 }
 
 /** The verdict, what happened, and every check that did not pass. */

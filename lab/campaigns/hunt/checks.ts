@@ -72,7 +72,9 @@ export const servedWhenOwed: Check = {
       (server) =>
         canFence && faultsOf(server).length === 0 && server.joining === null && isCurrent(server, sinceMs),
     );
-    const blocked = `the clients were blocked for ${Math.round((window.endMs - sinceMs) / 1000)} s`;
+    const isAll = lastMs.every((ms) => window.endMs - ms >= blockedMs);
+    const who = isAll ? 'the clients were' : `${record.clients[lastMs.indexOf(sinceMs)]?.name ?? ''} was`;
+    const blocked = `${who} blocked for ${Math.round((window.endMs - sinceMs) / 1000)} s`;
     return healthyServer === undefined
       ? {
           verdict: 'pass',
@@ -80,7 +82,7 @@ export const servedWhenOwed: Check = {
         }
       : {
           verdict: 'fail',
-          message: `${blocked} and counting, although ${healthyServer} had no fault and every write (${serversInWords(state)})`,
+          message: `${blocked} or more, although ${healthyServer} had current data and no fault (${serversInWords(state)})`,
         };
   },
 };

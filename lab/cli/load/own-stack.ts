@@ -84,6 +84,7 @@ const StackShape = strictShape({
   logFiles: z.array(nonEmptyText),
   twin: method.optional(),
   audit: method.optional(),
+  scripts: method.optional(),
   maxStallSeconds: z.number().positive().optional(),
 } satisfies Record<keyof Stack, z.ZodType>);
 

@@ -4,6 +4,7 @@ import { exitCode, messageOf } from '../../util/errors.ts';
 import { replaceOwnFile } from '../../util/files.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import type { RunRecord } from '../../results/record.ts';
+import type { Script } from '../../results/twin-facts.ts';
 import { explain } from '../../../reports/run/explain.ts';
 import { renderExplanation } from '../../../reports/run/explain/text.ts';
 import { renderHtml } from '../../../reports/run/html.ts';
@@ -31,6 +32,7 @@ export async function present(
   options: GlobalOptions & { out: string; isOnly: boolean },
   record: RunRecord,
   directory: string,
+  scripts?: Script[],
 ): Promise<void> {
   const page = await writePage(record, directory).catch((error: unknown) => {
     tell(context, `note: the report of ${record.id} could not be written: ${messageOf(error)}`);
@@ -45,7 +47,7 @@ export async function present(
     return;
   }
   const layout = layoutOf(context, options);
-  printColoured(context, renderTerminal(record, layout));
+  printColoured(context, renderTerminal(record, layout, scripts));
   if (options.verbose === true && record.windows.length > 0) {
     print(context, '');
     printColoured(

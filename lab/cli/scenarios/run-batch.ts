@@ -80,7 +80,7 @@ export async function runBatch(
         );
         finished.set(task, record);
         earlier.push(record);
-        await view.aside(() => present(context, options, record, directory));
+        await view.aside(() => present(context, options, record, directory, spec.stack.scripts?.()));
         context.signal.throwIfAborted();
         if (options.keepFailed === true && isWorthKeeping(record)) failed.push(record);
       }),

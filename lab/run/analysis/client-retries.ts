@@ -54,6 +54,10 @@ export function retriesOf(
       ? undefined
       : retries.find((event) => event.atMs >= serviceMs);
   const deciding = next ?? last;
+  const wasAnswered = events.some(
+    ({ kind, subject, atMs }) =>
+      kind === 'first-reply' && subject === client && atMs > (serviceMs ?? 0) && atMs < deciding.atMs - 1000,
+  );
   const before = retries[retries.indexOf(deciding) - 1]?.atMs ?? stall.startMs;
   return {
     atMs: deciding.atMs,
@@ -63,8 +67,8 @@ export function retriesOf(
     kind: 'client-tries',
     text:
       `${client} retried ${listTimes(afterMs)} s into its stall${rhythmOf(afterMs)}` +
-      // If further retries were needed, the service may not have been back.
-      (next !== last || serviceMs === null
+      // If further retries were needed, or an earlier answer did not help, the service may not have been back.
+      (next !== last || wasAnswered || serviceMs === null
         ? ''
         : `; the service was back after ${seconds(serviceMs - stall.startMs)} s, and the next retry came ${seconds(next.atMs - serviceMs)} s later, ` +
           `${seconds(next.atMs - before)} s after ${before === stall.startMs ? 'the stall began' : 'the previous one'}`),

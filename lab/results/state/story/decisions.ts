@@ -1,5 +1,5 @@
 import type { TimelineEvent } from '../../timeline.ts';
-import { reasonOf } from '../../log-lines.ts';
+import { reasonOf, type Reason } from '../../log-lines.ts';
 import { listed } from '../../../util/counted.ts';
 import { isActive, serversThat } from '../cluster-state.ts';
 import {
@@ -26,7 +26,7 @@ import {
   joinNotes,
   timerOfWait,
 } from './name-settings.ts';
-import { metaOf, restartedMs } from './resources.ts';
+import { metaOf, restartedMs, takeoverBefore } from './resources.ts';
 
 /** The scheduler logs all actions of a decision within this time. */
 const sameMs = 50;
@@ -42,6 +42,12 @@ const decided: Teller = ({ atMs, shows, text }, run) => {
   return all.some(({ action }) => action === 'restart') ? restarted(all, run) : stopped(all, run);
 };
 
+/** Quotes the problems that the scheduler has logged with a decision, and then the decision. */
+const reasonsOf = (decision: TimelineEvent, run: Run): Reason[] => [
+  ...quotesOf(run, decision.node, [decision.atMs - sameMs, decision.atMs], { program: /scheduler|pengine/ }),
+  reasonOf(decision),
+];
+
 function restarted(all: readonly TimelineEvent[], run: Run): Happening[] {
   const restarts = all.filter(({ action }) => action === 'restart');
   const [first] = restarts;
@@ -50,9 +56,6 @@ function restarted(all: readonly TimelineEvent[], run: Run): Happening[] {
     before(run, first.atMs - sameMs, work, { text: first.text })?.text === first.text
   )
     return [];
-  const problems = quotesOf(run, first.node, [first.atMs - sameMs, first.atMs], {
-    program: /scheduler|pengine/,
-  });
   const isRecovery = all.some(({ action }) => action === 'recover');
   const text = `Pacemaker ${isRecovery ? 'also ' : ''}decides to restart ${listed(resourcesIn(restarts), 5)}`;
   const setting =
@@ -63,7 +66,7 @@ function restarted(all: readonly TimelineEvent[], run: Run): Happening[] {
       text,
       weight: 'step',
       setting,
-      quotes: [...problems, reasonOf(first)],
+      quotes: reasonsOf(first, run),
       stopsService: !isRecovery && all.every(({ action }) => action !== 'promote'),
     },
   ];
@@ -98,7 +101,11 @@ function stopped(all: readonly TimelineEvent[], run: Run): Happening[] {
   const text = `Pacemaker ${isServed(run, atMs) ? 'stops the service and plans no start' : 'plans no start of the service'} on another server`;
   // The timers in scripts and units have no part in a decision of the scheduler.
   const timer = timerOfWait({ ...run, twin: run.twin && { ...run.twin, statements: [] } }, atMs, toMs);
-  const setting = joinNotes(possibly(candidatesOf(run, first, all, stops)), timer);
+  const fatal = after(run, atMs - sameMs, { shows: 'fatal-failure', resource: resourcesIn(stops) });
+  const resource = fatal !== undefined && fatal.atMs <= atMs ? fatal.resource : undefined;
+  const setting = resource
+    ? `Pacemaker regards an error of ${resource} as permanent`
+    : joinNotes(possibly(candidatesOf(run, first, all, stops)), timer);
   // Pacemaker often plans the start only after a promotion. If it plans none even then, the promotion is not what the clients wait for.
   const planned = stops.map(({ resource }) => nextMs(run, atMs, { shows, action: 'start', resource }));
   const plannedMs = Math.max(...planned.filter((ms) => ms < nextMs(run, atMs, { kind: 'address-added' })));
@@ -109,7 +116,7 @@ function stopped(all: readonly TimelineEvent[], run: Run): Happening[] {
   // The decision no longer counts once the Pacemaker that made it has restarted.
   span.toMs = Math.min(span.toMs, nextMs(run, atMs, { shows: 'manager-begun', node: first.node }));
   const waits = [{ ...span, because: text, isRough }];
-  return [{ atMs, text, weight: 'trouble', setting, quotes: [reasonOf(first)], waits }];
+  return [{ atMs, text, weight: 'trouble', setting, quotes: reasonsOf(first, run), waits, resource }];
 }
 
 /** Cites the settings that may have made the scheduler stop resources. It does not log which one has decided. */
@@ -144,7 +151,7 @@ function candidatesOf(
   );
 }
 
-/** Cites the constraints that keep these resources, or their group, off a server. */
+/** Cites the constraints that keep these resources, or their group, off a server, and those that select resources by a pattern. */
 function bansOf(run: Run, resources: readonly string[]): string | undefined {
   const groups = (run.twin?.statements ?? []).flatMap(({ text }) => {
     const [word, id = '', ...members] = text.split(' ');
@@ -153,7 +160,7 @@ function bansOf(run: Run, resources: readonly string[]): string | undefined {
   const ids = [...resources, ...groups]
     .filter((id) => /^[\w-]+$/.test(id) && !isFenceDevice(run, id))
     .join('|');
-  return linesWith(run, new RegExp(`(?<!co)location.*[ "](?:${ids})[ "].*(?:-inf|avoids)`, 'i'));
+  return linesWith(run, new RegExp(`(?<!co)location.*[ "](?:${ids}|/\\S+/)[ "].*(?:-inf|avoids)`, 'i'));
 }
 
 /** Cites colocations with a clone that stops on several servers (except DRBD's), and those that forbid the company of a `moved` resource. */
@@ -227,7 +234,8 @@ const barred: Teller = ({ resource = '', server = '', atMs, shows }, run) => {
   const also =
     other !== undefined && other.atMs > atMs - sameMs ? ` (it is banned from ${other.server ?? ''} too)` : '';
   const text = `Pacemaker bans ${resource} from ${server} after its failure${also}`;
-  const waits = [{ fromMs: atMs, toMs: restartedMs(resource, atMs, run), because: text }];
+  const toMs = takeoverBefore(restartedMs(resource, atMs, run), atMs, run);
+  const waits = [{ fromMs: atMs, toMs, because: text }];
   return [{ text, weight: 'trouble', setting, waits }];
 };
 
@@ -237,6 +245,9 @@ export const decisionTellers: Record<string, Teller> = {
   'attribute-changed': attributeChanged,
   unmanaged,
   barred,
+  'joins-in-standby': ({ node }) => [
+    { text: `${node} joins in standby mode`, weight: 'step', setting: 'PCMK_node_start_state' },
+  ],
   'failure-expired': ({ resource = '', server = '' }, run) => [
     {
       text: `the failure of ${resource} on ${server} expires`,

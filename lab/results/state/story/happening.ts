@@ -16,6 +16,8 @@ export interface Happening {
   weight: 'trigger' | 'repair' | 'serious' | 'trouble' | 'step' | 'detail';
   /** The timer or setting responsible, with its location in the user's files. */
   setting?: string | undefined;
+  /** The resource that was slow or has failed. */
+  resource?: string | undefined;
   /** The related log lines, or the operator's command. */
   quotes?: Reason[];
   /** This happening makes the cluster stop the service. */

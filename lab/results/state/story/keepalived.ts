@@ -11,7 +11,15 @@ import {
   stateAt,
 } from './find-events.ts';
 import { longWaitMs, type Run, type Teller, type Wait } from './happening.ts';
-import { inFilesOf, linesWith, settingNames, settingOf, settingsOf, timerOfWait } from './name-settings.ts';
+import {
+  inFilesOf,
+  joinNotes,
+  linesWith,
+  settingNames,
+  settingOf,
+  settingsOf,
+  timerOfWait,
+} from './name-settings.ts';
 
 /** Describes a change to MASTER. keepalived does not log what its notify scripts do, so problems are inferred from their effects. */
 const becameMaster: Teller = ({ node, atMs }, run) => {
@@ -43,7 +51,7 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
       { kind: 'address-announcer', node: rival },
     );
     const waits = [{ fromMs: atMs, toMs: untilMs, because: text }];
-    const hint = `check the network, the firewall, virtual_router_id, authentication and ${setting ?? 'advert_int'}`;
+    const hint = `check the network, the firewall, virtual_router_id, version, authentication and ${setting ?? 'advert_int'}`;
     return [{ text, weight: 'serious', setting: hint, quotes, waits }];
   }
   const master = { text: `${node} becomes master`, weight: 'step', setting } as const;
@@ -55,7 +63,7 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
   const holder = serversThat(later, isPrimary).find((name) => name !== node);
   const text =
     holder === undefined
-      ? `the service does not run on ${node} ${toMs === Infinity ? 'although it is' : `for ${((toMs - atMs) / 1000).toFixed(1)} s after it becomes`} master`
+      ? `${node} serves no client ${toMs === Infinity ? 'although it is' : `for ${((toMs - atMs) / 1000).toFixed(1)} s after it becomes`} master`
       : `DRBD on ${holder} stays primary, so ${node} cannot promote it`;
   // After a prompt promotion, only what the script and the service log can explain the wait.
   const promotedMs = nextMs(run, atMs, { kind: 'promoted', node });
@@ -71,8 +79,13 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
   const isLate =
     demoted !== undefined && demoted.atMs < Math.min(toMs, nextMs(run, atMs, { kind: 'promoted' }));
   const release = `DRBD on ${demoted?.node ?? ''} becomes secondary; until now, ${node} could not promote it`;
+  // The time of the mount shows whether the script was held up before that line or after it.
+  const mountedMs = nextMs(run, atMs, { kind: 'mounted', node });
   return [
     master,
+    ...(mountedMs < toMs
+      ? [{ atMs: mountedMs, text: `${node} mounts the disk`, weight: 'step' } as const]
+      : []),
     ...(isLate && demoted.drbd?.['change'] === 'change'
       ? [{ atMs: demoted.atMs, text: release, weight } as const]
       : []),
@@ -159,7 +172,12 @@ const checkFailed: Teller = ({ node, resource = '', atMs, timedOut }, run) => {
     ? []
     : [{ fromMs, toMs: atMs, because, phase: 'monitor' }];
   return [
-    { ...failure, setting: timers, waits, stopsService: waits.length === 0 && hadService(run, node, atMs) },
+    {
+      ...failure,
+      setting: joinNotes(timers, script),
+      waits,
+      stopsService: waits.length === 0 && hadService(run, node, atMs),
+    },
   ];
 };
 

@@ -1,5 +1,6 @@
 import { keepsFileValues } from '../../implied-settings.ts';
 import type { RunRecord } from '../../record.ts';
+import type { Statement } from '../../twin-facts.ts';
 import { lastMs, lastTriggerMs } from './find-events.ts';
 import type { Run } from './happening.ts';
 
@@ -80,6 +81,14 @@ export function linesWith({ twin }: RunSettings, word: RegExp | string, server =
     ...cited.map(({ text, file, line }) => `${text.replace(/ ?[{;]$/, '')} (${file}:${line})`),
   );
 }
+
+/** Returns the line of the user's files that defines a resource. */
+export const definitionOf = ({ twin }: RunSettings, resource: string): Statement | undefined =>
+  twin?.statements?.find(({ text, file }) =>
+    file.endsWith('haresources')
+      ? text.split(/ |::/).includes(resource)
+      : /(?:^primitive|resource create) (\S+)/.exec(text)?.[1] === resource,
+  );
 
 export const isOff = ({ settings }: RunSettings, name: string): boolean =>
   /^(?:false|no|off|0)$/i.test(String(settings[name]));

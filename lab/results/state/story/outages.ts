@@ -3,7 +3,7 @@ import type { Phase, RunRecord, Window } from '../../record.ts';
 import type { Stall } from '../../stall.ts';
 import { unnoticedSeconds, gapsOf } from '../../stalls-outside-windows.ts';
 import { stretchesOf } from '../obstacles.ts';
-import { before, nextMs } from './find-events.ts';
+import { before, clientsStillWrite, nextMs } from './find-events.ts';
 import { isTrouble, longWaitMs, type Happening, type Run, type Wait } from './happening.ts';
 import { happeningsOf } from './happenings.ts';
 import { silentWait } from './silent-waits.ts';
@@ -142,12 +142,14 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   const where = holder === undefined || gap.service !== undefined ? '' : `, to ${holder}`;
   const allGaps = record.clients.filter(({ name }) => name === gap.client).flatMap((each) => gapsOf(each, 0));
   const relapse = allGaps.find((each) => each.startMs > startMs && each.startMs < endMs + 1000 && !each.open);
+  const isLast = clientsStillWrite(run, Math.max(endMs - shortestMs, startMs + 600));
+  const [who, write] = isLast ? [gap.client, 'writes'] : ['the clients', 'write'];
   const end: Happening = {
     atMs: endMs,
     text: open
-      ? 'the run ends, and the clients still wait'
+      ? `the run ends, and ${who} still cannot write`
       : relapse === undefined
-        ? `the clients write again${where}`
+        ? `${who} ${write} again${where}`
         : `the clients write briefly${where}, and then wait for another ${relapse.seconds.toFixed(1)} s`,
     weight: 'step',
     setting:

@@ -93,10 +93,22 @@ const diskFailed: Teller = ({ node, subject, atMs }, run) => {
   ];
 };
 
-/** Reports a failed disk or suspended I/O. Neither has its own event kind, so both are read from DRBD's state fields. */
+/** Reports an outdated standby, if its peer then gives up the disk and no server takes it for a long time. */
+const outdated: Teller = ({ node, subject, atMs }, run) => {
+  const demoted = after(run, atMs, { kind: 'demoted', subject });
+  const isNewState = (each: TimelineEvent): boolean =>
+    matches(each, { node, subject }) && (each.drbd?.['disk'] ?? 'Outdated') !== 'Outdated';
+  const toMs = nextMs(run, atMs, isNewState, { kind: 'promoted', subject });
+  if (demoted === undefined || demoted.node === node || toMs - demoted.atMs < longWaitMs) return [];
+  const text = `the disk of ${node} is outdated, so DRBD cannot be promoted there`;
+  return [{ text, weight: 'trouble', waits: [{ fromMs: demoted.atMs, toMs, because: text, isRough: true }] }];
+};
+
+/** Reports a failed or outdated disk, or suspended I/O. They have no event kinds, so they are read from DRBD's state fields. */
 export const drbdChange: Teller = (event, run) => {
   const { node, subject, atMs, drbd = {} } = event;
   if (drbd['disk'] === 'Failed') return diskFailed(event, run);
+  if (drbd['disk'] === 'Outdated') return outdated(event, run);
   const reason = drbd['suspended'] ?? 'no';
   if (reason === 'no') return [];
   const toMs = nextMs(

@@ -1,5 +1,6 @@
 import { isOf } from '../../log-lines.ts';
 import type { TimelineEvent } from '../../timeline.ts';
+import { busyMs } from '../history.ts';
 import { isPrimary } from '../cluster-state.ts';
 import {
   after,
@@ -18,6 +19,7 @@ import {
 } from './find-events.ts';
 import { longWaitMs, type Happening, type Run, type Teller, type Wait } from './happening.ts';
 import {
+  definitionOf,
   isOff,
   linesWith,
   managerOf,
@@ -56,6 +58,15 @@ export function restartedMs(subject: string, sinceMs: number, run: Run, action?:
   });
 }
 
+/** Returns when the takeover began that led straight to a start at `atMs`, or else `atMs`. A failure does not explain a slow takeover. */
+export function takeoverBefore(atMs: number, sinceMs: number, run: Run): number {
+  const last = before(run, atMs, { kind: 'promoted' }, hasFailed);
+  if (last?.kind !== 'promoted' || last.atMs < sinceMs || atMs === Infinity) return atMs;
+  return busyMs(run.history, last.atMs, atMs) > Math.max(longWaitMs, 0.8 * (atMs - last.atMs))
+    ? last.atMs
+    : atMs;
+}
+
 /** Names the time limit of an operation of Pacemaker. */
 function limitOf(run: Run, resource: string, action: string, ms: number | undefined): string | undefined {
   const own = settingNames(run, `${resource}.${action}*.timeout`);
@@ -80,12 +91,8 @@ export function metaOf(run: Run, resource: string, name: string): string | undef
 }
 
 /** Cites the line that defines a resource, if the record has it. */
-function placeOf({ twin }: Run, resource: string): string | undefined {
-  const found = twin?.statements?.find(({ text, file }) =>
-    file.endsWith('haresources')
-      ? text.split(/ |::/).includes(resource)
-      : /(?:^primitive|resource create) (\S+)/.exec(text)?.[1] === resource,
-  );
+function placeOf(run: Run, resource: string): string | undefined {
+  const found = definitionOf(run, resource);
   return found && `${resource} (${found.file}:${found.line})`;
 }
 
@@ -100,8 +107,8 @@ const action: Teller = (begun, run) => {
   if (!isFailed && !isSlow) return [];
   // heartbeat does not log the end of its last script, so treat the action as finished if it has had its effect.
   const server = serverAt(run, node, endMs);
-  if (!isFailed && managerOf(run) === 'heartbeat' && server && (isStop ? !isPrimary(server) : server.serves))
-    return [];
+  const isLast = managerOf(run) === 'heartbeat' && end?.kind !== kind;
+  if (!isFailed && isLast && server && (isStop ? !isPrimary(server) : server.serves)) return [];
 
   const what = `the ${action.replace(/ote$/, 'otion')} of ${subject} on ${node}`;
   const all = quotesOf(run, node, [atMs, endMs + 100], { resource: subject });
@@ -120,7 +127,7 @@ const action: Teller = (begun, run) => {
     const weight = endMs - atMs >= verySlowMs || end === undefined ? 'trouble' : 'step';
     const setting = timerOfWait(run, atMs, endMs, node);
     return [
-      { ...start, weight, waits },
+      { ...start, weight, waits, resource: action === 'promote' ? undefined : subject },
       ...(end ? [{ atMs: endMs, text: `${what} ends`, weight: 'step' as const, setting }] : []),
     ];
   }
@@ -131,18 +138,13 @@ const action: Teller = (begun, run) => {
   const isFenced = isStop && fencedMs < Infinity && fencedMs <= restartedMs(subject, atMs, run);
   // If no server ever starts this resource again, the clients wait for the next takeover instead.
   const againMs = restartedMs(subject, atMs, run, isStop ? undefined : action);
+  const retriedMs =
+    againMs < Infinity || isServed(run, endMs) ? againMs : nextMs(run, endMs, { kind: 'takeover-begun' });
   const waits: Wait[] = [
     { fromMs: atMs, toMs: endMs, because, phase: isStop ? 'failed-stop' : 'failed-start' },
     isFenced
       ? { fromMs: endMs, toMs: fencedMs, because, phase: 'fence' }
-      : {
-          fromMs: endMs,
-          toMs:
-            againMs < Infinity || isServed(run, endMs)
-              ? againMs
-              : nextMs(run, endMs, { kind: 'takeover-begun' }),
-          because,
-        },
+      : { fromMs: endMs, toMs: takeoverBefore(retriedMs, endMs, run), because },
   ];
   const isRetried = action === 'start' && isOff(run, 'property.start-failure-is-fatal');
   const setting = joinNotes(
@@ -155,7 +157,13 @@ const action: Teller = (begun, run) => {
   const group = isStop
     ? undefined
     : linesWith(run, new RegExp(`^group .* ${subject.replace(/\W/g, '.')}(?: |$)`));
-  const failure = { atMs: endMs, text, weight: isStop ? 'serious' : 'trouble', waits } as const;
+  const failure = {
+    atMs: endMs,
+    text,
+    weight: isStop ? 'serious' : 'trouble',
+    waits,
+    resource: subject,
+  } as const;
   return isSlow
     ? [
         { ...start, weight: 'step', quotes: early.length > 0 ? quotes : [] },
@@ -198,7 +206,7 @@ const monitor: Teller = (event, run) => {
   const setting = joinNotes(timer, onFailOf(run, resource, 'monitor'));
   const failedMs = result?.shows === 'monitor-result' ? result.atMs : atMs;
   const lines: Happening[] = [
-    { atMs: failedMs, text, weight: 'trouble', setting, quotes, stopsService, waits },
+    { atMs: failedMs, text, weight: 'trouble', setting, quotes, stopsService, waits, resource },
   ];
   if (isLate) lines.push(lateReaction(run, atMs, decidedMs));
   const again = after(run, atMs, { kind: 'resource-starting', subject: resource });
@@ -262,6 +270,7 @@ const skipped: Teller = ({ node, subject, atMs, value }, run) => {
         text,
         weight: isRefusing ? 'trouble' : 'detail',
         setting: placeOf(run, script),
+        resource: script,
         waits,
       };
     });

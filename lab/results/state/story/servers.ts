@@ -164,7 +164,12 @@ const fenceFailed: Teller = ({ node, subject, atMs, timedOut }, run) => {
   const limits = ['reboot', 'off'].flatMap((action) => settingNames(run, `*.pcmk_${action}_timeout`));
   const limit =
     timedOut === true ? settingOf(run, [...limits, 'property.stonith-timeout'], '60s') : undefined;
-  const setting = joinNotes(limit, delayOf(run, subject, atMs));
+  const hosts = (run.twin?.statements ?? []).flatMap(
+    ({ text }) => /pcmk_host_(?:list|map)=(?:"[^"]*"|\S+)/.exec(text) ?? [],
+  );
+  const isUnlisted = hosts.length > 0 && !hosts.join().includes(subject);
+  const unlisted = isUnlisted ? `${subject} is not in ${[...new Set(hosts)].join(' or ')}` : undefined;
+  const setting = joinNotes(limit, delayOf(run, subject, atMs), unlisted);
   const quotes = quotesOf(run, node, [fromMs + 1, atMs], { program: /fence|stonith/i });
   return [{ text, weight: 'serious', setting, quotes, waits: [{ fromMs, toMs, because: text }] }];
 };

@@ -1,8 +1,10 @@
+import { inSeconds } from '../../figures.ts';
 import type { Stall } from '../../stall.ts';
 import { hasAddress, isActive, isInSync, isPrimary, serversThat } from '../cluster-state.ts';
 import { busyMs } from '../history.ts';
 import {
   before,
+  begunMsOf,
   clientsStillWrite,
   lastMs,
   matches,
@@ -125,9 +127,7 @@ function lastingFault(
     : subject === 'disk-stall' && node === server
       ? (settingOf(run, ['drbd.disk-timeout']) ?? 'without disk-timeout, DRBD waits for its disk for ever')
       : undefined;
-  return isCause
-    ? { harm: `the fault lasts for ${((toMs - atMs) / 1000).toFixed(1)} s`, toMs, setting }
-    : undefined;
+  return isCause ? { harm: `the fault lasts for ${inSeconds(toMs - atMs)}`, toMs, setting } : undefined;
 }
 
 /** Lists the actions that the cluster manager ran one after the other during a wait; undefined if it was idle for over a fifth of it. */
@@ -152,11 +152,17 @@ function actionsIn(run: Run, { startMs, endMs }: TimeRange): string | undefined 
  */
 export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplainedMs: number): Happening {
   const { startMs, endMs } = time;
-  const length = `${((endMs - startMs) / 1000).toFixed(1)} s`;
+  const length = inSeconds(endMs - startMs);
   // If a command or a fault came just before the wait, quote from there.
   const triggerMs = lastTriggerMs(run, startMs + 1);
   const quoted = [triggerMs > startMs - longWaitMs ? triggerMs : startMs, endMs] as const;
-  const quotes = quotesOf(run, undefined, quoted);
+  const logged = quotesOf(run, undefined, quoted);
+  // If nothing reports trouble now, the command before may have broken something that is only needed now.
+  const previous = before(run, triggerMs, { kind: 'order' });
+  const quotes =
+    logged.length > 0 || previous === undefined || previous.atMs < startMs - 6 * longWaitMs
+      ? logged
+      : quotesOf(run, previous.node, [begunMsOf(run, previous), previous.atMs + 1000]);
   const line = { atMs: startMs, weight: 'trouble', quotes } as const;
   const explained = (text: string, toMs = endMs): Happening => ({
     ...line,
@@ -185,8 +191,8 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
       endMs - 1000;
   const clients = run.clients.filter(({ service }) => service === outage.service);
   const servesOthers = clientsStillWrite({ ...run, clients }, endMs - 1000);
-  const part = unexplainedMs < endMs - startMs - 100 ? `${(unexplainedMs / 1000).toFixed(1)} s of ` : '';
-  const text = `nothing that lab saw explains ${part}the next ${length}${isIdle ? `, in which ${server} ${servesOthers ? `serves other clients than ${outage.client}` : 'keeps the service'}` : ''}`;
+  const part = unexplainedMs < endMs - startMs - 100 ? `${inSeconds(unexplainedMs)} of ` : '';
+  const text = `lab cannot explain ${part}the next ${length}${isIdle ? `, in which ${server} ${servesOthers ? `serves other clients than ${outage.client}` : 'keeps the service'}` : ''}`;
   const suspects = servesOthers
     ? 'check routes, firewalls and ARP entries'
     : joinNotes(possibly(linesWith(run, 'vrrp_strict', server)), blindSpotOf(run, outage, true));
@@ -195,7 +201,7 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
   // If a command starts the wait and nothing reports trouble, any program's progress is a clue, e.g. that of a backup.
   const isAfterCommand = nextMs(run, startMs - longWaitMs, { kind: 'order' }) <= endMs;
   if (isAfterCommand && quotes.length === 0 && nextMs(run, quoted[0], work) > endMs)
-    unknown.quotes = quotesOf(run, undefined, quoted, { resource: 'any' }).reverse();
+    unknown.quotes = quotesOf(run, undefined, quoted, { resource: 'any' });
   const state = stateAt(run, endMs - 1000);
   const [primary] = serversThat(state, isPrimary);
   const [holder, ...further] = serversThat(state, hasAddress);
@@ -220,15 +226,15 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
     lastingFault(run, outage, time, server),
   ];
   if (answers !== undefined) {
-    const blindSpot = servesOthers ? undefined : blindSpotOf(run, outage, false);
+    const blindSpot = servesOthers ? suspects : blindSpotOf(run, outage, false);
     const isOfExport = /ESTALE|EACCES|EROFS/.test(answers) && 'nfs.mountOptions' in run.settings;
     const suspect = isOfExport
-      ? `check ${linesWith(run, /^\/\S* \S*\(|[ :]exportfs .*directory=/, server) ?? `the export on ${server}`}`
+      ? `check ${linesWith(run, /^\/\S* \S*\(|[ :]exportfs .*directory=/, server) ?? `the export and its file system on ${server}`}`
       : blindSpot;
     // The wait may begin while the server is still starting the service.
     const servingMs = lastMs(run, startMs + longWaitMs, { kind: ['serving', 'first-reply'], node: server });
     const atMs = Math.max(startMs, servingMs);
-    const during = outage.endMs - endMs > longWaitMs ? `for ${((endMs - atMs) / 1000).toFixed(1)} s ` : '';
+    const during = outage.endMs - endMs > longWaitMs ? `for ${inSeconds(endMs - atMs)} ` : '';
     return {
       ...explained(
         `${server} ${servesOthers ? `serves other clients, but ${answers} for ${outage.client}` : `has the service but ${answers}`}, and ${during}${noReaction}`,

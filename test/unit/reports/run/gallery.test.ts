@@ -10,6 +10,8 @@ import { renderTerminal } from '../../../../reports/run/terminal.ts';
 import { verdictSentences } from '../../../../reports/run/verdict.ts';
 import { galleryRun } from '../../../fixtures/gallery.ts';
 import { causes } from '../../../fixtures/gallery/causes.ts';
+import { servedWhenOwed } from '../../../../lab/campaigns/hunt/checks.ts';
+import { retriesOf } from '../../../../lab/run/analysis/client-retries.ts';
 import { outcomeOf } from '../../../../lab/campaigns/hunt/outcome.ts';
 
 const layout = { colour: false, width: 100 };
@@ -150,6 +152,18 @@ describe('the gallery of real failures', () => {
     expect(renderTerminal({ ...record, ...(twin && { twin }) }, layout)).to.contain(
       'no vrrp_script fails: script check_nginx.sh (keepalived.conf:7)',
     );
+  });
+
+  it('names a client that is blocked while the other one writes', () => {
+    expect(servedWhenOwed.judge(galleryRun('one-client-read-only')).message).to.match(
+      /^sv01 was blocked for 227 s or more/,
+    );
+  });
+
+  it('does not say that the service was back while it answered with errors', () => {
+    const { windows, events } = galleryRun('mounted-read-only');
+    const stall = windows[0]?.stalls.find(({ client }) => client === 'sv02') ?? expect.fail('no stall');
+    expect(retriesOf('sv02', stall, 11_280, events)?.text).to.match(/^sv02 retried .* into its stall$/);
   });
 
   it('has the story on the page', () => {

@@ -252,7 +252,7 @@ describe('the cause of an outage', () => {
   it('is a master of keepalived that does not serve', () => {
     const events = [unplugged, event(13, 'nfs02', 'became-master'), event(49, 'nfs02', 'service-holder')];
     expect(outage(events, {}).causes).to.deep.equal([
-      'the service does not run on nfs02 for 36.0 s after it becomes master',
+      'nfs02 serves no client for 36.0 s after it becomes master',
     ]);
   });
 
@@ -362,7 +362,7 @@ describe('the cause of an outage', () => {
     const { causes, unexplainedSeconds, story } = outage([line(20, 'nfs01', 'mydb: cannot get a lock')]);
     expect([causes, unexplainedSeconds]).to.deep.equal([[], 40]);
     expect(story.at(-2)?.text).to.equal(
-      'nothing that lab saw explains the next 40.0 s, in which nfs01 keeps the service',
+      'lab cannot explain the next 40.0 s, in which nfs01 keeps the service',
     );
     expect(story.at(-2)?.quotes?.map(({ text }) => text)).to.deep.equal(['cannot get a lock']);
   });

@@ -1,0 +1,74 @@
+import { basename } from 'node:path/posix';
+import type { RunRecord } from '../../lab/results/record.ts';
+import type { Happening } from '../../lab/results/state/story/happening.ts';
+import { happeningsOf } from '../../lab/results/state/story/happenings.ts';
+import { definitionOf } from '../../lab/results/state/story/name-settings.ts';
+import type { Script } from '../../lab/results/twin-facts.ts';
+import { wrap } from '../shared/terminal-text.ts';
+import { mainOutage } from './stall-sentences.ts';
+
+/**
+ * Renders the user's resources and scripts that the story of the main outage mentions, in at most `most` lines. `lab` cannot see inside a
+ * running script, so it shows the code and blames no line of it.
+ */
+export function excerptLines(record: RunRecord, scripts: Script[], most: number, width: number): string[] {
+  const { story = happeningsOf(record).happenings, startMs = Infinity } = mainOutage(record) ?? {};
+  const resources = story.flatMap(({ resource }) => resource ?? []);
+  const definitions = [...new Set(resources.flatMap((each) => definitionOf(record, each) ?? []))];
+  // A later command is usually the repair.
+  const commands = story.filter(({ weight, atMs }) => weight === 'trigger' && atMs < startMs + 1000);
+  const names = [
+    ...story.flatMap(({ setting = '' }) => namesIn({ text: setting })),
+    ...story.flatMap(({ quotes = [] }) => quotes.map(({ program }) => program.replace(/\(.*/, ''))),
+    ...[...commands.flatMap(({ quotes = [] }) => quotes), ...definitions].flatMap(namesIn),
+    ...resources,
+  ];
+  const named = (name: string): Script[] =>
+    scripts.filter(([first]) => first && basename(first.file, '.service') === name);
+  const mentioned = [...new Set(names)].flatMap(named);
+  const called = [...new Set(mentioned.flat().flatMap(namesIn))].flatMap(named);
+  const excerpts = [...new Set([...mentioned, ...called]), ...definitions.map((each) => [each])];
+  return excerpts.reduce<string[]>((lines, code, n) => {
+    const left = most - lines.length;
+    // A long script leaves two lines for the next one.
+    return [...lines, ...fitted(code, story, n < excerpts.length - 1 && left > 5 ? left - 2 : left, width)];
+  }, []);
+}
+
+/** Returns the last part of each path or agent in a text, e.g. `orders` for `systemd:orders.service`. */
+const namesIn = ({ text }: { text: string }): string[] =>
+  (text.match(/(?<=[/:])[\w.-]+(?![\w./-])/g) ?? []).map((name) => basename(name, '.service'));
+
+/**
+ * Renders as much code as fits, around the line that the story cites or whose message it quotes. Without such a line, a script is left out
+ * unless at least half of it fits.
+ */
+function fitted(code: Script, story: readonly Happening[], most: number, width: number): string[] {
+  const notes = story.map(({ setting }) => setting).join();
+  // The middle of a message often comes from a variable, so look for its ends.
+  const ends = story
+    .flatMap(({ quotes = [], weight }) => (weight === 'trigger' ? [] : quotes))
+    .flatMap(({ text }) => (text.length > 15 ? [text.slice(0, 15), text.slice(-15)] : []));
+  const centre = code.findIndex(
+    ({ text, file, line }) => notes.includes(`(${file}:${line})`) || ends.some((end) => text.includes(end)),
+  );
+  const least = centre < 0 ? code.length / 2 : 1;
+  for (let length = Math.min(code.length, 10 * most); length >= least; length--) {
+    const from = Math.max(0, Math.min(centre - Math.floor(length / 2), code.length - length));
+    const numbered = code.slice(from, from + length).map(({ text, line }) => `${line}│ ${text}`);
+    const title = `${code[0]?.file ?? ''}${length < code.length ? ' (part)' : ''}`;
+    const lines = packed([title, ...numbered], width - 4);
+    if (lines.length <= most) return lines.map((line, n) => (n === 0 ? '  ' : '    ') + line);
+  }
+  return [];
+}
+
+/** Puts as many statements on each line of the screen as fit. */
+function packed(statements: readonly string[], width: number): string[] {
+  const lines: string[] = [];
+  for (const part of statements.flatMap((each) => wrap(each, width))) {
+    const fits = (lines.at(-1)?.length ?? width) + 2 + part.length <= width;
+    lines.push(fits ? `${lines.pop() ?? ''}  ${part}` : part);
+  }
+  return lines;
+}

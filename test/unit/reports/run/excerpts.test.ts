@@ -1,0 +1,76 @@
+import { expect } from 'chai';
+import { quotableScripts } from '../../../../provisioners/twin/own-scripts.ts';
+import { excerptLines } from '../../../../reports/run/excerpts.ts';
+import { renderTerminal } from '../../../../reports/run/terminal.ts';
+import { galleryRun } from '../../../fixtures/gallery.ts';
+import { causes } from '../../../fixtures/gallery/causes.ts';
+
+const layout = { colour: false, width: 100 };
+const scriptsOf = (files: Record<string, string>) =>
+  quotableScripts(Object.entries(files).map(([file, text]) => ({ file, text, kind: 'copied' })));
+const excerpts = (name: string, files: Record<string, string>, most = 8) =>
+  excerptLines(galleryRun(name), scriptsOf(files), most, 100);
+const filler = (lines: number) => 'echo a line that has nothing to do with it\n'.repeat(lines);
+
+describe("excerpts of the user's files", () => {
+  it('has the scripts that the story names and those that they call, once each, and no others', () => {
+    const start = '#!/bin/sh\nflock 9\n/usr/local/bin/warm\n';
+    const files = {
+      'stop.sh': 'umount /srv',
+      'usr/local/bin/warm': 'sleep 1',
+      'usr/local/sbin/night': 'true',
+      'usr/local/sbin/nightly': 'flock 9',
+      'bay1/start.sh': start,
+      'bay2/start.sh': start,
+    };
+    expect(excerpts('script-waits-for-lock', files)).to.deep.equal([
+      '  bay2/start.sh  2│ flock 9  3│ /usr/local/bin/warm',
+      '  usr/local/sbin/nightly  1│ flock 9',
+      '  usr/local/bin/warm  1│ sleep 1',
+    ]);
+  });
+
+  it('has the definition and the unit of a resource that has failed', () => {
+    expect(excerpts('stop-blocks-group', { 'orders.service': 'ExecStop=/bin/sleep 11' })).to.deep.equal([
+      '  orders.service  1│ ExecStop=/bin/sleep 11',
+      '  crm.txt',
+      '    7│ primitive orders systemd:orders op monitor interval=20s op stop timeout=8s on-fail=block',
+    ]);
+  });
+
+  it('shows a long script only around a line that the story cites', () => {
+    const files = { 'usr/local/sbin/nightly': `${filler(3)}dmsetup suspend\nsleep 25\n${filler(5000)}` };
+    expect(excerpts('standby-volume-suspended', files, 1)).to.deep.equal([
+      '  usr/local/sbin/nightly (part)  4│ dmsetup suspend  5│ sleep 25',
+    ]);
+    expect(excerpts('left-disconnected', files)).to.deep.equal([]);
+  });
+
+  it('finds the line that has logged a quoted message', () => {
+    const files = { Filesystem: `${filler(300)}log "Couldn't unmount $1"\n${filler(300)}` };
+    expect(excerpts('busy-mount', files).join()).to.contain(`301│ log "Couldn't unmount $1"`);
+  });
+
+  it('leaves out comments, tokens and control characters', () => {
+    const text = `[ $# = 0 ] # hunter2\nnotify x7Kq92mZp41Lw '#ops'\necho \u001b[2J`;
+    expect(excerpts('script-waits-for-lock', { 'start.sh': text }).join())
+      .to.contain(`1│ [ $# = 0 ]  2│ notify replaced-by-lab '#ops'`)
+      .and.not.contain('\u001b');
+  });
+
+  it('is only part of a FAIL', () => {
+    const record = galleryRun('script-waits-for-lock');
+    const scripts = scriptsOf({ 'start.sh': 'flock 9' });
+    expect(renderTerminal(record, layout, scripts)).to.contain('From your files\n  start.sh  1│ flock 9');
+    expect(renderTerminal({ ...record, verdict: 'pass' }, layout, scripts)).not.to.contain('flock');
+  });
+
+  it('fits on the screen beside the story', () => {
+    const scripts = scriptsOf({ 'start.sh': filler(9), nightly: filler(10), orders: filler(11) });
+    for (const name of Object.keys(causes).slice(-12))
+      expect(
+        renderTerminal(galleryRun(name), layout, scripts).trimEnd().split('\n'),
+        name,
+      ).to.have.length.at.most(26);
+  });
+});
