@@ -14,6 +14,8 @@ const logPatterns = {
     /Unexpected result \(.*\) was recorded for monitor of (?<resource>[^\s:]+)\S* on (?<server>\S+)/,
   'monitor-result':
     /Result of monitor operation for (?<resource>\S+) on (?<server>[^\s:]+): (?!ok|promoted$|master$|Cancelled)/,
+  'probe-failed':
+    /Result of probe operation for (?<resource>\S+) on \S+: (?:not (?:installed|configured)|invalid|error)/,
   'script-failed': /Return code \d+ from \S*\/(?<resource>[^/\s]+)/,
   'resource-group': /(?:Acquiring|Releasing) resource group: \S+ (?<value>.*)/,
   barred: /(?<resource>[^\s:]+)(?::\d+)? cannot run on (?<server>\S+) due to reaching migration threshold/,

@@ -142,13 +142,14 @@ export function timelineLines(
 /** Which rows a shortened story keeps, with how many quotes each. The weight `noted` stands for all rows that have a note. */
 type Cut = [quotes: number, weights: string, wraps?: boolean];
 
-const essentials: Cut = [2, 'trigger repair serious trouble noted'];
+const essentials: Cut = [2, 'trigger repair serious trouble noted', true];
 /** The first cut that fits is used. */
 const cuts: Cut[] = [
   [2, 'trigger repair serious trouble step detail', true],
   [2, 'trigger repair serious trouble step', true],
-  [2, 'trigger repair serious trouble step'],
   essentials,
+  [2, 'trigger repair serious trouble step'],
+  [2, 'trigger repair serious trouble noted'],
   [1, 'trigger repair serious trouble noted'],
   [1, 'trigger serious trouble'],
 ];

@@ -1,4 +1,4 @@
-import { isPrimary, serversThat } from '../cluster-state.ts';
+import { hasAddress, isPrimary, serversThat } from '../cluster-state.ts';
 import {
   after,
   before,
@@ -126,10 +126,16 @@ const faultState: Teller = ({ node, atMs, shows }, run) => {
     atMs + 1000,
     (each) => each.kind === 'address-removed' && each.node !== node,
   );
+  const isAlone =
+    [1000, longWaitMs].every((ms) => serversThat(stateAt(run, atMs + ms), hasAddress).length === 0) &&
+    !hadService(run, node, atMs) &&
+    nextMs(run, atMs, { shows }) > atMs + longWaitMs;
   const [fromMs, because] =
     peerEvent?.shows === 'fault-state'
       ? [atMs, 'keepalived is in the FAULT state on both servers']
-      : [releasedMs, `keepalived on ${node} is in the FAULT state, and cannot take over`];
+      : isAlone
+        ? [atMs, `${text}, and no other server takes over`]
+        : [releasedMs, `keepalived on ${node} is in the FAULT state, and cannot take over`];
   const waits = fromMs < toMs ? [{ fromMs, toMs, because }] : [];
   const quotes = quotesOf(run, node, [atMs - longWaitMs, atMs - 0.001]);
   const stopsService = waits.length === 0 && hadService(run, node, atMs);
@@ -150,7 +156,7 @@ const checkFailed: Teller = ({ node, resource = '', atMs, timedOut }, run) => {
   const failure = { text, weight: 'trouble', quotes } as const;
   // With several checks, the record does not show which script belongs to this one.
   const isOnlyCheck = settingNames(run, '*.interval').join() === `${resource}.interval`;
-  const script = isOnlyCheck ? linesWith(run, /^script /, node) : undefined;
+  const script = isOnlyCheck ? linesWith(run, /^(?:script|user) /, node) : undefined;
   if (!serverAt(run, node, atMs - 1000)?.addresses.length) return [{ ...failure, setting: script }];
   const timers = settingsOf(run, [
     `${resource}.${timedOut === true ? 'timeout' : 'interval'}`,

@@ -1,4 +1,4 @@
-import { isOf } from '../../log-lines.ts';
+import { isOf, reasonOf } from '../../log-lines.ts';
 import type { TimelineEvent } from '../../timeline.ts';
 import { busyMs } from '../history.ts';
 import { isPrimary } from '../cluster-state.ts';
@@ -302,6 +302,14 @@ export const resourceTellers: Record<string, Teller> = {
   'resource-starting': action,
   'resource-stopping': action,
   'monitor-failed': monitor,
+  'probe-failed': ({ resource = '', ...event }) => [
+    {
+      text: `the probe of ${resource} on ${event.node} fails`,
+      weight: 'step',
+      quotes: [reasonOf(event)],
+      resource,
+    },
+  ],
   'takeover-begun': (event, run) => [...differentGroup(event, run), ...skipped(event, run)],
   'takeover-failed': ({ node }) => [{ text: `${node} gives up its takeover`, weight: 'trouble' }],
   'standby-requested': ({ node, subject, atMs, kind }, run) => {

@@ -214,6 +214,7 @@ const withoutQuorum: Teller = ({ node, atMs, shows }, run) => {
     ? (settingOf(run, ['wait_for_all']) ??
       (implied === undefined ? 'wait_for_all of Corosync' : `${implied} implies wait_for_all`))
     : joinNotes(
+        settingOf(run, ['auto_tie_breaker']),
         isPair ? settingOf(run, ['two_node'], '0') : undefined,
         settingOf(run, ['property.no-quorum-policy'], 'stop'),
       );

@@ -17,7 +17,7 @@ import {
 } from './find-events.ts';
 import { longWaitMs, type Happening, type Run } from './happening.ts';
 import {
-  isFenceDevice,
+  definitionOf,
   linesWith,
   managerOf,
   possibly,
@@ -89,10 +89,16 @@ function blindSpotOf(run: Run, { startMs, endMs }: TimeRange, isHanging: boolean
     return undefined;
   if (before(run, endMs - 1000, work, { shows: 'unmanaged' })?.shows === 'unmanaged')
     return 'possibly maintenance mode, in which no monitor runs';
-  const rare = settingNames(run, '*.monitor.interval').filter(
-    (name) =>
-      msOf(name, run.settings[name]) > endMs - startMs && !isFenceDevice(run, name.replace(/\..*/, '')),
-  );
+  // A rare monitor is only a suspect if the logs mention its agent or unit, or if its address has gone.
+  const clues = run.events
+    .filter(({ atMs }) => Math.abs(atMs - startMs) < longWaitMs)
+    .map(({ kind, text }) => (kind === 'address-removed' ? 'IPaddr2' : text))
+    .join();
+  const rare = settingNames(run, '*.monitor.interval').filter((name) => {
+    const id = name.replace(/\..*/, '');
+    const agent = definitionOf(run, id)?.text.split(` ${id} `)[1]?.split(' ')[0]?.replace(/.*:/, '');
+    return msOf(name, run.settings[name]) > endMs - startMs && agent !== undefined && clues.includes(agent);
+  });
   if (rare.length === 1 && !isHanging) return `no monitor fails; possibly ${settingOf(run, rare) ?? ''}`;
   const hasUnits = isHanging && linesWith(run, / systemd:/) !== undefined;
   return {
@@ -226,8 +232,8 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
     lastingFault(run, outage, time, server),
   ];
   if (answers !== undefined) {
-    const blindSpot = servesOthers ? suspects : blindSpotOf(run, outage, false);
-    const isOfExport = /ESTALE|EACCES|EROFS/.test(answers) && 'nfs.mountOptions' in run.settings;
+    const blindSpot = servesOthers ? `check the rules for ${outage.client}` : blindSpotOf(run, outage, false);
+    const isOfExport = /ESTALE|EACCES|EPERM|EROFS/.test(answers) && 'nfs.mountOptions' in run.settings;
     const suspect = isOfExport
       ? `check ${linesWith(run, /^\/\S* \S*\(|[ :]exportfs .*directory=/, server) ?? `the export and its file system on ${server}`}`
       : blindSpot;
