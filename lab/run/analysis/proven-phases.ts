@@ -10,6 +10,7 @@ import { before, lastMs } from '../../results/state/story/find-events.ts';
 import { happeningsOf } from '../../results/state/story/happenings.ts';
 import {
   inFilesOf,
+  joinNotes,
   managerOf,
   settingOf,
   settingsOf,
@@ -50,7 +51,7 @@ export function withProvenPhases(record: RunRecord): RunRecord {
       .flatMap((phase) => afterServiceIsBack(phase, window.worst, record))
       .flatMap((phase) => withinTimer(phase, record, failures))
       .flatMap((phase) => withClientEvidence(phase, window.worst, record))
-      .map((phase) => withDecisiveSetting(phase, window, record));
+      .map((phase) => withAllStarts(withDecisiveSetting(phase, window, record), record));
     return { ...window, phases: named.flatMap((phase) => withReasons(phase, failures)) };
   });
   return { ...record, windows, phases: windows[0]?.phases ?? record.phases };
@@ -86,6 +87,18 @@ function withDecisiveSetting(phase: Phase, { startMs }: Window, record: RunRecor
   return node === undefined || governedBy === undefined
     ? phase
     : { ...phase, governedBy: inFilesOf(record, node, governedBy) };
+}
+
+/** A phase cites the last resource that starts in it. If the earlier ones took long, this lists them all instead. */
+function withAllStarts(phase: Phase, record: RunRecord): Phase {
+  const [fromMs, toMs] = [phase.startMs ?? 0, phase.endMs ?? 0];
+  const starts = record.events.filter(
+    ({ kind, atMs }) => kind === 'resource-starting' && atMs >= fromMs && atMs < toMs,
+  );
+  const earlierMs = (starts.at(-1)?.atMs ?? 0) - (starts[0]?.atMs ?? 0);
+  if (phase.name !== 'other-resources' || earlierMs < longWaitMs) return phase;
+  const resources = new Set(starts.map(({ subject }) => subject));
+  return { ...phase, governedBy: joinNotes(...resources, settingOf(record, ['property.batch-limit'])) ?? '' };
 }
 
 /** Blames a client's retries and timers only if its TCP segments and its errors agree. */
