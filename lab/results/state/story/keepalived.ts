@@ -129,6 +129,7 @@ const faultState: Teller = ({ node, atMs, shows }, run) => {
   const isAlone =
     [1000, longWaitMs].every((ms) => serversThat(stateAt(run, atMs + ms), hasAddress).length === 0) &&
     !hadService(run, node, atMs) &&
+    (after(run, atMs, { kind: 'became-master' })?.node ?? node) === node &&
     nextMs(run, atMs, { shows }) > atMs + longWaitMs;
   const [fromMs, because] =
     peerEvent?.shows === 'fault-state'

@@ -167,7 +167,9 @@ const fenceFailed: Teller = ({ node, subject, atMs, timedOut }, run) => {
   const hosts = (run.twin?.statements ?? []).flatMap(
     ({ text }) => /pcmk_host_(?:list|map)=(?:"[^"]*"|\S+)/.exec(text) ?? [],
   );
-  const isUnlisted = hosts.length > 0 && !hosts.join().includes(subject);
+  // A device without such a list may still fence the server, so the audit has to agree.
+  const hasNoDevice = run.twin?.findings?.some(({ id }) => id === 'no-fencing') === true;
+  const isUnlisted = hasNoDevice && hosts.length > 0 && !hosts.join().includes(subject);
   const unlisted = isUnlisted ? `${subject} is not in ${[...new Set(hosts)].join(' or ')}` : undefined;
   const setting = joinNotes(limit, delayOf(run, subject, atMs), unlisted);
   const quotes = quotesOf(run, node, [fromMs + 1, atMs], { program: /fence|stonith/i });

@@ -166,6 +166,24 @@ describe('the gallery of real failures', () => {
     expect(retriesOf('sv02', stall, 11_280, events)?.text).to.match(/^sv02 retried .* into its stall$/);
   });
 
+  it('does not blame the host lists if the audit has found a device for each server', () => {
+    const record = galleryRun('unlisted-server');
+    const twin = { ...(record.twin ?? expect.fail('no twin')), findings: [] };
+    expect(renderTerminal({ ...record, twin }, layout))
+      .to.contain('fencing of ash1 fails')
+      .and.not.contain('is not in');
+  });
+
+  it('does not say that no other server takes over if one does so late', () => {
+    const record = galleryRun('last-server-in-fault');
+    const events = record.events.map((each) =>
+      each.kind === 'became-master' && each.atMs > 20_000 ? { ...each, node: 'bay1' } : each,
+    );
+    expect(verdictSentences({ ...record, events })[0])
+      .to.match(/^Writes stall/)
+      .and.not.contain('no other server');
+  });
+
   it('has the story on the page', () => {
     expect(renderHtml(galleryRun('busy-mount'))).to.match(
       /What happened[^]*begins to stop files[^]*unmount \/srv\/app[^]*crm\.txt:19/,
