@@ -3,7 +3,6 @@ import type { Resource } from '../../lab/own-cluster/cluster.ts';
 import { kindOf, resourcesOf, type ResourceKind } from '../../lab/own-cluster/resources.ts';
 import { linesOf, statementsOf, uncommented, type Source } from '../../lab/own-cluster/source.ts';
 import type { Script } from '../../lab/results/twin-facts.ts';
-import { withoutTokens } from '../../lab/util/secrets.ts';
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
 import { words } from '../../lab/own-cluster/audit/known-options.ts';
@@ -131,7 +130,7 @@ export function ownScriptSteps(layout: Layout): PlanStep[] {
 /** Returns the code of each distinct script. Comments may hold secrets, and are left out, as is the XML metadata of an agent. */
 export function quotableScripts(sources: readonly Source[]): Script[] {
   const codeIn = (line: string): string =>
-    withoutTokens(line.replace(/("[^"]*"|'[^']*')|(?<!\S)#.*|^\s*<[?/!a-z].*>$/g, '$1').replace(/\s+/g, ' '));
+    line.replace(/("[^"]*"|'[^']*')|(?<!\S)#.*|^\s*<[?/!a-z].*>$/g, '$1').replace(/\s+/g, ' ');
   const scripts = sources.filter(({ kind }) => kind === 'copied');
   return [...new Map(scripts.map((each) => [basename(each.file) + each.text, each])).values()].map((script) =>
     statementsOf(script, codeIn).map(({ text, at }) => ({ ...at, text })),

@@ -4,6 +4,7 @@ import type { Happening } from '../../lab/results/state/story/happening.ts';
 import { happeningsOf } from '../../lab/results/state/story/happenings.ts';
 import { definitionOf } from '../../lab/results/state/story/name-settings.ts';
 import type { Script } from '../../lab/results/twin-facts.ts';
+import { withoutTokens } from '../../lab/util/secrets.ts';
 import { wrap } from '../shared/terminal-text.ts';
 import { mainOutage } from './stall-sentences.ts';
 
@@ -55,7 +56,9 @@ function fitted(code: Script, story: readonly Happening[], most: number, width: 
   const least = centre < 0 ? code.length / 2 : 1;
   for (let length = Math.min(code.length, 10 * most); length >= least; length--) {
     const from = Math.max(0, Math.min(centre - Math.floor(length / 2), code.length - length));
-    const numbered = code.slice(from, from + length).map(({ text, line }) => `${line}│ ${text}`);
+    const numbered = code
+      .slice(from, from + length)
+      .map(({ text, line }) => `${line}│ ${withoutTokens(text)}`);
     const title = `${code[0]?.file ?? ''}${length < code.length ? ' (part)' : ''}`;
     const lines = packed([title, ...numbered], width - 4);
     if (lines.length <= most) return lines.map((line, n) => (n === 0 ? '  ' : '    ') + line);
