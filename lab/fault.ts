@@ -3,6 +3,16 @@ import type { Capability, Lab } from './provider.ts';
 /** Time limit for the boot of a node after a fault. */
 export const bootTimeoutMs = 600_000;
 
+export interface FaultTimeLimits {
+  /** Time after which the fault heals itself, even if `lab` was killed. */
+  ttlMs?: number;
+  /** How long to wait for evidence that the fault took effect. */
+  provenWithinMs?: number;
+}
+
+/** The default time to live is longer than any scenario keeps a fault active. */
+export const defaultTtlMs = 900_000;
+
 export interface FaultContext {
   lab: Lab;
   node: string;

@@ -1,5 +1,4 @@
-import type { Fault } from '../fault.ts';
-import type { FaultTimeLimits } from './parts/bounds.ts';
+import type { Fault, FaultTimeLimits } from '../fault.ts';
 import { keepOpen } from './parts/keep-open.ts';
 
 /** A process keeps a file system's device open, as a backup or an LVM scan would. Unmounting works, but DRBD cannot demote the device. */

@@ -1,5 +1,4 @@
-import type { Fault } from '../fault.ts';
-import type { FaultTimeLimits } from './parts/bounds.ts';
+import type { Fault, FaultTimeLimits } from '../fault.ts';
 import { keepOpen } from './parts/keep-open.ts';
 
 /** The file system cannot be unmounted, because the processes that use it respawn faster than the resource agent can kill them. */

@@ -1,6 +1,5 @@
-import type { Fault } from '../fault.ts';
+import type { Fault, FaultTimeLimits } from '../fault.ts';
 import { perlCommand } from '../util/guest-program.ts';
-import type { FaultTimeLimits } from './parts/bounds.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
 const slice = '/sys/fs/cgroup/system.slice';

@@ -1,8 +1,7 @@
 import { posix } from 'node:path';
 import { crc32 } from 'node:zlib';
-import type { Fault } from '../fault.ts';
+import type { Fault, FaultTimeLimits } from '../fault.ts';
 import { shellQuote } from '../util/shell-quote.ts';
-import type { FaultTimeLimits } from './parts/bounds.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
 const fileName = '.lab-disk-full';

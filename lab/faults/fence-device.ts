@@ -1,8 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { fenceAgentPath, fenceBehaviourLine, type FenceBehaviour } from '../machines/fabric/fencing.ts';
-import type { Fault } from '../fault.ts';
+import type { Fault, FaultTimeLimits } from '../fault.ts';
 import { shellQuote } from '../util/shell-quote.ts';
-import type { FaultTimeLimits } from './parts/bounds.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
 /**

@@ -1,5 +1,4 @@
-import type { Fault } from '../fault.ts';
-import type { FaultTimeLimits } from './parts/bounds.ts';
+import type { Fault, FaultTimeLimits } from '../fault.ts';
 import { rulesFault, type RuleRequest } from './parts/network-rules.ts';
 
 /** Selects frames that travel between the fault's own node and its peers. The own node is the one on which the fault is injected. */

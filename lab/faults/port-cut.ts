@@ -1,5 +1,4 @@
-import type { Fault } from '../fault.ts';
-import type { FaultTimeLimits } from './parts/bounds.ts';
+import type { Fault, FaultTimeLimits } from '../fault.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
 /** How many times the counters are read before the port counts as idle. */

@@ -1,5 +1,4 @@
-import type { Fault } from '../fault.ts';
-import type { FaultTimeLimits } from './parts/bounds.ts';
+import type { Fault, FaultTimeLimits } from '../fault.ts';
 import { rulesFault, type RuleRequest } from './parts/network-rules.ts';
 import { rulesFor, type Between } from './partition.ts';
 

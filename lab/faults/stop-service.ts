@@ -1,6 +1,5 @@
-import type { Fault } from '../fault.ts';
+import type { Fault, FaultTimeLimits } from '../fault.ts';
 import { shellQuote } from '../util/shell-quote.ts';
-import type { FaultTimeLimits } from './parts/bounds.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
 /** A service of the node is stopped cleanly, as before maintenance. */

@@ -1,7 +1,6 @@
-import type { Fault, FaultContext } from '../../fault.ts';
+import { defaultTtlMs, type Fault, type FaultContext, type FaultTimeLimits } from '../../fault.ts';
 import { InfrastructureError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
-import { defaultTtlMs, type FaultTimeLimits } from './bounds.ts';
 import { untilOutput, type OutputCheck } from './node-polling.ts';
 import { healScript, injectScript } from './reversible-command.ts';
 

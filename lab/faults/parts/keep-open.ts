@@ -1,7 +1,6 @@
-import type { Fault } from '../../fault.ts';
+import type { Fault, FaultTimeLimits } from '../../fault.ts';
 import { guestProgram, perlCommand } from '../../util/guest-program.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
-import type { FaultTimeLimits } from './bounds.ts';
 import { guestFault } from './guest-fault.ts';
 import { faultFolder } from './reversible-command.ts';
 

@@ -1,9 +1,8 @@
 import { z } from 'zod';
-import type { Fault } from '../../fault.ts';
+import type { Fault, FaultTimeLimits } from '../../fault.ts';
 import { UsageError } from '../../util/errors.ts';
 import { complaints, strictShape } from '../../util/strict-schema.ts';
 import type { FaultSite } from './fault-site.ts';
-import type { FaultTimeLimits } from './bounds.ts';
 
 /** A fault for `lab inject`: a name, and options of the form name=value. */
 export interface NamedFault {

@@ -1,9 +1,8 @@
 import { labClock } from '../../util/lab-clock.ts';
-import type { Fault, FaultContext } from '../../fault.ts';
+import { defaultTtlMs, type Fault, type FaultContext, type FaultTimeLimits } from '../../fault.ts';
 import type { ActiveRule, LabNetwork, NetworkRule } from '../../machines/fabric/network.ts';
 import { together } from '../../util/concurrent.ts';
 import { waitFor } from '../../util/wait.ts';
-import { defaultTtlMs, type FaultTimeLimits } from './bounds.ts';
 
 /** A rule without its time to live, which the fault adds. */
 export type RuleRequest = Omit<NetworkRule, 'ttlMs'>;

@@ -1,6 +1,5 @@
-import { bootTimeoutMs, type Fault, type FaultContext } from '../../fault.ts';
+import { bootTimeoutMs, type Fault, type FaultContext, type FaultTimeLimits } from '../../fault.ts';
 import { waitFor } from '../../util/wait.ts';
-import type { FaultTimeLimits } from './bounds.ts';
 import { untilOutput, untilSilent } from './node-polling.ts';
 
 /** A fault that takes a node down until it has power and has booted. */
