@@ -24,6 +24,19 @@ export type Capability = (typeof capabilities)[number];
 
 export type ProviderName = 'qemu' | 'virtualbox' | 'libvirt';
 
+const withVagrant = capabilities.filter((each) => each !== 'fabric');
+
+/** Capabilities of each provider. docs/providers.md describes them. */
+export const providerCapabilities: Readonly<Record<ProviderName, ReadonlySet<Capability>>> = {
+  qemu: new Set(capabilities),
+  virtualbox: new Set(withVagrant),
+  libvirt: new Set(withVagrant),
+};
+
+/** The clock of emulated machines: a virtual one, which only runs while a command waits for it, or the host's. */
+export const timeKinds = ['virtual', 'real'] as const;
+export type LabTime = (typeof timeKinds)[number];
+
 export interface LabRequest {
   /** Name of the lab; its state lives in `.lab/<name>/`. */
   name: string;

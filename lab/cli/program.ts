@@ -1,7 +1,7 @@
 import { Command, Option } from '@commander-js/extra-typings';
 import { readFileSync } from 'node:fs';
 import type { Readable } from 'node:stream';
-import { timeKinds } from '../providers/qemu/virtual-time/choice.ts';
+import { timeKinds } from '../provider.ts';
 import { helpLayout } from './help.ts';
 
 const packageFile = new URL('../../package.json', import.meta.url);

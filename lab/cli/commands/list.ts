@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { labsHome } from '../../run/lab-folder.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
-import { providerCapabilities } from '../../providers/capabilities.ts';
+import { providerCapabilities } from '../../provider.ts';
 import type { Stack } from '../../stack.ts';
 import { applicationSettings } from '../../stack/application-settings.ts';
 import { openStore } from '../../results/store/open-store.ts';

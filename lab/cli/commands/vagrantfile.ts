@@ -5,7 +5,7 @@ import { parseBox, type Box } from '../../machines/platforms/box.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { sourceVariables, type PackageSource } from '../../machines/platforms/package-source.ts';
 import { defaultBox, publicBox, type Platform } from '../../machines/platforms/platform.ts';
-import { providerCapabilities } from '../../providers/capabilities.ts';
+import { providerCapabilities } from '../../provider.ts';
 import type { VagrantProvider, VagrantfileRequest } from '../../providers/vagrantfile/request.ts';
 import { configFile, readConfig } from '../labs/config.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';

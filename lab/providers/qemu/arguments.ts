@@ -4,7 +4,7 @@ import { fencePort } from '../../machines/fabric/fencing.ts';
 import { commandPort } from '../../machines/commands/port.ts';
 import type { Node, Topology } from '../../machines/topology.ts';
 import { savedState, socketNetdev } from '../../machines/host/qemu-versions.ts';
-import type { LabTime } from './virtual-time/choice.ts';
+import type { LabTime } from '../../provider.ts';
 import { keptHardware, type VirtualHardware } from './virtual-time/hardware.ts';
 import { gatePlugin } from './virtual-time/plugin.ts';
 

@@ -1,12 +1,11 @@
 import { kvmDevice } from '../../machines/host/capacity.ts';
-import type { LabRequest } from '../../provider.ts';
+import type { LabRequest, LabTime } from '../../provider.ts';
 import { HostError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
 import { knownAccelerator, proveAccelerator } from './accelerator.ts';
 import { acceleratorName, type Accelerator } from './arguments.ts';
 import { readMachines, type WantedMachines } from './kept-machines.ts';
-import type { LabTime } from './virtual-time/choice.ts';
-import { defaultHardware, type VirtualHardware } from './virtual-time/hardware.ts';
+import { defaultHardware } from './virtual-time/hardware.ts';
 import { ensureCompiler, lacksCompiler } from './virtual-time/plugin.ts';
 import { proveGate } from './virtual-time/prove.ts';
 import { qemuVersion } from '../../machines/host/qemu-versions.ts';
@@ -17,7 +16,7 @@ import { qemuVersion } from '../../machines/host/qemu-versions.ts';
  * @throws HostError if virtual time was asked for and is not possible
  */
 export async function chooseAccelerator(
-  { time, virtualTime }: { time?: LabTime | undefined; virtualTime?: VirtualHardware | undefined },
+  { time, virtualTime }: Pick<WantedMachines, 'time' | 'virtualTime'>,
   kernel: string,
   progress: Progress,
   signal: AbortSignal = new AbortController().signal,

@@ -1,11 +1,10 @@
 import { join } from 'node:path';
 import { processorId } from '../../machines/host/processor.ts';
-import type { LabRequest } from '../../provider.ts';
+import type { LabRequest, LabTime } from '../../provider.ts';
 import { replaceFile } from '../../util/files.ts';
 import { timeKindOf } from './arguments.ts';
 import { Machines } from './place.ts';
 import { qemuVersion, savedStateVersion } from '../../machines/host/qemu-versions.ts';
-import type { LabTime } from './virtual-time/choice.ts';
 import { keptHardware, type VirtualHardware } from './virtual-time/hardware.ts';
 import { readJson } from '../../util/strict-schema.ts';
 
