@@ -1,8 +1,7 @@
-import type { Topology } from './lab/machines/topology.ts';
-import { addressOf } from './lab/machines/topology.ts';
+import { addressOf, type Topology } from './lab/machines/topology.ts';
 import { boxMaking, boxSource, defaultBootTimeoutSeconds } from './lab/providers/vagrantfile/box.ts';
 import { dialects } from './lab/providers/vagrantfile/dialects.ts';
-import { block } from './lab/providers/vagrantfile/lines.ts';
+import { block, rubyComment, rubyString } from './lab/providers/vagrantfile/ruby.ts';
 import { nicsInOrder } from './lab/providers/vagrantfile/machine.ts';
 import { oldSshPreamble, oldSshSettings } from './lab/providers/vagrantfile/old-ssh.ts';
 import type { VagrantProvider, VagrantfileRequest } from './lab/providers/vagrantfile/request.ts';
@@ -12,7 +11,6 @@ import {
   type Draft,
   type VagrantFolderFile,
 } from './lab/providers/vagrantfile/ruby-files.ts';
-import { rubyComment, rubyString } from './lab/providers/vagrantfile/ruby.ts';
 
 const providerTitles: Readonly<Record<VagrantProvider, string>> = {
   virtualbox: 'VirtualBox',

@@ -1,4 +1,4 @@
-import type { Dialect } from './dialect.ts';
+import type { Dialect } from './machine.ts';
 import { libvirt } from './libvirt.ts';
 import type { VagrantProvider } from './request.ts';
 import { virtualbox } from './virtualbox.ts';

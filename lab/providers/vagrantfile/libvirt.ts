@@ -1,11 +1,9 @@
 import type { Disk, Node } from '../../machines/topology.ts';
 import { reconnectEachSecond } from '../../machines/host/qemu-versions.ts';
-import type { Dialect } from './dialect.ts';
-import { block, indented } from './lines.ts';
-import { addressOptions, consoleFile, nodeCpusAndRam, commonCpusAndRam } from './machine.ts';
+import { addressOptions, consoleFile, nodeCpusAndRam, commonCpusAndRam, type Dialect } from './machine.ts';
+import { block, indented, rubyComment, rubyString } from './ruby.ts';
 import { machineName, networkName, safeName, serialCableEnd } from './names.ts';
 import type { VagrantfileRequest } from './request.ts';
-import { rubyComment, rubyString } from './ruby.ts';
 
 export const libvirt: Dialect = {
   rubyVarName: 'libvirt',

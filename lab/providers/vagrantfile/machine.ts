@@ -4,7 +4,27 @@ import { addressOf, prefixOf, type Nic, type Node, type Topology } from '../../m
 import { safeName } from './names.ts';
 import type { VagrantfileRequest } from './request.ts';
 import { rubyString } from './ruby.ts';
-import type { ChosenHardware } from './dialect.ts';
+
+/** Ruby expressions for the settings that users choose when Vagrant runs. Only a standalone Vagrantfile has them. */
+export interface ChosenHardware {
+  memory: string;
+  cpus: string;
+  hasScreen: string;
+}
+
+/** The parts of a Vagrantfile that differ between providers. All functions return lines of Ruby. */
+export interface Dialect {
+  /** The settings that all machines share. They go inside `Vagrant.configure`, before the machines. */
+  shared(request: VagrantfileRequest, chosen?: ChosenHardware): string[];
+  /** A NIC of a node, inside its `define`. */
+  nic(request: VagrantfileRequest, nic: Nic): string[];
+  /** The settings of a single machine. They go inside its `define`, after its NICs. */
+  machine(request: VagrantfileRequest, node: Node): string[];
+  /** The name of the Ruby variable in the provider's blocks, e.g. `vb`. */
+  rubyVarName: string;
+  /** Disks and ports of a machine, inside a provider block. `name` is a Ruby expression for the machine's name. */
+  devices: (request: VagrantfileRequest, node: Node, name: string) => string[];
+}
 
 /**
  * Returns a node's NICs sorted by name, eth1 first. They must be attached in this order, because a guest numbers NICs as it finds them.

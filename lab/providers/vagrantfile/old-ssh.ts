@@ -1,6 +1,5 @@
 import type { Platform } from '../../machines/platforms/platform.ts';
-import { indented } from './lines.ts';
-import { rubyComment, rubyString, rubyStrings } from './ruby.ts';
+import { indented, rubyComment, rubyString, rubyStrings } from './ruby.ts';
 
 /**
  * Returns the lines before `Vagrant.configure` that enable the algorithms of an old SSH server. Vagrant uses Net::SSH, which supports the

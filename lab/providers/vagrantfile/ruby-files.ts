@@ -1,7 +1,6 @@
 import { fenceDevice } from '../../machines/fabric/fencing.ts';
 import { guestProgram } from '../../util/guest-program.ts';
-import { indented } from './lines.ts';
-import { rubyString, rubyText } from './ruby.ts';
+import { indented, rubyString, rubyText } from './ruby.ts';
 
 /** The Vagrantfile, or a file beside it. */
 export interface VagrantFolderFile {

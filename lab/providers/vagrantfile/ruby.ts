@@ -1,5 +1,3 @@
-import { indented } from './lines.ts';
-
 /**
  * Returns a double-quoted Ruby literal with exactly this text. Quotes, backslashes, interpolations and line breaks are escaped, and so are
  * invisible characters (control and format characters, separators).
@@ -77,4 +75,14 @@ function holdsInHereDocument(text: string): boolean {
     !/^[ \t]+$/mu.test(text) &&
     /^[^ \t\n]/mu.test(text)
   );
+}
+
+/** Indents the lines by one level. Empty lines stay empty. */
+export function indented(lines: readonly string[]): string[] {
+  return lines.map((line) => (line === '' ? '' : `  ${line}`));
+}
+
+/** Returns a Ruby block: the `opening` line, the indented body, and `end`. */
+export function block(opening: string, body: readonly string[]): string[] {
+  return [opening, ...indented(body), 'end'];
 }

@@ -7,12 +7,11 @@ import type { Secrets } from '../../stack.ts';
 import type { FaultTargets } from '../../stack/fault-targets.ts';
 import { boxMaking, boxSource, defaultBootTimeoutSeconds } from './box.ts';
 import { dialects } from './dialects.ts';
-import { block, indented } from './lines.ts';
+import { block, indented, rubyComment, rubyString, rubyStrings } from './ruby.ts';
 import { networkName } from './names.ts';
 import { oldSshPreamble, oldSshSettings } from './old-ssh.ts';
 import type { VagrantfileRequest } from './request.ts';
 import { asFolder, asOneFile, fixedFile, type VagrantFolderFile } from './ruby-files.ts';
-import { rubyComment, rubyString, rubyStrings } from './ruby.ts';
 import { hooksOf, withLifeCycle } from './standalone/life-cycle.ts';
 import {
   diskCreation,

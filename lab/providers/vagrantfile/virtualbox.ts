@@ -1,10 +1,15 @@
 import type { Node } from '../../machines/topology.ts';
-import type { Dialect } from './dialect.ts';
-import { block } from './lines.ts';
-import { addressOptions, consoleFile, nicsInOrder, nodeCpusAndRam, commonCpusAndRam } from './machine.ts';
+import {
+  addressOptions,
+  consoleFile,
+  nicsInOrder,
+  nodeCpusAndRam,
+  commonCpusAndRam,
+  type Dialect,
+} from './machine.ts';
+import { block, rubyComment, rubyString } from './ruby.ts';
 import { machineName, networkName, safeName, serialCableEnd } from './names.ts';
 import type { VagrantfileRequest } from './request.ts';
-import { rubyComment, rubyString } from './ruby.ts';
 
 /** 82540EM is VirtualBox's name for the Intel NIC that QEMU calls e1000. */
 const nicTypes = { virtio: 'virtio', e1000: '82540EM' } as const;

@@ -7,11 +7,10 @@ import {
   type Node,
 } from '../../../machines/topology.ts';
 import { dialects } from '../dialects.ts';
-import { block } from '../lines.ts';
+import { block, rubyString } from '../ruby.ts';
 import { netmaskOf, nicsInOrder } from '../machine.ts';
 import { machineName, networkName } from '../names.ts';
 import type { VagrantfileRequest } from '../request.ts';
-import { rubyString } from '../ruby.ts';
 import { schemeOf } from './variables.ts';
 
 /** Returns the definitions of all machines, inside `Vagrant.configure`. */
