@@ -16,7 +16,7 @@ import { boxProviders, type BoxProvider } from '../../providers/vagrant/box/form
 import { shellQuote } from '../../util/shell-quote.ts';
 import { readConfig } from '../labs/config.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
-import { isBox } from '../../providers/vagrant/box/is-box.ts';
+import { isBox } from '../../providers/vagrant/box/pack.ts';
 import { refusal } from '../write-out.ts';
 import { printResult } from '../output.ts';
 import { withProgress } from '../terminal/progress.ts';

@@ -3,8 +3,7 @@ import { isAtLeast } from '../../machines/host/programs.ts';
 import { HostError, messageOf } from '../../util/errors.ts';
 import { moduleHint } from './refusal.ts';
 import { refusedBy } from './releases.ts';
-import { findVBoxManage, headlessOf, runVBoxManage } from './tools.ts';
-import { parseVersion } from './version.ts';
+import { findVBoxManage, headlessOf, runVBoxManage, parseVersion } from './tools.ts';
 
 export interface VirtualBoxDiagnosis {
   /** Path of VBoxManage. */

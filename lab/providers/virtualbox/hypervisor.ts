@@ -3,8 +3,7 @@ import { didYouMean } from '../../util/did-you-mean.ts';
 import type { Hypervisor, MachineId } from '../vagrant/hypervisor.ts';
 import { knownInfo, pause, powerOff, powerOn, resume, stateOf, whileRefused } from './machines.ts';
 import { hasSnapshot, restoreSnapshot, takeSnapshot } from './snapshots.ts';
-import type { VirtualBoxTools } from './tools.ts';
-import { parseVersion } from './version.ts';
+import { parseVersion, type VirtualBoxTools } from './tools.ts';
 
 /** Machines of VirtualBox, through VBoxManage. An id is the machine's UUID, as Vagrant keeps it, or its name. */
 export function virtualboxHypervisor(tools: VirtualBoxTools): Hypervisor {

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { buildErrors, buildHint } from '../../../../lab/providers/qemu/build-hint.ts';
+import { buildErrors, buildHint } from '../../../../lab/providers/qemu/mmdebstrap.ts';
 
 /** Lines that apt 2.6, dpkg 1.21 and mke2fs 1.47 print. */
 const cases: [string, string, RegExp][] = [

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { diagnoseVirtualbox, judge } from '../../../../lab/providers/virtualbox/diagnose.ts';
 import { acceptedSeries, refusedBy } from '../../../../lab/providers/virtualbox/releases.ts';
-import { parseVersion } from '../../../../lab/providers/virtualbox/version.ts';
+import { parseVersion } from '../../../../lab/providers/virtualbox/tools.ts';
 
 const warning = `WARNING: The character device /dev/vboxdrv does not exist.
 \t Please install the virtualbox-dkms package and the appropriate
