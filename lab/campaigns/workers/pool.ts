@@ -9,7 +9,7 @@ import type { Scenario } from '../../scenario.ts';
 import { HostError } from '../../util/errors.ts';
 import { openPoolFolder, removeHome } from './copies.ts';
 import type { Job, ScenarioSource } from './job.ts';
-import { runInWorker } from './start-worker.ts';
+import { runInWorker, type WorkerOptions } from './start-worker.ts';
 
 /** Runs scenarios side by side. The caller decides how many at a time. */
 export interface Pool {
@@ -20,10 +20,8 @@ export interface Pool {
   close: () => Promise<void>;
 }
 
-export interface PoolOptions {
+export interface PoolOptions extends Pick<WorkerOptions, 'program'> {
   home: string;
-  /** The entry point of a worker process: the source file that calls `work` of worker.ts. */
-  program: URL;
   nameAndFileOf: (scenario: Scenario) => ScenarioSource;
   /** If true, the first run on a cluster uses the cluster's usual folder, so that its snapshot remains for later commands. */
   keepsClusters: boolean;
