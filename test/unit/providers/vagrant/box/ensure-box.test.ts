@@ -6,8 +6,7 @@ import { expect } from 'chai';
 import { HostError, InterruptedError } from '../../../../../lab/util/errors.ts';
 import { debian12 } from '../../../../../lab/machines/platforms/debian-12.ts';
 import { boxName, boxOfImage } from '../../../../../lab/providers/vagrant/box/ensure-box.ts';
-import { isBox } from '../../../../../lab/providers/vagrant/box/pack.ts';
-import { boxProviders, type BoxProvider } from '../../../../../lab/providers/vagrant/box/formats.ts';
+import { isBox, boxProviders, type BoxProvider } from '../../../../../lab/providers/vagrant/box/formats.ts';
 import { silent, type Progress } from '../../../../../lab/util/progress.ts';
 import { ask, bootSector, core, toolEnv, withTinyImage } from './tiny-image.ts';
 
