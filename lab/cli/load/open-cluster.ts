@@ -21,6 +21,9 @@ export interface OpenedCluster {
   tools: Tools;
 }
 
+/** What the tools have answered in this process. Requests repeat, because servers and variants of a cluster share most files. */
+const answers = new Map<string, Promise<unknown>>();
+
 /** Parses the files of a user's cluster. The tools (drbdadm, Corosync and Pacemaker's) are downloaded only if a file needs them. */
 export async function openCluster(collected: Collected, context: CliContext): Promise<OpenedCluster> {
   const config = await readConfig(context.cwd);
@@ -39,12 +42,11 @@ export async function openCluster(collected: Collected, context: CliContext): Pr
     return { cluster, own, config, tools };
   }
   let ready: Promise<Tools> | undefined;
-  // Cache the results, because the two servers usually have identical files.
-  const answers = new Map<string, Promise<unknown>>();
   const tools: Tools = (...request) => {
     const key = JSON.stringify(request);
     const answer = answers.get(key) ?? (ready ??= readyTools(context, config)).then((ask) => ask(...request));
     answers.set(key, answer);
+    answer.catch(() => answers.delete(key));
     return answer;
   };
   return { cluster: await readCluster(collected, tools), own, config, tools };

@@ -15,7 +15,10 @@ def simulate(name, cib, *arguments):
         actions.append({'id': action.get('id'), 'resource': '' if primitive is None else primitive.get('id').split(':')[0],
                         'operation': action.get('operation'), 'node': action.get('on_node', ''),
                         'after': [trigger[0].get('id') for trigger in synapse.iter('trigger')]})
-    return ElementTree.parse(f'/tmp/{name}.out').getroot(), actions
+    after = ElementTree.parse(f'/tmp/{name}.out').getroot()
+    # Loading the schema takes longer than a simulation, and what Pacemaker has written needs no validation.
+    after.set('validate-with', 'none')
+    return after, actions
 
 
 def ask(number):
