@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
-import { writeFile } from 'node:fs/promises';
+import { createHash } from 'node:crypto';
+import { readFile, writeFile } from 'node:fs/promises';
 import { cpus, release } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
@@ -38,7 +39,15 @@ const emulatedBootLimitMs = 60_000;
 export async function proveAccelerator(kernel: string, { again = false } = {}): Promise<ProvenAccelerator> {
   const processor = cpus()[0]?.model ?? '';
   const { number: qemu } = await qemuVersion();
-  const host = [release(), processor, qemu, kernel, String((await kvmDevice()) === 'usable')].join(' | ');
+  // Several images have the same kernel, each under its own path.
+  const hash = createHash('sha256').update(await readFile(kernel).catch(() => kernel));
+  const host = [
+    release(),
+    processor,
+    qemu,
+    hash.digest('hex'),
+    String((await kvmDevice()) === 'usable'),
+  ].join(' | ');
   const kept = again ? undefined : await cachedResult();
   if (kept?.host === host) return { name: kept.name, threads: kept.threads, why: kept.why };
   const proven = await prove(kernel);
