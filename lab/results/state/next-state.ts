@@ -17,7 +17,9 @@ export function nextState(before: ClusterState, event: TimelineEvent): ClusterSt
   const [changeNode, changeSubject] = [changesToNode[kind], changesToSubject[kind]];
   const isVolumeEvent = source === 'drbd' || kind === 'promoted' || kind === 'demoted';
   if (changeNode === undefined && changeSubject === undefined && !isVolumeEvent) return before;
-  const state = structuredClone(before);
+  // This runs for most events of a run, and structuredClone takes nearly three times as long as JSON.parse.
+  const json = JSON.stringify(before);
+  const state = JSON.parse(json) as ClusterState;
   const named = (name: string): ServerState | undefined =>
     Object.hasOwn(state.servers, name) ? state.servers[name] : undefined;
   const [server, subjectServer] = [named(node), named(subject)];
@@ -33,7 +35,7 @@ export function nextState(before: ClusterState, event: TimelineEvent): ClusterSt
   if (server !== undefined) changeNode?.(server, event, state);
   if (subjectServer !== undefined && subjectServer !== server) changeSubject?.(subjectServer, event, state);
   noteWhoIsBehind(state, event.atMs);
-  return JSON.stringify(state) === JSON.stringify(before) ? before : state;
+  return JSON.stringify(state) === json ? before : state;
 }
 
 function losePower(server: ServerState, power: 'down' | 'booting'): void {
