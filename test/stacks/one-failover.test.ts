@@ -9,8 +9,18 @@ const crash = join(import.meta.dirname, '..', '..', 'bench', 'advice', 'crash.ts
 
 /** every-stack.test.ts runs with the articles' own timers. */
 const shorterWaits: Record<string, string[]> = {
-  'heartbeat-etch-apache': ['deadtime=15', 'initdead=30'],
-  'heartbeat-lenny-vm': ['deadtime=10'],
+  'heartbeat-etch-apache': ['deadtime=15', 'initdead=30', 'probe.intervalMs=500'],
+  'heartbeat-etch-iscsi': ['probe.intervalMs=500'],
+  'heartbeat-lenny-vm': ['deadtime=10', 'probe.intervalMs=500'],
+  // It has no setting for the grace period, in which the monitors take most of the CPU time.
+  'pacemaker-centos7': [
+    'monitorInterval=120',
+    'drbd.monitorInterval=120',
+    'drbd.monitorDelay=0',
+    'drbd.size=64',
+    'probe.intervalMs=1000',
+  ],
+  'pacemaker-nfs': ['nfs.leaseTime=15', 'nfs.graceTime=15', 'probe.intervalMs=500'],
 };
 
 // What CI runs of each stack. The server does not return, which would double the time.

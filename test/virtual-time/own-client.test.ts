@@ -18,6 +18,8 @@ describe("a client of one's own, under load", () => {
       `client.verify=${verify}`,
       '--load',
       'stream',
+      '--set',
+      'load.rate=256',
       '--seed',
       '7',
       '--json',
