@@ -109,6 +109,8 @@ export function reasonOf(line: LogLine): Reason {
   const text = withoutSecrets(
     words
       .replace(/^(?:notice|info|warn(?:ing)?|error|crit): +/i, '')
+      // nginx adds its own time and process, and the whole request.
+      .replace(/^[\d/: ]+\[\w+\] \d+#\d+: (?:\*\d+ )?|, client: \S+, server: .*/g, '')
       .replace(/#012|\\n(?:ocf-exit-reason:)?/g, '; ')
       // The scheduler pads the column with the server. Before a long reason, that column is dropped to keep the reason on the screen.
       .replace(

@@ -120,7 +120,7 @@ export function settingLines(configuration: Configuration): Record<string, Setti
 }
 
 const citable = [
-  /^primitive|(?:resource|stonith) create|::|location|<expression|group|order|interleave|utilization/i, // Resources and constraints
+  /^<?primitive|(?:resource|stonith) create|::|location|<expression|group|order|interleave|utilization/i, // Resources and constraints
   /^(?:script|user)\s|track_|weight|priority|notify|shutdown|garp|preempt|advert_int|vrrp_strict/i, // keepalived
   /drbdadm|fence-peer|pri-|time|delay|sleep|^\/\S* +\S*\(/i, // DRBD, timers and exports
 ];

@@ -9,7 +9,7 @@ import { wrap } from '../shared/terminal-text.ts';
 import { mainOutage } from './stall-sentences.ts';
 
 /**
- * Renders the user's resources and scripts that the story of the main outage mentions, in at most `most` lines. `lab` cannot see inside a
+ * Renders the user's resources and scripts that the story or the phases of the main outage mention, in at most `most` lines. `lab` cannot see inside a
  * running script, so it shows the code and blames no line of it.
  */
 export function excerptLines(record: RunRecord, scripts: Script[], most: number, width: number): string[] {
@@ -23,6 +23,7 @@ export function excerptLines(record: RunRecord, scripts: Script[], most: number,
     ...story.flatMap(({ quotes = [] }) => quotes.map(({ program }) => program.replace(/\(.*/, ''))),
     ...[...commands.flatMap(({ quotes = [] }) => quotes), ...definitions].flatMap(namesIn),
     ...resources,
+    ...record.phases.flatMap(({ governedBy = '' }) => governedBy.match(/[\w.-]+(?=:\d+\))/g) ?? []),
   ];
   const named = (name: string): Script[] =>
     scripts.filter(([first]) => first && basename(first.file, '.service') === name);

@@ -89,6 +89,8 @@ function proxySteps(
       run(nodes, 'Let nginx pass uploads on', [
         `sed -i 's|^\\s*server_name _;|&\\n\\tlocation ${path} { proxy_pass ${target}; }|' /etc/nginx/sites-available/default`,
       ]),
+      // Reports quote the system log.
+      file(nodes, '/etc/nginx/conf.d/lab-log.conf', 'error_log syslog:server=unix:/dev/log,nohostname;\n'),
     ];
   return [
     file(nodes, `/etc/apache2/conf-enabled/lab${number}.conf`, `ProxyPass ${path} ${target} retry=0\n`),

@@ -26,6 +26,25 @@ describe('the reasons in a log', () => {
       ],
     );
   });
+
+  it('include why systemd gives up a unit, and why nginx refuses a request', () => {
+    const log = logOf(
+      [1, 'systemd[1]: Found ordering cycle on a.service/start'],
+      [2, 'systemd[1]: a.service: Scheduled restart job, restart counter is at 5.'],
+      [3, 'systemd[1]: a.service: Start request repeated too quickly.'],
+      [4, 'systemd[1]: Started b.service.'],
+      [
+        5,
+        'nginx: 2035/01/01 00:00:05 [error] 7#7: *9 access forbidden by rule, client: 192.0.2.1, server: _',
+      ],
+    );
+    expect(reasonsIn(parseLog('a', log), 9).map(({ text }) => text)).to.deep.equal([
+      'Found ordering cycle on a.service/start',
+      'a.service: Scheduled restart job, restart counter is at 5.',
+      'a.service: Start request repeated too quickly.',
+      'access forbidden by rule',
+    ]);
+  });
 });
 
 describe('the logs of a run', () => {

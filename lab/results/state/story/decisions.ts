@@ -151,16 +151,28 @@ function candidatesOf(
   );
 }
 
-/** Cites the constraints that keep these resources, or their group, off a server, and those that select resources by a pattern. */
+/** Cites the constraints that keep these resources, or their group, off a server. A constraint has their name or a pattern. */
 function bansOf(run: Run, resources: readonly string[]): string | undefined {
   const groups = (run.twin?.statements ?? []).flatMap(({ text }) => {
     const [word, id = '', ...members] = text.split(' ');
     return word === 'group' && members.some((each) => resources.includes(each)) ? id : [];
   });
-  const ids = [...resources, ...groups]
-    .filter((id) => /^[\w-]+$/.test(id) && !isFenceDevice(run, id))
-    .join('|');
-  return linesWith(run, new RegExp(`(?<!co)location.*[ "](?:${ids}|/\\S+/)[ "].*(?:-inf|avoids)`, 'i'));
+  const ids = [...resources, ...groups].filter((id) => !isFenceDevice(run, id));
+  const test = (text: string): boolean => {
+    const words = /(?<!co)location(.*)(?:-inf|avoids)/i.exec(text)?.[1]?.split(/[ "]/) ?? [];
+    return words.some((word) => ids.some((id) => selects(word, id)));
+  };
+  return linesWith(run, { test });
+}
+
+/** Returns true if a word of a constraint is this id, or a `/pattern/` that matches it. A leading `!` inverts a pattern. */
+function selects(word: string, id: string): boolean {
+  const [, not, pattern] = /^\/(!)?(.+)\/$/.exec(word) ?? [];
+  try {
+    return pattern === undefined ? word === id : new RegExp(pattern).test(id) === (not === undefined);
+  } catch {
+    return false;
+  }
 }
 
 /** Cites colocations with a clone that stops on several servers (except DRBD's), and those that forbid the company of a `moved` resource. */

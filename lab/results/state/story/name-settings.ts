@@ -70,7 +70,11 @@ export function settingNames({ settings }: RunSettings, pattern: string): string
 }
 
 /** Cites up to three lines of the user's files that contain `word`. Lines from the files of `server` are preferred. */
-export function linesWith({ twin }: RunSettings, word: RegExp | string, server = ''): string | undefined {
+export function linesWith(
+  { twin }: RunSettings,
+  word: Pick<RegExp, 'test'> | string,
+  server = '',
+): string | undefined {
   const all = (twin?.statements ?? []).filter(({ text }) =>
     typeof word === 'string' ? text.split(/[\s="]+/).includes(word) : word.test(text),
   );
@@ -87,7 +91,7 @@ export const definitionOf = ({ twin }: RunSettings, resource: string): Statement
   twin?.statements?.find(({ text, file }) =>
     file.endsWith('haresources')
       ? text.split(/ |::/).includes(resource)
-      : /(?:^primitive|resource create) (\S+)/.exec(text)?.[1] === resource,
+      : /(?:^primitive |resource create |^<primitive.*? id=")([^\s"]+)/.exec(text)?.[1] === resource,
   );
 
 export const isOff = ({ settings }: RunSettings, name: string): boolean =>

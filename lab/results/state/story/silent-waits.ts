@@ -79,6 +79,9 @@ const linkWatchers = {
   keepalived: 'track_interface',
 };
 
+/** Matches the agent in the definition of a resource for crmsh, for pcs or in XML. */
+const agentPattern = /(?:(?:^primitive|create) \S+ (?:\S+:)?| type=")([^\s"]+)/;
+
 /** Says why the cluster manager has not noticed an outage; undefined if one of its checks did fail. */
 function blindSpotOf(run: Run, { startMs, endMs }: TimeRange, isHanging: boolean): string | undefined {
   const manager = managerOf(run);
@@ -96,7 +99,7 @@ function blindSpotOf(run: Run, { startMs, endMs }: TimeRange, isHanging: boolean
     .join();
   const rare = settingNames(run, '*.monitor.interval').filter((name) => {
     const id = name.replace(/\..*/, '');
-    const agent = definitionOf(run, id)?.text.split(` ${id} `)[1]?.split(' ')[0]?.replace(/.*:/, '');
+    const agent = agentPattern.exec(definitionOf(run, id)?.text ?? '')?.[1];
     return msOf(name, run.settings[name]) > endMs - startMs && agent !== undefined && clues.includes(agent);
   });
   if (rare.length === 1 && !isHanging) return `no monitor fails; possibly ${settingOf(run, rare) ?? ''}`;

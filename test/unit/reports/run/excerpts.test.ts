@@ -51,6 +51,12 @@ describe("excerpts of the user's files", () => {
     expect(excerpts('busy-mount', files).join()).to.contain(`301│ log "Couldn't unmount $1"`);
   });
 
+  it('has the script of a phase, if writes are lost in a quick takeover', () => {
+    expect(
+      excerpts('start-formats-disk', { 'start.sh': 'mkfs /dev/drbd0', 'check.sh': 'true' }),
+    ).to.deep.equal(['  start.sh  1│ mkfs /dev/drbd0']);
+  });
+
   it('leaves out comments, tokens and control characters', () => {
     const text = `[ $# = 0 ] # hunter2\nnotify x7Kq92mZp41Lw '#ops'\necho \u001b[2J`;
     expect(excerpts('script-waits-for-lock', { 'start.sh': text }).join())

@@ -119,6 +119,30 @@ describe('the gallery of real failures', () => {
     expect(notes).to.include('no monitor fails; possibly address.monitor.interval=15min (crm.txt:5)');
   });
 
+  const withLines = (name: string, ...lines: string[]) => {
+    const record = galleryRun(name);
+    const statements = lines.map((text, n) => ({ file: 'cib', line: n + 1, text }));
+    const twin = { ...(record.twin ?? expect.fail('no twin')), statements };
+    return outagesOf({ ...record, twin })
+      .flatMap(({ story }) => story.map(({ setting }) => setting))
+      .join();
+  };
+
+  it('finds the agent of a rare monitor in each format', () => {
+    for (const line of [
+      '<primitive class="ocf" id="address" provider="heartbeat" type="IPaddr2">',
+      'pcs resource create address ocf:heartbeat:IPaddr2 ip=192.0.2.100',
+    ]) {
+      expect(withLines('rare-monitor', line)).to.contain('possibly address.monitor');
+      expect(withLines('rare-monitor', line.replace('IPaddr2', 'Dummy'))).not.to.contain('address.monitor');
+    }
+  });
+
+  it('cites a ban with a pattern only if it matches a stopped resource', () => {
+    const bans = ['^mail', '^app', '!.', '(', '!^mail'].map((each) => `location ban /${each}/ -inf: one`);
+    expect(withLines('ban-by-pattern', ...bans).match(/cib:\d/g)).to.deep.equal(['cib:2', 'cib:5']);
+  });
+
   it('cites the export of a twin whose server rejects writes', () => {
     const statements = [{ file: 'exports', line: 2, text: '/data *(ro)' }];
     const twin = { path: '.', writes: true, standIns: [], lines: {}, statements };
