@@ -28,6 +28,7 @@ const logPatterns = {
   unmanaged: /Unmanaged (?:instance|resource) (?<resource>[^\s:]+)/,
   'manager-begun': /^systemd: Started (?<resource>heartbeat|keepalived|pacemaker)\.service/,
   'joins-in-standby': /Forcing node \S+ to join in standby/,
+  'transition-failed': /Transition failed: terminated/,
   'no-dc-found': /Input I_DC_TIMEOUT/,
   'failure-expired': /Clearing failure of (?<resource>[^\s:]+)\S* on (?<server>\S+) because it expired/,
   'to-be-fenced': /node (?<server>\S+) will be fenced/i,

@@ -251,12 +251,21 @@ const barred: Teller = ({ resource = '', server = '', atMs, shows }, run) => {
   return [{ text, weight: 'trouble', setting, waits }];
 };
 
+/** Reports a plan in which every remaining action waits for another one. */
+const transitionFailed: Teller = (event, run) => {
+  const text = 'Pacemaker cannot carry out its plan';
+  const setting = joinNotes('possibly a loop in the order of resources', linesWith(run, /^(?:group|order) /));
+  const waits = [{ fromMs: event.atMs, toMs: nextMs(run, event.atMs, work), because: text }];
+  return [{ text, weight: 'trouble', setting, quotes: [reasonOf(event)], waits }];
+};
+
 /** The story lines for Pacemaker's decisions and their reasons, keyed by an event's `shows`. */
 export const decisionTellers: Record<string, Teller> = {
   decided,
   'attribute-changed': attributeChanged,
   unmanaged,
   barred,
+  'transition-failed': transitionFailed,
   'joins-in-standby': ({ node }) => [
     { text: `${node} joins in standby mode`, weight: 'step', setting: 'PCMK_node_start_state' },
   ],

@@ -250,25 +250,28 @@ const differentGroup: Teller = ({ node, subject, atMs, value = '' }, run) => {
 const skipped: Teller = ({ node, subject, atMs, value }, run) => {
   const end = after(run, atMs, hasFailed, { node, kind: ['takeover-complete', 'takeover-failed'] });
   const server = serverAt(run, node, atMs);
-  if (value === undefined || end?.kind !== 'takeover-complete' || !server || isPrimary(server)) return [];
+  if (value === undefined || end?.node !== node || !server || isPrimary(server)) return [];
   const toMs = nextMs(run, atMs, { kind: ['service-holder', 'connection-accepted'] });
   if (toMs - end.atMs < longWaitMs) return [];
   const scriptsIn = (group = ''): string[] => group.match(/(?<!\S)[a-z][\w.-]*/gi) ?? [];
   const own = scriptsIn(value);
   const released = scriptsIn(before(run, atMs, { kind: 'release-begun', subject })?.value);
-  return [...new Set([...own, ...released])]
+  // After a failure, heartbeat does not get to the remaining scripts.
+  const reached = own.slice(0, own.indexOf(end.resource ?? '') + 1);
+  const isComplete = end.kind === 'takeover-complete';
+  return [...new Set(isComplete ? [...own, ...released] : reached.slice(0, -1))]
     .filter((script) => nextMs(run, atMs, { kind: 'resource-starting', node, subject: script }) > end.atMs)
     .map((script) => {
       const why = own.includes(script)
         ? 'probably since its status action says that it runs'
         : 'which its haresources lacks';
       const text = `heartbeat on ${node} does not start ${script}, ${why}`;
-      const isRefusing = lastMs(run, toMs, { kind: 'connection-refused', node }) > atMs;
+      const isRefusing = isComplete && lastMs(run, toMs, { kind: 'connection-refused', node }) > atMs;
       const waits = isRefusing ? [{ fromMs: end.atMs, toMs, because: text }] : [];
       return {
         atMs: end.atMs,
         text,
-        weight: isRefusing ? 'trouble' : 'detail',
+        weight: isRefusing || !isComplete ? 'trouble' : 'detail',
         setting: placeOf(run, script),
         resource: script,
         waits,
@@ -314,8 +317,9 @@ export const resourceTellers: Record<string, Teller> = {
   'takeover-failed': ({ node }) => [{ text: `${node} gives up its takeover`, weight: 'trouble' }],
   'standby-requested': ({ node, subject, atMs, kind }, run) => {
     const last = before(run, atMs, { kind: ['takeover-failed', kind], node });
-    const isAutomatic = last?.kind === 'takeover-failed' && Math.abs(atMs - last.atMs - 32_000) < 2000;
-    const [text, setting] = [`${node} asks to go standby`, 'heartbeat does so 30 s after a failed start'];
+    const stoppedMs = lastMs(run, atMs, { kind: ['takeover-failed', 'resource-stopping'], node });
+    const isAutomatic = last?.kind === 'takeover-failed' && Math.abs(atMs - stoppedMs - 32_000) < 2000;
+    const [text, setting] = [`${node} asks to go standby`, 'heartbeat waits 30 s after its last stop'];
     return isAutomatic && subject === node ? [{ text, weight: 'step', setting }] : [];
   },
   'fs-errors': fileSystem,
