@@ -92,7 +92,7 @@ function comparedText(cells: readonly CellJudgement[]): string {
     moved !== undefined
       ? `; ${moved.cell}: ${moved.message}${suspectsText(moved.suspects)}`
       : isVirtual
-        ? `; every stall and phase is the same to the millisecond`
+        ? `; ${improved.length > 0 ? 'except in improved cells, ' : ''}every stall and phase is the same to the millisecond`
         : largest === undefined
           ? ''
           : `; largest change: ${changeText(largest.share)} (${largest.cell})`;

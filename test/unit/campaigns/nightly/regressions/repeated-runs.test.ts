@@ -44,6 +44,12 @@ describe('a night in virtual time', () => {
     expect(judgement.sentence).to.contain('the same to the millisecond');
   });
 
+  it('does not say that every stall is the same if one has become shorter', () => {
+    expect(judged(repeats('tonight', [6.9, 7.4])).sentence).to.match(
+      /except in improved cells, every.*; improved: /,
+    );
+  });
+
   it('names the run and the first phase that moved, and does not fail for 300 ms', () => {
     const { verdict, sentence, cells } = judged(repeats('tonight', [9.9, 10.7]));
     expect(verdict).to.equal('unchanged');
