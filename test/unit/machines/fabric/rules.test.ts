@@ -122,7 +122,7 @@ describe("the fabric's rules", () => {
   });
 
   it('cut the frames that are still on their way', async () => {
-    const effect = { kind: 'delay', delayMs: 200, jitterMs: 0 } as const;
+    const effect = { kind: 'delay', delayMs: 2000, jitterMs: 0 } as const;
     await control.addRule({ network: 'lan', from: 'a', to: 'b', effect, ttlMs });
     a.send(frame(1, 255, 'held'));
     await c.received(1);
