@@ -41,16 +41,14 @@ export async function proveAccelerator(kernel: string, { again = false } = {}): 
   const { number: qemu } = await qemuVersion();
   // Several images have the same kernel, each under its own path.
   const hash = createHash('sha256').update(await readFile(kernel).catch(() => kernel));
-  const host = [
-    release(),
-    processor,
-    qemu,
-    hash.digest('hex'),
-    String((await kvmDevice()) === 'usable'),
-  ].join(' | ');
+  const hasKvm = (await kvmDevice()) === 'usable';
+  const host = [release(), processor, qemu, hash.digest('hex'), hasKvm].join(' | ');
   const kept = again ? undefined : await cachedResult();
   if (kept?.host === host) return { name: kept.name, threads: kept.threads, why: kept.why };
-  const proven = await prove(kernel);
+  const proven = await compareBoots(
+    hasKvm ? startBoot(kernel, 'kvm', processors.kvm, bootLimitMs) : undefined,
+    startBoot(kernel, 'tcg,thread=multi', processors.tcg, emulatedBootLimitMs),
+  );
   await makePrivateFolder(cacheDirectory());
   await writeFile(answerFile(), JSON.stringify({ host, ...proven }));
   return proven;
@@ -77,14 +75,6 @@ async function cachedResult(): Promise<z.infer<typeof CachedResult> | undefined>
   const kept = await readJson(answerFile(), CachedResult);
   if (kept === undefined) return undefined;
   return isFinal(kept, (await kvmDevice()) === 'usable' && hasVirtualisation()) ? kept : undefined;
-}
-
-async function prove(kernel: string): Promise<ProvenAccelerator> {
-  const hasKvm = (await kvmDevice()) === 'usable';
-  return await compareBoots(
-    hasKvm ? startBoot(kernel, 'kvm', processors.kvm, bootLimitMs) : undefined,
-    startBoot(kernel, 'tcg,thread=multi', processors.tcg, emulatedBootLimitMs),
-  );
 }
 
 /** @param kvm undefined if /dev/kvm cannot be opened */
