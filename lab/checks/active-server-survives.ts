@@ -5,7 +5,7 @@ export const activeServerSurvives: Check = {
   name: 'active-server-survives',
   judge({ tenures, events, faults }) {
     const primaries = tenures.filter(({ of }) => of === 'replica').sort((a, b) => a.fromMs - b.fromMs);
-    // With several services, each server may be primary.
+    // If both servers are primary, the target of the first fault counts as the active one.
     const first =
       primaries.find(
         ({ node, fromMs }) => node === faults[0]?.node && fromMs <= (faults[0].injectedMs ?? 0),

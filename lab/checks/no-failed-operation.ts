@@ -5,7 +5,7 @@ import { sumByName } from '../util/statistics.ts';
 
 /**
  * No write to a file system or disk failed. Clients may have to wait for the cluster, but most programs do not survive an error.
- * ENOSPC is expected if the scenario filled the disk, and failed requests to a web server or a database are part of the outage.
+ * ENOSPC is expected if the scenario filled the disk, and failed HTTP requests and lost database connections are part of the outage.
  */
 export const noFailedOperation: Check = {
   name: 'no-failed-operation',

@@ -31,18 +31,18 @@ const changes: Readonly<Record<number, z.ZodType<object>>> = {
  * Converts the JSON of an older record to the current schema. Fields that the older schema lacked are null or absent, which means "not
  * observed". Any other input is returned unchanged.
  *
- * 1 to 2: `blow`, `load` and the `prediction` of each window are new; `shorten` of phases and `phases` of budget terms are
- * optional.
- * 2 to 3: `locks` is new; `mac` of events and `tenures` is optional, and `of` in `tenures` has two more values.
- * 3 to 4: `load.others` is new.
- * 4 to 5: `cutOff` of what was read back is optional.
- * 5 to 6: `lab` is new.
- * 6 to 7: `twin` is optional.
- * 7 to 8: `unseenLoss` marks the earlier NFS writer; `missing`, `problem` and `uncertaintyMs` of `tenures` are optional.
- * 8 to 9: `service` of clients, `budget` of stalls and `twin.sharedDisk` are optional.
- * 9 to 10: `logs` and `twin.findings` are optional; events get their additional fields in older-details.ts.
- * 10 to 11: `twin.statements` and `value` of events are optional.
- * 11 to 12: `applications` and `twin.noDisk` are optional.
+ * Each version has added these fields:
+ * 2: `blow` (the delay of the fault), `load`, `prediction` of windows, `shorten` of phases, and `phases` of budget terms.
+ * 3: `locks`, `mac` of events and `tenures`, and two more values for `of` in `tenures`.
+ * 4: `load.others`.
+ * 5: `cutOff` of read-backs.
+ * 6: `lab`.
+ * 7: `twin`.
+ * 8: `missing`, `problem`, `uncertaintyMs` of `tenures`, and `unseenLoss`, which marks the earlier NFS writer.
+ * 9: `service` of clients, `budget` of stalls, and `twin.sharedDisk`.
+ * 10: `logs`, `twin.findings`, and the fields of events that older-details.ts derives.
+ * 11: `twin.statements`, and `value` of events.
+ * 12: `applications` and `twin.noDisk`.
  */
 export function withNewerFields(json: unknown): unknown {
   const old = OlderRecord.safeParse(json).data;

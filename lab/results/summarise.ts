@@ -62,9 +62,9 @@ export function phasesOf({ phases }: Pick<RunRecord, 'phases'>): PhaseSummary[] 
 }
 
 /** Keys in the result of `versionsBehind`: the host's entry, which sits next to the nodes' entries, and two keys within that entry. */
-export const ofHost = 'the host';
-export const ofObserver = "lab's way of observing";
-export const ofProvisioning = 'cluster provisioned';
+export const hostKey = 'the host';
+export const observerKey = "lab's way of observing";
+export const provisioningKey = 'cluster provisioned';
 
 /**
  * Returns the software versions of all nodes. In virtual time, adds everything else that affects the figures: QEMU, the build of the system
@@ -79,11 +79,11 @@ export function versionsBehind({
   if (accelerator !== 'virtual') return versions;
   return {
     ...versions,
-    [ofHost]: {
+    [hostKey]: {
       QEMU: host['qemu'] ?? 'unknown',
       'system image': `${host['image'] ?? 'unknown'}-${host['imageBuild'] ?? 'unknown'}`,
-      ...(host['observer'] !== undefined && { [ofObserver]: host['observer'] }),
-      [ofProvisioning]: lab?.createdAt ?? 'unknown',
+      ...(host['observer'] !== undefined && { [observerKey]: host['observer'] }),
+      [provisioningKey]: lab?.createdAt ?? 'unknown',
     },
   };
 }

@@ -76,7 +76,7 @@ export async function waitForCluster<T>(
     [askedMs, askedAbout] = [watch.nowMs(), watch.state];
     return look();
   };
-  return await recovery(waitFor(what, ask, { timeoutMs, signal, between }));
+  return await blameCluster(waitFor(what, ask, { timeoutMs, signal, between }));
 }
 
 /** Returns the error for a wait that is abandoned because the cluster has stopped changing, or is in a reset loop. */
@@ -95,7 +95,7 @@ export function atRest(
 }
 
 /** Turns a timeout into an error that blames the cluster instead of the test setup. */
-export async function recovery<T>(wait: Promise<T>, Finding = NotRecoveredError): Promise<T> {
+export async function blameCluster<T>(wait: Promise<T>, Finding = NotRecoveredError): Promise<T> {
   try {
     return await wait;
   } catch (error) {

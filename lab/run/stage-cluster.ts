@@ -1,5 +1,5 @@
 import { isActive, isInSync, serversThat, type ClusterState } from '../results/state/cluster-state.ts';
-import { waitForCluster, recovery, type Waiting } from './cluster-waits.ts';
+import { waitForCluster, blameCluster, type Waiting } from './cluster-waits.ts';
 import { InterruptedError, NotRecoveredError, InfrastructureError, UsageError } from '../util/errors.ts';
 import type { Lab } from '../provider.ts';
 import type { Stage } from '../scenario.ts';
@@ -86,7 +86,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       const found = lab.topology.nodes.find((each) => each.name === node);
       const nics = (found?.nics ?? []).filter((nic) => nic.network === network);
       const names = nics
-        .filter(({ name }) => found === undefined || linkOf(found, name)[0] === name)
+        .filter(({ name }) => found === undefined || linkOf(found, name)[0] === name) // One NIC for each bond.
         .map(({ name, guestName = name }) => guestName);
       if (names.length === 0) {
         const networks = [...new Set(found?.nics.map((nic) => nic.network))];
@@ -174,7 +174,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       };
       const awaited = `${what} on ${nodes.join(' or ')}`;
       const { each, text } = await log.step(`wait for ${awaited}`, () =>
-        recovery(waitFor(awaited, pollAll, { timeoutMs, everyMs, signal })),
+        blameCluster(waitFor(awaited, pollAll, { timeoutMs, everyMs, signal })),
       );
       log.note(`${what}: ${text.slice(0, 1000)}`, 'seen', each);
       return text;

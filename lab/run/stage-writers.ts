@@ -4,7 +4,7 @@ import type { Timeouts } from '../stack.ts';
 import { isPrimary, serversInWords, serversThat } from '../results/state/cluster-state.ts';
 import { ClientsBlockedError, UsageError } from '../util/errors.ts';
 import { pause } from '../util/wait.ts';
-import { atRest, recovery, type Waiting } from './cluster-waits.ts';
+import { atRest, blameCluster, type Waiting } from './cluster-waits.ts';
 import type { StageLog } from './stage-log.ts';
 import { caughtUp, keepSchedule, writing, type Bounds } from './writers.ts';
 import { inSeconds } from '../results/figures.ts';
@@ -57,13 +57,13 @@ export function stageWriters(
 
     clientsWrite: async ({ timeoutMs = takeoverMs } = {}) => {
       await log.step('wait until all clients write again', () =>
-        recovery(writing(writers, boundsOf(timeoutMs)), ClientsBlockedError),
+        blameCluster(writing(writers, boundsOf(timeoutMs)), ClientsBlockedError),
       );
     },
 
     caughtUp: async ({ timeoutMs = takeoverMs } = {}) => {
       const slow = await log.step('wait until all writers are back on schedule', () =>
-        recovery(caughtUp(writers, boundsOf(timeoutMs)), ClientsBlockedError),
+        blameCluster(caughtUp(writers, boundsOf(timeoutMs)), ClientsBlockedError),
       );
       if (slow !== undefined)
         log.note(`writers are too slow to get back on schedule (${slow})`, 'schedule-not-made-up');

@@ -60,7 +60,7 @@ export function renderTerminal(record: RunRecord, options: Layout, scripts: Scri
   return paragraphs([head, ...middle, surprises, advice]);
 }
 
-/** Renders a story. If the run has failed, excerpts of the user's files get the room that the story only needs for its details. */
+/** Renders a story. If the run has failed, minor lines are dropped to make room for excerpts of the user's files. */
 function storyAndExcerpts(
   record: RunRecord,
   story: Story,
@@ -80,7 +80,7 @@ function storyAndExcerpts(
 /** The verdict, what happened, and every check that did not pass. */
 function headLines(record: RunRecord, width: number, paint: Paint): string[] {
   const verdict = shownVerdict(record);
-  // That the checks of a broken run are unknown goes without saying.
+  // In a broken run, omit the checks that the summary has already explained.
   const checks = openChecks(record).filter(({ isTold }) => !isTold || record.broken === null);
   const [first = '', ...rest] = verdictSentences(record);
   const name = printable(`${record.scenario} on ${record.stack}`);
@@ -138,13 +138,13 @@ function clientLines(record: RunRecord, paint: Paint): string[] {
 const longestBar = 20;
 
 /** The setting that shortens the longest stall most, and how long file locks were unavailable. */
-function adviceLines(record: RunRecord, width: number, isClean: boolean): string[] {
+function adviceLines(record: RunRecord, width: number, hasNoStory: boolean): string[] {
   const { name, stallSeconds } = worstOf(record.windows) ?? {};
   // If data was lost, advice on a shorter stall would distract.
   const changes = hasLoss(record.clients) ? [] : changesOf(record);
-  // Beside a story or a failure, a small saving would distract from the cause.
-  const least = (stallSeconds ?? 0) * (!isClean ? 0.25 : isTooLong(record) ? 0.1 : 0);
-  // Advice in words comes first if it is about most of the stall.
+  // Beside a story or a stall that is too long, a small saving would distract from the cause.
+  const least = (stallSeconds ?? 0) * (!hasNoStory ? 0.25 : isTooLong(record) ? 0.1 : 0);
+  // Advice on over 60 % of the stall comes first, even though it has no --set option.
   const change =
     changes.find(
       ({ option, seconds }) =>
@@ -161,11 +161,11 @@ function adviceLines(record: RunRecord, width: number, isClean: boolean): string
     ...wrap(preventionSentence(record), width),
     ...(advice === undefined ? [] : hanging('To shorten it: ', advice, width)),
     ...(change?.lines ?? []).flatMap((line) => hanging('  ', line, width)),
-    ...(isClean ? wrap(lockWaitSentence(record), width) : []),
+    ...(hasNoStory ? wrap(lockWaitSentence(record), width) : []),
   ].filter((line) => line !== '');
 }
 
-/** The phases of the longest stall, with bars. Ends are rounded rather than lengths, so that the figures add up. */
+/** The phases of the longest stall, with bars. Rounds end times rather than durations, so that the figures add up. */
 function stallLines(record: RunRecord, width: number, paint: Paint): string[] {
   const window = worstOf(record.windows);
   if (window === undefined || (window.stallSeconds ?? 0) < 1) return [];

@@ -14,7 +14,7 @@ export const faultsWindow = 'faults';
 /** Clients count as blocked after this long without an acknowledgement. */
 const blockedMs = 10_000;
 
-/** Returns the time at which the last step ended, or undefined if the run never got that far. */
+/** Returns when the last step ended and the wait for rest began, or undefined if the run never got that far. */
 export function stepsEndedMs({ events }: RunRecord): number | undefined {
   return events.find(({ shows }) => shows === 'rest')?.atMs;
 }
@@ -37,7 +37,7 @@ export const stepsTaken: Check = {
         : { verdict: 'pass', message: 'every step was taken' },
 };
 
-/** The service is "owed" whenever some server has no fault and has every acknowledged write. It must then run, even during the faults. */
+/** The service is "owed" if fencing works and a cluster member has no fault and all acknowledged writes. It must then run before the repair. */
 export const servedWhenOwed: Check = {
   name: 'served-when-owed',
   judge(record) {

@@ -47,7 +47,7 @@ export async function shrunk(
   let best = finding;
   const withSameViolation = async (steps: Step[]): Promise<HuntFinding | undefined> => {
     const { harm, timeline } = await run(steps);
-    // If the cause is unknown, its description lists the actions and changes when a step is removed. So only the kind is compared.
+    // If the cause is unknown, its description lists the steps, so removing one alters it. So only the kind is compared.
     const isSame =
       harm?.kind === finding.harm.kind &&
       (harm.causeId === finding.harm.causeId || finding.harm.causeId === undefined);
@@ -63,6 +63,7 @@ export async function shrunk(
         ...rest,
       ])) ?? best;
   }
+  // For each step, `holds` is a delay that still does the harm, and `fails` is one that avoids it.
   const windows: HuntFinding['windows'] = [];
   for (const [n, step] of [...best.steps.entries()].slice(1)) {
     const window: HuntFinding['windows'][number] = { step: n + 1, holds: 0, fails: null };
@@ -80,7 +81,7 @@ export async function shrunk(
 
 type Settings = RunRecord['settings'];
 
-/** For each cause, the settings that should prevent it. A setting is skipped if the twin's configuration files do not define it. */
+/** For each cause, the settings that should prevent it. A setting is skipped if the twin has no such setting. */
 const remedies: readonly { causes: CauseId[]; values: Settings }[] = [
   { causes: ['booted-alone'], values: { 'drbd.wfc-timeout': 0, 'drbd.degr-wfc-timeout': 0 } },
   { causes: ['both-active', 'split-brain'], values: { 'property.stonith-enabled': 'true' } },

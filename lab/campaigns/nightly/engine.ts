@@ -63,7 +63,7 @@ interface Ended {
 
 /**
  * Runs a night, or the rest of one. The night is saved after each attempt, so that it can be resumed at any point. After an infrastructure
- * failure, a run is repeated once. If a lab fails to start twice, its other tasks are skipped. A lab is stopped before another one starts,
+ * failure, a run is repeated once. If a lab fails to start twice, its other tasks are skipped. Idle labs are stopped before new runs start,
  * because idle clusters would take CPU time from the measurement.
  * @throws InterruptedError when the signal fires, after all faults are healed and the labs are stopped; the night can be resumed
  */

@@ -24,7 +24,7 @@ export async function work(load: Load): Promise<void> {
   if (job === undefined) return;
   const overdue = once(signal, 'abort').then(() => pause(stopLimitMs / 2, undefined, { ref: false }));
   const provider = qemuProvider({ ...job.provider, home: job.spec.home });
-  /** Counts the progress steps. While it is 0, another command may still hold the cluster's lock, so the cleanup below spares it. */
+  /** Counts the progress steps. Before the first, another command may hold the lock, so the cluster must not be destroyed. */
   let steps = 0;
   const run = async (): Promise<void> => {
     const { home, name } = job.spec;

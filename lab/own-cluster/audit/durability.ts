@@ -77,7 +77,7 @@ function bypassesDrbd(configuration: Configuration): AuditFinding[] {
     if (owner === undefined || !device.startsWith('/dev/')) return [];
     return finding('not-replicated', 'serious', user.at, {
       message: `${user.id} uses ${device}, which is the disk below the DRBD resource ${owner.name}.`,
-      consequence: 'It cannot start while DRBD holds that disk. Otherwise its writes stay on one server.',
+      consequence: 'It cannot start while DRBD holds that disk. If it does start, nothing is replicated.',
       remedy: `Use the device of ${owner.name}.`,
     });
   });

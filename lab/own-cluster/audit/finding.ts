@@ -1,5 +1,5 @@
 import type { Configuration } from '../cluster.ts';
-import { withoutMadeUp } from '../input/placeholders.ts';
+import { maskPlaceholders } from '../input/placeholders.ts';
 import type { Place } from '../source.ts';
 import type { Answers } from './ask/answers.ts';
 import type { FindingId } from './catalogue.ts';
@@ -39,7 +39,7 @@ export function finding(
   { file, line }: Place,
   words: Pick<AuditFinding, 'message' | 'consequence' | 'remedy' | 'isNotReproducedByTwin' | 'about' | 'set'>,
 ): AuditFinding {
-  const [message, remedy] = [withoutMadeUp(words.message), withoutMadeUp(words.remedy)];
+  const [message, remedy] = [maskPlaceholders(words.message), maskPlaceholders(words.remedy)];
   return { id, severity, file, line, ...words, message, remedy };
 }
 

@@ -8,7 +8,7 @@ import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 
 /**
  * Counts the votes of Corosync 2 or 3; undefined without a quorum section. `total` is NaN if the number of nodes is unknown. It includes
- * `ofDevice`, the votes of the quorum device. `heavy` is a node with at least half of the votes, if there are more than two.
+ * `ofDevice`, the votes of the quorum device. If there are more than two votes, `heavy` is a node with at least half of them.
  */
 export function votesOf(configuration: Configuration) {
   const { corosync } = configuration;
@@ -41,7 +41,7 @@ export const votes: Rule = (configuration) => {
       finding('votes', seriousIf(cib?.source.kind !== 'pcs' || cib.nodes.length === 0), expected.at, {
         message: `expected_votes is ${expected.value}, but there are ${total} votes.`,
         consequence:
-          'Quorum may be calculated for another cluster: a minority can get it, or a majority can lack it.',
+          'Quorum may be based on the wrong number of votes: a minority can get it, or a majority can lack it.',
         remedy: 'List all nodes in nodelist, and remove expected_votes.',
       }),
     );

@@ -9,7 +9,7 @@ import { quorumOf } from './replication.ts';
 import { outcomeOf } from './takeover.ts';
 import type { Configuration, Resource } from '../cluster.ts';
 import { isFencingOff, sbdOf, watchdogWaitOf } from '../fencing.ts';
-import { withoutMadeUp } from '../input/placeholders.ts';
+import { maskPlaceholders } from '../input/placeholders.ts';
 import { membersNamed, nodeLists, ringAddresses } from '../nodes.ts';
 import { isCloned, kindOf, managerOf, movingWith, resourcesOf } from '../resources.ts';
 import { valueOf } from '../source.ts';
@@ -19,7 +19,7 @@ import { counted, listed } from '../../util/counted.ts';
 export type Row = readonly [string, string];
 
 const unknown = 'unknown';
-const printed = ([label, text]: Row): Row => [withoutMadeUp(label), withoutMadeUp(text)];
+const printed = ([label, text]: Row): Row => [maskPlaceholders(label), maskPlaceholders(text)];
 const idsOf = (resources: readonly Resource[]): string =>
   listed(
     resources.map(({ id }) => id),
@@ -170,5 +170,5 @@ export function consequences(
   ].map(printed);
   return rows.length === 0 || uncertain.length === 0
     ? rows
-    : [...rows, ['but', `the scheduler does not know all that is found below; see ${uncertain.join(', ')}`]];
+    : [...rows, ['but', `some findings may change the outcome; see ${uncertain.join(', ')}`]];
 }

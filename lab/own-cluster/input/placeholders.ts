@@ -13,7 +13,7 @@ export function hasPlaceholder(name: string): boolean {
   return /unknown-\d|^198\.18\.255\./.test(name);
 }
 
-export function withoutMadeUp(text: string): string {
+export function maskPlaceholders(text: string): string {
   return text.replace(/unknown-\d+|198\.18\.255\.\d+/g, '?');
 }
 

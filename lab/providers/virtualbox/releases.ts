@@ -14,7 +14,7 @@ export const acceptedSeries = [
     firstVagrant: '2.4.9',
     source: 'CHANGELOG of Vagrant, GH-13709',
     checked:
-      'VirtualBox 7.2.22 with Vagrant 2.3.4 that was told it is 7.0: it made, found and removed the machines of a lab, on which every command of lab ran; told the truth it refused; with 2.4.9: not checked',
+      'with VirtualBox 7.2.22 posing as 7.0, Vagrant 2.3.4 made, found and removed machines; it refuses the real version number; Vagrant 2.4.9: not checked',
   },
 ];
 

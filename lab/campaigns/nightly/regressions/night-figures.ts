@@ -59,7 +59,7 @@ export function figuresOf({ night, runs, history, rules }: NightRuns): CellFigur
       .filter((run) => run.hostClass === hostClass && run.verdict !== 'unknown')
       .filter((run) => run.night !== night.id && !tonight.has(run.id) && isRunOf(run, cell));
     const accepted = isVirtual(hostClass)
-      ? judged.flatMap((run) => sameMoment(fitting, run) ?? [])
+      ? judged.flatMap((run) => counterpart(fitting, run) ?? [])
       : fitting.slice(-rules.mostHistory);
     return {
       cell,
@@ -78,7 +78,7 @@ export function figuresOf({ night, runs, history, rules }: NightRuns): CellFigur
 }
 
 /** Returns the newest of `runs` that has the same fault timing as `run`, i.e. the same seed, repeat number and kind of host. */
-export function sameMoment(runs: readonly RunSummary[], run: RunSummary): RunSummary | undefined {
+export function counterpart(runs: readonly RunSummary[], run: RunSummary): RunSummary | undefined {
   return runs.findLast(
     ({ hostClass, seed, repeat }) =>
       hostClass === run.hostClass && seed === run.seed && repeat === run.repeat,

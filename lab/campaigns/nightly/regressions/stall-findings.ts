@@ -2,7 +2,7 @@ import type { CellJudgement, NightFinding, Rules } from '../../../results/judgem
 import { phaseLabel } from '../../../results/phases.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import { changeOf, compareStalls, type Significance } from './compare-stalls.ts';
-import { isComparable, sameMoment, stallsOf, type CellFigures } from './night-figures.ts';
+import { isComparable, counterpart, stallsOf, type CellFigures } from './night-figures.ts';
 import { median } from '../../../util/statistics.ts';
 import { counted } from '../../../util/counted.ts';
 import { changeText, secondsText } from './words.ts';
@@ -93,7 +93,7 @@ export function driftFinding(
   const sameHost = anchor.filter(({ hostClass }) => hostClass === runs[0]?.hostClass);
   const recent = [...history.filter(({ id }) => !anchored.has(id)), ...runs].slice(-recentRuns);
   const [now, before] = isVirtual
-    ? [stallsOf(runs), stallsOf(runs.flatMap((run) => sameMoment(anchor, run) ?? []))]
+    ? [stallsOf(runs), stallsOf(runs.flatMap((run) => counterpart(anchor, run) ?? []))]
     : [stallsOf(recent), stallsOf(sameHost)];
   if (now.length === 0 || before.length < rules.leastHistory) return null;
   const compared = isVirtual ? changeOf(now, before, rules) : compareStalls(now, before, testing, rules);
@@ -137,13 +137,13 @@ function changedRuns(
   isExplained: boolean,
 ): NightFinding[] {
   const changed = runs
-    .map((run) => ({ run, differences: differencesOf(run, sameMoment(history, run), rules) }))
+    .map((run) => ({ run, differences: differencesOf(run, counterpart(history, run), rules) }))
     .filter(({ differences }) => differences.length > 0);
   const [first] = changed;
   if (first === undefined) return [];
   const isOf = (way: Difference['way']) => (run: typeof first) =>
     run.differences.some((each) => each.way === way);
-  // If versions differ, a client may happen to need one more retry in some runs. So in that case the median must have changed, too.
+  // If the cluster differs, a client may happen to need one more retry in some runs. So in that case the median must have changed, too.
   const way =
     (['slower', 'faster'] as const).find(
       (each) =>

@@ -1,7 +1,7 @@
 import type { RunRecord } from '../../../results/record.ts';
 import { withImplied } from '../../../results/implied-settings.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
-import { ofHost, ofObserver, ofProvisioning } from '../../../results/summarise.ts';
+import { hostKey, observerKey, provisioningKey } from '../../../results/summarise.ts';
 import { figuresOf, type CellFigures, type NightRuns } from './night-figures.ts';
 import { groupBy } from '../../../util/group-by.ts';
 
@@ -11,7 +11,7 @@ export type VersionsOf = (run: string) => RunRecord['versions'] | undefined;
 /** A difference between two runs that may explain a changed result. */
 interface Suspect {
   text: string;
-  /** Which part of `lab` changed. Not set if the difference is in the cluster's settings or software, or in the host. */
+  /** Set if `lab` has a new writer, runs other commands in the guests (`observer`), or has rebuilt the cluster (`provisioning`). */
   of?: 'writer' | 'observer' | 'provisioning' | undefined;
 }
 
@@ -20,8 +20,8 @@ const newWriter: Suspect = {
   of: 'writer',
 };
 const labPartByVersionName: Partial<Record<string, Suspect['of']>> = {
-  [ofObserver]: 'observer',
-  [ofProvisioning]: 'provisioning',
+  [observerKey]: 'observer',
+  [provisioningKey]: 'provisioning',
 };
 
 /** Lists what differs from the newest accepted run: settings, the provider, the writer, packages. */
@@ -72,7 +72,7 @@ function packageChanges(before: RunSummary, now: RunSummary, versionsOf: Version
   return [...same.values()].map((own) => {
     const [{ name, values }] = own;
     const nodes = own.map(({ node }) => node);
-    return nodes.includes(ofHost)
+    return nodes.includes(hostKey)
       ? { text: `${name}: ${values}`, of: labPartByVersionName[name] }
       : { text: `package ${name} on ${nodes.join(', ')}: ${values}` };
   });

@@ -23,7 +23,7 @@ import {
 
 /** Describes a change to MASTER. keepalived does not log what its notify scripts do, so problems are inferred from their effects. */
 const becameMaster: Teller = ({ node, atMs }, run) => {
-  // A master that is down, or that still has the address, has not handed it over. The advertisements have timed out instead.
+  // If the old master is down or still has the address, its advertisements have timed out. That is not a handover.
   const hasTimedOut = Object.entries(stateAt(run, atMs).servers).some(
     ([name, { power, addresses }]) => name !== node && (power !== 'up' || addresses.length > 0),
   );
@@ -65,7 +65,7 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
     holder === undefined
       ? `${node} serves no client ${toMs === Infinity ? 'although it is' : `for ${((toMs - atMs) / 1000).toFixed(1)} s after it becomes`} master`
       : `DRBD on ${holder} stays primary, so ${node} cannot promote it`;
-  // After a prompt promotion, only what the script and the service log can explain the wait.
+  // If DRBD was promoted quickly, quote only what was logged afterwards. With the dummy name `any`, progress messages are quoted too.
   const promotedMs = nextMs(run, atMs, { kind: 'promoted', node });
   const fromMs = promotedMs < atMs + longWaitMs ? promotedMs : atMs - 2 * longWaitMs;
   const quotes = quotesOf(run, holder ?? node, [fromMs, toMs - 100], holder ? {} : { resource: 'any' });
@@ -76,19 +76,18 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
       ? (timerOfWait(run, atMs, toMs, node) ?? startScript)
       : stopScriptOf(run, holder, atMs);
   const demoted = after(run, atMs + 1000, (each) => each.kind === 'demoted' && each.node !== node);
+  const isNewRole = demoted?.drbd?.['change'] === 'change'; // DRBD reports an initial state as `exists`.
   const isLate =
     demoted !== undefined && demoted.atMs < Math.min(toMs, nextMs(run, atMs, { kind: 'promoted' }));
   const release = `DRBD on ${demoted?.node ?? ''} becomes secondary; until now, ${node} could not promote it`;
-  // The time of the mount shows whether the script was held up before that line or after it.
+  // Show the mount, so that users see whether the script hung before or after it.
   const mountedMs = nextMs(run, atMs, { kind: 'mounted', node });
   return [
     master,
     ...(mountedMs < toMs
       ? [{ atMs: mountedMs, text: `${node} mounts the disk`, weight: 'step' } as const]
       : []),
-    ...(isLate && demoted.drbd?.['change'] === 'change'
-      ? [{ atMs: demoted.atMs, text: release, weight } as const]
-      : []),
+    ...(isLate && isNewRole ? [{ atMs: demoted.atMs, text: release, weight } as const] : []),
     { atMs: atMs + 1, text, weight, setting: script, quotes, waits: [{ fromMs: atMs, toMs, because: text }] },
   ];
 };
@@ -126,7 +125,7 @@ const faultState: Teller = ({ node, atMs, shows }, run) => {
     atMs + 1000,
     (each) => each.kind === 'address-removed' && each.node !== node,
   );
-  const isAlone =
+  const noTakeover =
     [1000, longWaitMs].every((ms) => serversThat(stateAt(run, atMs + ms), hasAddress).length === 0) &&
     !hadService(run, node, atMs) &&
     (after(run, atMs, { kind: 'became-master' })?.node ?? node) === node &&
@@ -134,7 +133,7 @@ const faultState: Teller = ({ node, atMs, shows }, run) => {
   const [fromMs, because] =
     peerEvent?.shows === 'fault-state'
       ? [atMs, 'keepalived is in the FAULT state on both servers']
-      : isAlone
+      : noTakeover
         ? [atMs, `${text}, and no other server takes over`]
         : [releasedMs, `keepalived on ${node} is in the FAULT state, and cannot take over`];
   const waits = fromMs < toMs ? [{ fromMs, toMs, because }] : [];
