@@ -16,7 +16,7 @@ def simulate(name, cib, *arguments):
                         'operation': action.get('operation'), 'node': action.get('on_node', ''),
                         'after': [trigger[0].get('id') for trigger in synapse.iter('trigger')]})
     after = ElementTree.parse(f'/tmp/{name}.out').getroot()
-    # Loading the schema takes longer than a simulation, and what Pacemaker has written needs no validation.
+    # Validation takes about a fifth of the time, and what Pacemaker has written needs none.
     after.set('validate-with', 'none')
     return after, actions
 
