@@ -1,5 +1,5 @@
 import { addressOf, type Topology } from './lab/machines/topology.ts';
-import { boxMaking, boxSource, defaultBootTimeoutSeconds } from './lab/providers/vagrantfile/box.ts';
+import { baseBoxLines, boxSource, defaultBootTimeoutSeconds } from './lab/providers/vagrantfile/box.ts';
 import { dialects } from './lab/providers/vagrantfile/dialects.ts';
 import { block, rubyComment, rubyString } from './lab/providers/vagrantfile/ruby.ts';
 import { nicsInOrder } from './lab/providers/vagrantfile/machine.ts';
@@ -18,15 +18,15 @@ const providerTitles: Readonly<Record<VagrantProvider, string>> = {
 };
 
 /**
- * The text of a Vagrantfile that brings the nodes of a topology up, for Vagrant 2.3 and later. Pure: the same request gives
- * the same text. Strings of the request are quoted and never run as Ruby.
- * @throws UsageError for NICs that are not numbered from eth1 without a gap
+ * Returns a Vagrantfile (for Vagrant 2.3 or later) that starts the nodes of a topology. The text depends only on the request.
+ * Strings from the request are quoted, so they never run as Ruby.
+ * @throws UsageError unless the NICs are numbered consecutively from eth1
  */
 export function vagrantfile(request: VagrantfileRequest): string {
   return asOneFile(draftOf(request));
 }
 
-/** The same, with its machinery in files beside it. */
+/** Like `vagrantfile`, but puts the Ruby helper code into separate files next to the Vagrantfile. */
 export function vagrantFolder(request: VagrantfileRequest): VagrantFolderFile[] {
   return asFolder(draftOf(request));
 }
@@ -38,7 +38,7 @@ function draftOf(request: VagrantfileRequest): Draft {
     '# -*- mode: ruby -*-',
     '# vi: set ft=ruby :',
     '',
-    ...introduction(request),
+    ...headerComment(request),
     ...oldSshPreamble(request.platform),
   ];
   const body = block('Vagrant.configure("2") do |config|', [
@@ -63,8 +63,7 @@ function draftOf(request: VagrantfileRequest): Draft {
   return { heading, body };
 }
 
-/** Returns a comment that describes the lab. */
-function introduction({ lab, topology, platform, provider }: VagrantfileRequest): string[] {
+function headerComment({ lab, topology, platform, provider }: VagrantfileRequest): string[] {
   return [
     ...rubyComment(
       `Lab ${lab}: ${topology.nodes.length} machines with ${platform.title}, under ${providerTitles[provider]}.`,
@@ -73,11 +72,11 @@ function introduction({ lab, topology, platform, provider }: VagrantfileRequest)
     ...topology.networks.flatMap(({ name, cidr, purpose }) =>
       rubyComment(`Network ${name}, ${cidr}: ${purpose}.`),
     ),
-    ...serviceAddresses(topology),
+    ...serviceAddressComments(topology),
   ];
 }
 
-function serviceAddresses(topology: Topology): string[] {
+function serviceAddressComments(topology: Topology): string[] {
   return topology.serviceAddresses.flatMap(({ address, network }) =>
     rubyComment(
       `Address ${addressOf(address)} on ${network} is the service address. The cluster sets it on the active server.`,
@@ -89,7 +88,7 @@ function box(request: VagrantfileRequest): string[] {
   return [
     `config.vm.box = ${rubyString(request.box.name)}`,
     ...boxSource(request),
-    ...boxMaking(request),
+    ...baseBoxLines(request),
     ...rubyComment('Keep the version of the box, so that results stay comparable.'),
     'config.vm.box_check_update = false',
   ];

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path';
 import { stepsFileText } from '../lab/campaigns/hunt/steps-file.ts';
 import { actionsFor } from '../lab/campaigns/hunt/actions.ts';
 import { findingsIn } from '../lab/campaigns/hunt/findings.ts';
-import { suspectsOf } from '../lab/campaigns/hunt/openings.ts';
+import { scenariosExpectedToFail } from '../lab/campaigns/hunt/openings.ts';
 import { outcomeOf } from '../lab/campaigns/hunt/outcome.ts';
 import { search } from '../lab/campaigns/hunt/search.ts';
 import { stepInWords, type Step } from '../lab/results/hunt-steps.ts';
@@ -32,7 +32,7 @@ async function hunts(folders: string[]): Promise<BenchRow[]> {
   const settings = resolveSettings(heartbeatSarge, 'current', { recommended: true });
   const setup = {
     actions: actionsFor(faultTargetsOf(heartbeatSarge, 'current', settings)),
-    suspects: suspectsOf(JSON.parse(audit.stdout) as { id: string }[]),
+    suspects: scenariosExpectedToFail(JSON.parse(audit.stdout) as { id: string }[]),
     lag: 4,
     shard: { index: 1, of: 1 },
   };
@@ -43,9 +43,9 @@ async function hunts(folders: string[]): Promise<BenchRow[]> {
       ...(await Promise.all(
         [false, true].map(async (isRandom) => {
           const tries: Try[] = [];
-          const goesOn = (_: Step[], number: number): Promise<boolean> =>
+          const shouldContinue = (_: Step[], number: number): Promise<boolean> =>
             Promise.resolve(number <= triesEach);
-          await search({ ...setup, seed, isRandom }, { run, goesOn }, tries);
+          await search({ ...setup, seed, isRandom }, { run, shouldContinue }, tries);
           const findings = findingsIn(tries);
           const unjudged = tries.filter(({ outcome }) => outcome.doubt !== undefined).length;
           return [

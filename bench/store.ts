@@ -9,7 +9,7 @@ import type { StoreContents } from '../lab/results/store.ts';
 import { openStore } from '../lab/results/store/open-store.ts';
 import { indexFile } from '../lab/results/store/index-file.ts';
 import { writeRecord } from '../lab/results/store/record-files.ts';
-import { writeBesideRecord } from '../lab/results/store/run-folder.ts';
+import { writeSummaryFile } from '../lab/results/store/run-folder.ts';
 import { summaryOf } from '../lab/results/summarise.ts';
 import type { BenchRow } from './row.ts';
 
@@ -63,7 +63,7 @@ async function fill(folder: string, template: RunRecord): Promise<void> {
     }));
     await mkdir(join(folder, record.id), { recursive: true });
     await writeRecord(join(folder, record.id), { ...record, clients }, { flush: false });
-    await writeBesideRecord(folder, { sequence: i + 1, ...summaryOf(record, null) });
+    await writeSummaryFile(folder, { sequence: i + 1, ...summaryOf(record, null) });
   }
 }
 

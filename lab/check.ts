@@ -28,10 +28,7 @@ export function judge(record: RunRecord, checks: readonly Check[]): CheckResult[
   });
 }
 
-/**
- * Returns the worst verdict: `fail`, then `unknown`, then `pass`. The result is `unknown` if there are no checks, or if the test setup
- * broke.
- */
+/** Returns the worst verdict (`fail`, then `unknown`, then `pass`); `unknown` if there are no checks or the test setup broke. */
 export function overall(results: readonly CheckResult[], broken: string | null): Verdict {
   return broken === null ? worstVerdict(results) : 'unknown';
 }

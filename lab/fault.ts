@@ -50,11 +50,11 @@ export interface Fault {
    * called, or until the next command restores the lab.
    */
   readonly ttlMs?: number;
-  /** The node must be running to heal the fault. If the cluster has stopped the node, `lab` switches it on first. */
+  /** True if healing runs a command on the node. If the cluster has powered the node off, `lab` powers it on first. */
   readonly healsInside?: true;
   /** True if the fault only slows something down. */
   readonly onlySlows?: boolean;
-  /** How much longer each request to a disk takes. */
+  /** The latency that the fault adds to each disk request. */
   readonly latencyMs?: number;
   /** Injects the fault, and returns without waiting for its effect. */
   inject(context: FaultContext): Promise<void>;

@@ -24,16 +24,15 @@ export type Capability = (typeof capabilities)[number];
 
 export type ProviderName = 'qemu' | 'virtualbox' | 'libvirt';
 
-const withVagrant = capabilities.filter((each) => each !== 'fabric');
+const vagrantCapabilities = capabilities.filter((each) => each !== 'fabric');
 
-/** Capabilities of each provider. docs/providers.md describes them. */
 export const providerCapabilities: Readonly<Record<ProviderName, ReadonlySet<Capability>>> = {
   qemu: new Set(capabilities),
-  virtualbox: new Set(withVagrant),
-  libvirt: new Set(withVagrant),
+  virtualbox: new Set(vagrantCapabilities),
+  libvirt: new Set(vagrantCapabilities),
 };
 
-/** The clock of emulated machines: a virtual one, which only runs while a command waits for it, or the host's. */
+/** The clock of emulated machines. `real` is the host's; `virtual` advances only while lab waits for a guest or a timer. */
 export const timeKinds = ['virtual', 'real'] as const;
 export type LabTime = (typeof timeKinds)[number];
 

@@ -52,7 +52,7 @@ export interface Stage {
   readonly servers: readonly string[];
   /** Returns the other server. With more than two servers, returns whichever of the others holds the service, or else the first of them. */
   readonly peerOf: (node: string) => string;
-  /** Injects a fault on a node, and waits for evidence that it took effect. `elapsedMs` is the minimum time that it has been active. */
+  /** Injects a fault on a node, and waits for proof that it took effect. By then it has been active for at least `elapsedMs`. */
   readonly inject: (fault: Fault, node: string) => Promise<{ elapsedMs: number }>;
   /** Heals an injected fault and waits until it is gone. */
   readonly heal: (fault: Fault, node: string) => Promise<void>;
@@ -88,7 +88,7 @@ export interface Stage {
     awaited: AwaitedEvent | AwaitedState,
     options?: { timeoutMs?: number; afterMs?: number },
   ) => Promise<ClusterState>;
-  /** Returns the state of the cluster, as its events show it. */
+  /** Returns the state of the cluster, as derived from the events so far. */
   readonly state: () => ClusterState;
   /** Waits until the state of the cluster stops changing, but no longer than the time limit of a takeover. */
   readonly rest: () => Promise<void>;
@@ -96,11 +96,11 @@ export interface Stage {
   readonly writerReturns: (client: string) => Promise<void>;
   /** Waits while the clients write. */
   readonly observe: (ms: number) => Promise<void>;
-  /** The earlier name of `timeouts`. */
+  /** An old alias of `timeouts`. */
   readonly patience: Timeouts;
-  /** The earlier name of `faultTargets`. */
+  /** An old alias of `faultTargets`. */
   readonly anatomy: Stage['faultTargets'];
-  /** The earlier name of `runCommand`. */
+  /** An old alias of `runCommand`. */
   readonly order: Stage['runCommand'];
 }
 

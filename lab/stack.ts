@@ -17,7 +17,7 @@ export interface Setting {
   name: string;
   description: string;
   unit?: string;
-  /** The default in each edition. The period edition has the value of the stack's article, and the current one usually too. */
+  /** The default in each edition. `period` uses the value from the stack's how-to article; `current` usually does too. */
   defaults: Readonly<Record<Edition, SettingValue>>;
   /** If true and the default is empty, the name is absent from `Settings` unless the user gives a value. */
   isOptional?: boolean;
@@ -28,7 +28,7 @@ export interface Setting {
 /** A command that follows a log or an event stream on a node. Its lines become events of the run. */
 export interface Monitor {
   node: string;
-  /** Prints a line for each thing that happens, until its input is closed. */
+  /** Prints a line for each event, until its stdin is closed. */
   command: string;
   /**
    * Returns the event for a line, or undefined if there is none. If the line has a time stamp, `guestMs` is that time on the node's wall
@@ -91,7 +91,7 @@ export interface HttpPut {
   intervalMs: number;
   /** An operation that is not answered by then has failed. */
   timeoutMs: number;
-  /** After every this many operations, the writer reads the record back with GET. 0 turns that off. */
+  /** The writer reads every Nth record back with GET. 0 turns that off. */
   readEvery: number;
 }
 
@@ -131,8 +131,8 @@ export interface Timeouts {
 }
 
 /**
- * The cluster's timers, during which it may report nothing. Once all of them have expired without an event, `lab` assumes that the state of
- * the cluster will not change any more.
+ * The cluster's timers. While one is running, the cluster may be silent although it is about to act. Once all have expired
+ * without an event, `lab` assumes that the state of the cluster will not change any more.
  */
 export interface Waits {
   /** The longest timer that always runs, such as the interval of a monitor. */
@@ -203,7 +203,7 @@ export interface Stack {
   readonly settings: readonly Setting[];
   /** Recommended values. The setting `recommended` uses them instead of the defaults. */
   readonly recommended?: Settings;
-  /** Returns a message for each rule between settings that is violated. */
+  /** Returns a message for each invalid combination of settings. */
   validate(settings: Settings): string[];
   /** Returns the capabilities that the provider needs for these settings, each with the setting that requires it. */
   needs?(settings: Settings): readonly { capability: Capability; setting: string }[];

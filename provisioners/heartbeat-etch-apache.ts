@@ -71,14 +71,14 @@ function cluster(values: Settings): ClusterModel {
         stored: filesOn(layout, (path) => `${layout.documentRoot}${path}`),
       },
     ],
-    health: async (lab, asked) => (asked.thorough ? await alertArrived(lab, asked) : []),
+    health: async (lab, options) => (options.thorough ? await alertArrived(lab, options) : []),
     monitors: [followLogs(layout.mailHost, [layout.mailLog], parseMailLine)],
     packages: ['opensmtpd', 'e2fsprogs'],
     files: [layout.mailLog, layout.mailbox, '/var/log/apache2/error.log'],
   };
 }
 
-/** The last mail about a takeover must name the active server. heartbeat also sends mails when it stops; they do not count. */
+/** Checks that the last takeover alert names the active server. Ignores the mails that heartbeat sends when it stops. */
 const alertArrived: HealthCheck = async (lab, { active: [server = 'no server'], signal }) => {
   const { mailHost, mailUser, mailbox } = layout;
   const [to, alert] = [`${mailUser}@${mailHost}`, 'the alert about the last takeover'];

@@ -27,7 +27,7 @@ import { pacemaker } from './parts/pacemaker/manager.ts';
 import { agentMonitorCommand } from './parts/pacemaker/nfsserver-agent.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
 
-/** The default resync rate of DRBD in MiB/s, as the status in the article shows it (1,720 K/sec). */
+/** The default resync rate of DRBD in MiB/s, taken from the status output in the article (1,720 K/sec). */
 const defaultResyncMib = 1.6;
 
 const stack = stackOf({

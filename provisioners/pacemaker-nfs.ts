@@ -45,7 +45,7 @@ function cluster(values: Settings): ClusterModel {
       promotable: 'drbd-master',
       fences: fences(values),
       fenceDelays: () => [{ setting: 'fencing.delay', seconds: numberSetting(values, 'fencing.delay') }],
-      // These times cover the resource that pings the clients: its interval, its attempts and its dampen time.
+      // Long enough for the ping resource too: its interval, attempts and dampen time fit within these times.
       monitors: { intervalSeconds: 20, timeoutSeconds: 90 },
       failureTimeouts: [600],
       joinDelaySeconds: bootDelayOf(values),

@@ -5,9 +5,7 @@ import { repairDisk, writersRecover, moveService } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
 const withoutDiskMs = 10_000;
-/**
- * Time allowed for reattaching the disks and moving the service. The move is needed because the file system stays read-only after errors.
- */
+/** Time allowed to reattach the disks and move the service. Without a move, the file system stays read-only after errors. */
 const repairMs = 60_000;
 
 export const bothDisksFail = usualScenario({
@@ -18,7 +16,8 @@ export const bothDisksFail = usualScenario({
 
   async run(stage) {
     const { replication, moves } = stage.faultTargets();
-    const [first, second] = [diskError(replication.backingDisk), diskError(replication.backingDisk)];
+    const activeDiskError = diskError(replication.backingDisk);
+    const standbyDiskError = diskError(replication.backingDisk);
     const server = await stage.active();
     const standby = stage.peerOf(server);
     /** Returns true if the node is DRBD primary. If there are no DRBD events, assumes that the service has not moved. */
@@ -37,20 +36,20 @@ export const bothDisksFail = usualScenario({
         from: server,
         cause: 'none',
         outageMs: withoutDiskMs + repairMs,
-        // The repair may be quick, and clients may get errors instead of waiting.
+        // The shortest outage to expect is 0, because the repair may be quick, and clients may get errors instead of waiting.
         eachOutageMs: 0,
       },
       async () => {
-        await stage.inject(first, server);
+        await stage.inject(activeDiskError, server);
         await stage.clientsWrite();
-        await stage.inject(second, standby);
-        const holders = [server, standby].filter(isDrbdPrimary);
+        await stage.inject(standbyDiskError, standby);
+        const primaries = [server, standby].filter(isDrbdPrimary);
         await stage.observe(withoutDiskMs);
-        // The disk that failed last has the newest data.
-        await repairDisk(stage, second, standby);
-        await repairDisk(stage, first, server);
-        // The cluster may have already stopped the service, or shut down the server that ran it.
-        from = holders.find(isDrbdPrimary);
+        // Repair the standby's disk first: it failed last, so it has the newest data.
+        await repairDisk(stage, standbyDiskError, standby);
+        await repairDisk(stage, activeDiskError, server);
+        // Move the service only if its server is still primary: the cluster may have stopped the service or that server.
+        from = primaries.find(isDrbdPrimary);
         await stage.redundant();
         if (from === undefined) await stage.settled();
         else {

@@ -40,7 +40,7 @@ export const busyMountScenario = usualScenario({
       async () => {
         await stage.redundant();
         if (moves.forget !== undefined) await stage.runCommand(moves.forget(server));
-        // heartbeat does not fail back after an operator's move.
+        // Move the service back by hand if needed, because heartbeat does not fail back after an operator's move.
         if ((await stage.settled()) !== server && stage.failsBack) {
           await stage.runCommand(moves.takeover(server, stage.peerOf(server)));
           await stage.serviceOn(server);

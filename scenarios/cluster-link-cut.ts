@@ -17,19 +17,19 @@ export const clusterLinkCut = usualScenario({
     await stage.baseline(3000);
     const standby = stage.peerOf(server);
     const cut = partition({ networks: networks.heartbeat, peer: othersThan(stage, server) });
-    const replicationCut = networks.heartbeat.includes(networks.replication);
+    const cutsDrbd = networks.heartbeat.includes(networks.replication);
 
     await stage.window(
       {
         name: 'cut',
         title: `${server} and ${standby} cannot hear each other over the network`,
         from: server,
-        // With fencing, the faster server powers the other one off.
+        // With fencing, allow for a failover, because the faster server powers the other one off.
         ...(fences
           ? { cause: 'node-lost' }
           : {
               cause: 'none',
-              ...(replicationCut ? { outageMs: replication.silenceMs, outageEnds: 'replication-lost' } : {}),
+              ...(cutsDrbd ? { outageMs: replication.silenceMs, outageEnds: 'replication-lost' } : {}),
             }),
       },
       () => outlastDetection(stage, cut, server),

@@ -13,7 +13,7 @@ export const diskErrorScenario = usualScenario({
     const { replication, clusterService } = stage.faultTargets();
     const broken = diskError(replication.backingDisk);
     const server = await stage.active();
-    // DRBD's agent tells Pacemaker to prefer a server with a disk.
+    // Allow Pacemaker to move the service, because DRBD's resource agent makes it prefer a server that has a disk.
     const mayMove = clusterService === 'pacemaker';
     const expected = { cause: 'none', ...(mayMove && { mayMove }) } as const;
     let holder = server;

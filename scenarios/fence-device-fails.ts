@@ -17,21 +17,21 @@ export const fenceDeviceFails = usualScenario({
     if (!fences) return 'this cluster has no fencing';
     if (clusterService !== 'pacemaker') return 'only Pacemaker reports a failed attempt to fence';
     return fenceLevels?.(stack.preferredActive(edition))[0]?.devices.length === 0
-      ? 'its first fencing level is no power switch; for SBD, see sbd-disk-loss'
+      ? 'its first fencing level is not a power switch; for SBD, see sbd-disk-loss'
       : undefined;
   }),
 
   async run(stage) {
     const victim = await stage.active();
-    const [first, second] = stage.faultTargets().fenceLevels?.(victim) ?? [];
+    const [firstLevel, secondLevel] = stage.faultTargets().fenceLevels?.(victim) ?? [];
     const others = othersThan(stage, victim);
-    const broken = fenceDevice({ fails: true }, second === undefined ? undefined : first?.devices);
+    const broken = fenceDevice({ fails: true }, secondLevel === undefined ? undefined : firstLevel?.devices);
     const repair = async (): Promise<void> => {
       for (const node of others) await stage.heal(broken, node);
     };
     await stage.baseline(3000);
     // Pacemaker tries each device twice, and each attempt can take the full wait time of its fencing level.
-    const heldUpMs = 2 * (first?.waitMs ?? stage.detectionMs) + (second?.waitMs ?? brokenMs) + 5000;
+    const heldUpMs = 2 * (firstLevel?.waitMs ?? stage.detectionMs) + (secondLevel?.waitMs ?? brokenMs) + 5000;
     await stage.window(
       {
         name: 'failover',
@@ -43,12 +43,12 @@ export const fenceDeviceFails = usualScenario({
       async () => {
         for (const node of others) await stage.inject(broken, node);
         await stage.inject(halt, victim);
-        if (second === undefined) {
+        if (secondLevel === undefined) {
           await stage.until({ event: 'fence-failed' }, { afterMs: brokenMs });
           await repair();
         }
         await stage.clientsWrite({ timeoutMs: stage.timeouts.takeoverMs + heldUpMs });
-        if (second !== undefined) await repair();
+        if (secondLevel !== undefined) await repair();
       },
     );
     await serverReturns(stage, halt, victim, `${victim} comes back`);

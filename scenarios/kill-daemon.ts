@@ -4,7 +4,7 @@ import { killDaemon } from '../lab/faults/kill-daemon.ts';
 import type { Scenario, WindowRequest } from '../lab/scenario.ts';
 import { skippedWhere } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualScenario } from './parts/usual-checks.ts';
 
 /** One scenario per daemon and signal. */
 interface DaemonFailure {
@@ -85,11 +85,10 @@ const daemonFailures: readonly DaemonFailure[] = [
 export const killDaemonScenarios: readonly Scenario[] = daemonFailures.map(scenarioOf);
 
 function scenarioOf({ name, process, signal = 'KILL', cause, title, question }: DaemonFailure): Scenario {
-  return {
+  return usualScenario({
     name,
     title,
     question,
-    needs: [],
     unsuited: skippedWhere((targets, { stack }) =>
       daemonOf(targets, process) === undefined ? `${stack.name} does not run ${process}` : undefined,
     ),
@@ -114,13 +113,13 @@ function scenarioOf({ name, process, signal = 'KILL', cause, title, question }: 
         },
       );
 
-      const back = `${process} on ${server} runs again`;
+      const healedTitle = `${process} on ${server} runs again`;
       await stage.window(
         cause === 'node-lost'
-          ? { name: 'return', title: back, from: stage.peerOf(server), cause: 'planned' }
+          ? { name: 'return', title: healedTitle, from: stage.peerOf(server), cause: 'planned' }
           : {
               name: 'repair',
-              title: back,
+              title: healedTitle,
               from: server,
               cause,
               outageMs: restartMs,
@@ -134,9 +133,7 @@ function scenarioOf({ name, process, signal = 'KILL', cause, title, question }: 
         },
       );
     },
-
-    checks: usualChecks,
-  };
+  });
 }
 
 function daemonOf({ daemons }: FaultTargets, process: string): Daemon | undefined {

@@ -1,9 +1,9 @@
 import type { Scenario } from '../lab/scenario.ts';
 import { skippedWhere } from './parts/skip-reasons.ts';
 import { othersThan, writersRecover } from './parts/recovery.ts';
-import { withoutFault } from './parts/usual-checks.ts';
+import { checksWithoutFault } from './parts/usual-checks.ts';
 
-const mode = 'crm_attribute --name maintenance-mode';
+const maintenanceMode = 'crm_attribute --name maintenance-mode';
 
 export const maintenance: Scenario = {
   name: 'maintenance',
@@ -25,7 +25,7 @@ export const maintenance: Scenario = {
         await stage.runCommand({
           node: server,
           title: 'the operator begins the maintenance',
-          command: `${mode} --update true && crm_resource --wait`,
+          command: `${maintenanceMode} --update true && crm_resource --wait`,
         });
         for (const node of [...othersThan(stage, server), server]) {
           await stage.runCommand({
@@ -43,7 +43,7 @@ export const maintenance: Scenario = {
         await stage.runCommand({
           node: server,
           title: 'the operator ends the maintenance',
-          command: `crm_resource --wait && ${mode} --delete && crm_resource --wait`,
+          command: `crm_resource --wait && ${maintenanceMode} --delete && crm_resource --wait`,
         });
         await stage.settled();
         await writersRecover(stage);
@@ -53,5 +53,5 @@ export const maintenance: Scenario = {
     await stage.serviceOn(server);
   },
 
-  checks: withoutFault,
+  checks: checksWithoutFault,
 };

@@ -28,7 +28,7 @@ export const minorityCut = usualScenario({
         title: `${victim} is cut off from the majority`,
         from: victim,
         cause: 'node-lost',
-        servesOn: true,
+        servesOn: true, // The isolated server keeps serving its clients while the others detect its loss.
       },
       async () => {
         await stage.inject(cut, victim);

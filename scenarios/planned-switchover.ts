@@ -1,7 +1,7 @@
 import type { Scenario } from '../lab/scenario.ts';
 import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { moveService } from './parts/recovery.ts';
-import { withoutFault } from './parts/usual-checks.ts';
+import { checksWithoutFault } from './parts/usual-checks.ts';
 
 export const plannedSwitchover: Scenario = {
   name: 'planned-switchover',
@@ -28,5 +28,5 @@ export const plannedSwitchover: Scenario = {
     await stage.redundant();
   },
 
-  checks: withoutFault,
+  checks: checksWithoutFault,
 };

@@ -12,7 +12,7 @@ export const quorumDeviceLoss = usualScenario({
   name: 'quorum-device-loss',
   title: 'The quorum device loses power, then the active server; later both get it back',
   question:
-    'Does the service run on without the quorum device, and does the cluster recover from a loss of quorum?',
+    'Does the service keep running without the quorum device, and does the cluster recover from a loss of quorum?',
   needs: ['power'],
   unsuited: skippedWhere(({ quorumDevice }) =>
     quorumDevice === undefined ? 'this cluster has no quorum device' : undefined,

@@ -3,9 +3,7 @@ import { withoutFaultTargets } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
-/**
- * Tests for a problem from the CentOS 7 article: when the standby rejoined, the status check of its NFS server started a second NFS server.
- */
+/** Tests for a problem in the CentOS 7 how-to: when the standby rejoined, its NFS status check started a second NFS server. */
 export const rejoin = usualScenario({
   name: 'rejoin',
   title: 'The standby leaves the cluster cleanly, then rejoins it',

@@ -4,7 +4,7 @@ import { serverReturns } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
 const powerLoss = powerOff();
-const mark = '/run/lab-replaced';
+const markerFile = '/run/lab-replaced';
 
 /** This unit simulates a new machine: at the next boot it deletes the state of the cluster software, but keeps the configuration files. */
 const wipeStateUnit = `[Unit]
@@ -12,7 +12,7 @@ Before=drbd.service heartbeat.service corosync.service pacemaker.service
 [Service]
 Type=oneshot
 ExecStart=-/usr/bin/find /var/lib/heartbeat /var/lib/pacemaker /var/lib/corosync /var/lib/drbd /var/lib/nfs -xdev -type f -size +0 -delete
-ExecStart=/bin/sh -c 'echo replaced > ${mark}; systemctl disable --no-reload lab-replaced.service'
+ExecStart=/bin/sh -c 'echo replaced > ${markerFile}; systemctl disable --no-reload lab-replaced.service'
 [Install]
 WantedBy=multi-user.target
 `;
@@ -42,7 +42,7 @@ export const replacedMachine = usualScenario({
     await stage.see({
       node: victim,
       what: 'the mark of the new machine',
-      command: `cat ${mark}`,
+      command: `cat ${markerFile}`,
       prints: /^replaced/,
     });
   },

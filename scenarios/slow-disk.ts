@@ -16,12 +16,12 @@ export const slowDiskScenario = usualScenario({
     await measureDuringFault(stage, server, {
       fault: slowDisk(stage.faultTargets().replication.backingDisk, latencyMs),
       forMs,
-      // One write needs several requests: data, journal, the metadata of DRBD, and flushes.
+      // Allow 15 times the latency, because one write needs several disk requests: data, journal, DRBD metadata and flushes.
       window: {
         name: 'slow',
         title: `the disk of ${server} is slow`,
         outageMs: 15 * latencyMs,
-        eachOutageMs: 0,
+        eachOutageMs: 0, // The shortest outage to expect.
       },
     });
   },

@@ -8,7 +8,7 @@ import { skippedWhere, withoutReplicatedWrites } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { stallWithinBudget } from '../lab/checks/stall-within-budget.ts';
 import { neverTwoActive } from '../lab/checks/never-two-active.ts';
-import { withoutFault } from './parts/usual-checks.ts';
+import { checksWithoutFault } from './parts/usual-checks.ts';
 
 /** How long both servers stay active: enough for clients to write on both. */
 const splitMs = 15_000;
@@ -28,7 +28,7 @@ export const splitBrain: Scenario = {
   ),
 
   async run(stage) {
-    const { networks, replication, revive } = stage.faultTargets();
+    const { networks, replication, revive: startManager } = stage.faultTargets();
     const first = await stage.active();
     await stage.baseline(3000);
     const second = stage.peerOf(first);
@@ -66,7 +66,7 @@ export const splitBrain: Scenario = {
           await stage.runCommand(each);
         await stage.redundant();
         // Start the cluster manager wherever it has exited in the meantime.
-        for (const node of [first, second]) await stage.runCommand(revive(node));
+        for (const node of [first, second]) await stage.runCommand(startManager(node));
         await stage.serviceOn(await stage.settled());
         await writersRecover(stage);
       },
@@ -78,6 +78,8 @@ export const splitBrain: Scenario = {
     measurementSound,
     twoActiveSeen,
     expectedLossStated,
-    ...withoutFault.filter((check) => ![measurementSound, stallWithinBudget, neverTwoActive].includes(check)),
+    ...checksWithoutFault.filter(
+      (check) => ![measurementSound, stallWithinBudget, neverTwoActive].includes(check),
+    ),
   ],
 };

@@ -7,7 +7,7 @@ import { loseReplica, writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
 /** Clients write this long after the standby has lost its replication. */
-const aheadMs = 5000;
+const unreplicatedMs = 5000;
 /** The server that has all writes is without power for this long. */
 const withoutPowerMs = 60_000;
 /** Time allowed for that server's boot and the start of the service, on an emulated machine. */
@@ -29,7 +29,7 @@ export const staleStandby = usualScenario({
     const standby = stage.peerOf(server);
     await stage.baseline(3000);
     await loseReplica(stage, cut, standby, { name: 'cut', title: `${standby} is cut off from replication` });
-    await stage.observe(aheadMs);
+    await stage.observe(unreplicatedMs);
 
     const outageMs = withoutPowerMs + bootMs + bootAlone.waitMs;
     await stage.window(

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { mean, sum } from 'simple-statistics';
 import { z } from 'zod';
 import { longestLockWait } from '../../lab/results/lock-wait.ts';
-import { olderPhase } from '../../lab/results/older-details.ts';
+import { migratePhase } from '../../lab/results/older-details.ts';
 import { ClientResult, RunRecord } from '../../lab/results/record.ts';
 import type { Trial } from '../../lab/results/trials.ts';
 
@@ -46,7 +46,7 @@ export function readSeries(series: Series): SmallRecord[] {
     const record = SmallRecord.parse(JSON.parse(line));
     return {
       ...record,
-      windows: record.windows.map((each) => ({ ...each, phases: each.phases.map(olderPhase) })),
+      windows: record.windows.map((each) => ({ ...each, phases: each.phases.map(migratePhase) })),
     };
   });
 }

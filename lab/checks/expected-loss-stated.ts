@@ -17,8 +17,8 @@ export const expectedLossStated: Check = {
 function judgeClient(client: ClientResult): Judgement {
   const { name, acknowledged, lost, damaged } = client;
   if (acknowledged === 0) return { verdict: 'unknown', message: `no write of ${name} was acknowledged` };
-  const others = independentReads(client);
-  if (others.length === 0 || lost === null || damaged === null)
+  const readBacks = independentReads(client);
+  if (readBacks.length === 0 || lost === null || damaged === null)
     return {
       verdict: 'unknown',
       message: `the loss is unknown: no other client or replica read the ${acknowledged} acknowledged writes of ${name}`,
@@ -28,7 +28,7 @@ function judgeClient(client: ClientResult): Judgement {
       verdict: 'pass',
       message: `${name} lost none of its ${acknowledged} acknowledged writes`,
     };
-  const disagreeing = others.find((one) => one.lost !== lost || one.damaged !== damaged);
+  const disagreeing = readBacks.find((one) => one.lost !== lost || one.damaged !== damaged);
   if (disagreeing !== undefined)
     return {
       verdict: 'fail',
@@ -36,7 +36,7 @@ function judgeClient(client: ClientResult): Judgement {
         `readers disagree about the writes of ${name}: ${lost} lost and ${damaged} damaged at worst, ` +
         `but ${disagreeing.lost} and ${disagreeing.damaged} according to ${disagreeing.reader}`,
     };
-  const examples = [...new Set(others.flatMap((one) => one.examples))].sort((a, b) => a - b);
+  const examples = [...new Set(readBacks.flatMap((one) => one.examples))].sort((a, b) => a - b);
   return {
     verdict: 'pass',
     message:

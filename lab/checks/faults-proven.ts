@@ -1,7 +1,7 @@
 import { worstFirst, type Check, type Judgement } from '../check.ts';
 import type { FaultResult } from '../results/record.ts';
 
-/** Every fault provably took effect and was healed. If a fault had no effect, the run says nothing about the cluster. */
+/** Checks that every fault took effect and was healed. Without evidence of an effect, the verdict is `unknown`. */
 export const faultsProven: Check = {
   name: 'faults-proven',
   judge({ faults }) {

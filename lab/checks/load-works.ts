@@ -21,10 +21,10 @@ export const loadWorks: Check = {
       ...rate(windows.at(-1)?.endMs ?? Infinity, Infinity, true, 'afterwards'),
     ];
     const writing = loads.filter((load) => isInCall(load, faultMs ?? -1)).map(({ client }) => client);
-    const more = rates.length === 0 ? [] : [`together the clients wrote ${rates.join(', ')}`];
+    const extraFacts = rates.length === 0 ? [] : [`together the clients wrote ${rates.join(', ')}`];
     if (faultMs !== undefined)
-      more.push(`in a write at the first fault: ${writing.join(', ') || 'no client'}`);
+      extraFacts.push(`writing when the first fault was injected: ${writing.join(', ') || 'no client'}`);
     const mayFail = faults.some(({ name }) => name === 'disk-full');
-    return judgeCalls('the load', loads, record, { mayFail, wrong: [], more });
+    return judgeCalls('the load', loads, record, { mayFail, problems: [], extraFacts });
   },
 };

@@ -1,6 +1,6 @@
 import type { Check } from '../check.ts';
 
-/** A client that locked a file for the whole run kept the lock, and no other client got it. */
+/** Checks that the client that locked a file kept its lock for the whole run, and that no other client obtained it. */
 export const locksKept: Check = {
   name: 'locks-kept',
   judge({ locks, settings }) {

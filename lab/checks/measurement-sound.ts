@@ -2,16 +2,16 @@ import { worstFirst, type Check, type Judgement } from '../check.ts';
 import type { ClientResult, RunRecord, Load } from '../results/record.ts';
 import { inSeconds, sum } from '../results/figures.ts';
 
-/** Phases are reported in tenths of a second, so clocks must be better than this. */
+/** The largest acceptable uncertainty of a clock, given that phases are reported in tenths of a second. */
 const clockLimitMs = 50;
 /**
- * This share of the writes before the first fault may start more than one interval late. On an emulated machine a write takes nearly
- * an interval, and some take longer.
+ * The fraction of the writes before the first fault that may start more than one write interval late. Some always do on an
+ * emulated machine, where a typical write takes nearly a whole interval.
  */
 const lateShareLimit = 0.25;
 /** No write may start later than this, because the delay would then be measured as a stall. */
 const latenessLimitMs = 1000;
-const operationsNeeded = 10;
+const minWrites = 10;
 /**
  * No machine may go without CPU time for longer than this, in a stall or before the first fault. Otherwise the delay would be blamed on the
  * cluster.
@@ -21,28 +21,25 @@ const standstillLimitMs = 1000;
 const starvedShareLimit = 0.1;
 /** The limit for steal time (CPU time that a hypervisor withholds from this host) in any few seconds of a stall, from 0 to 1. */
 const stealInStallLimit = 0.25;
-/**
- * Share of CPU time that other programs may use during a stall, from 0 to 1. The limit does not apply while the idle share is at least
- * `idleEnough`.
- */
+/** The fraction of CPU time that other programs may use during a stall. Applies only while idle time is below `idleEnough`. */
 const othersInStallLimit = 0.25;
 const idleEnough = 0.05;
 /** Share of CPU time that a hypervisor may withhold from this host in the whole run, in percent. */
 const stealLimitPercent = 10;
 
-/** The figures can be trusted: the host was fast enough, clocks are accurate, and writers were on schedule before the first fault. */
+/** Returns `unknown` if the host was overloaded, a clock was inaccurate, or a writer fell behind before the first fault. */
 export const measurementSound: Check = {
   name: 'measurement-sound',
   judge(record) {
     if (record.clients.length === 0) return { verdict: 'unknown', message: 'no client wrote anything' };
-    const disturbedMs = firstDisturbance(record);
-    // Writes that were due before the writers had finished starting up are not judged. Older records lack this event.
+    const firstFaultMs = firstDisturbance(record);
+    // Ignore writes that were due while the writers were starting up, i.e. before `schedule-kept`. Older records lack this event.
     const started = record.events.find(({ source, kind }) => source === 'lab' && kind === 'schedule-kept');
     return worstFirst([
       judgeHost(record),
-      ...judgeLoad(record, disturbedMs),
+      ...judgeLoad(record, firstFaultMs),
       judgeClocks(record),
-      ...record.clients.map((client) => judgeSchedule(client, started?.atMs ?? 0, disturbedMs)),
+      ...record.clients.map((client) => judgeSchedule(client, started?.atMs ?? 0, firstFaultMs)),
     ]);
   },
 };
@@ -57,19 +54,19 @@ function judgeHost({ host }: RunRecord): Judgement {
     : { verdict: 'pass', message: 'the host had enough CPU time' };
 }
 
-/** Whether machines got CPU time before the first fault and during the stalls. */
-function judgeLoad({ load, windows }: RunRecord, disturbedMs: number): Judgement[] {
+/** Checks that the machines got enough CPU time before the first fault and during the stalls. */
+function judgeLoad({ load, windows }: RunRecord, firstFaultMs: number): Judgement[] {
   if (load === null) return [];
   const stalls = windows.flatMap((window) => {
     const stall = window.stalls.find((each) => each.client === window.worst);
     return stall ? { when: `during ${window.name}`, fromMs: stall.startMs, toMs: stall.endMs } : [];
   });
-  const measured = [{ when: 'before the first fault', fromMs: 0, toMs: disturbedMs }, ...stalls];
-  const bad = [
+  const measured = [{ when: 'before the first fault', fromMs: 0, toMs: firstFaultMs }, ...stalls];
+  const problems = [
     ...measured.flatMap((period) => standstills(load, period)),
     ...stalls.flatMap((period) => [...starvation(load, period), ...busyHost(load, period)]),
   ];
-  if (bad.length > 0) return bad.map((message) => ({ verdict: 'unknown', message }));
+  if (problems.length > 0) return problems.map((message) => ({ verdict: 'unknown', message }));
   const worst = load.watchdogs.reduce((most, each) => Math.max(most, each.worstLateMs), 0);
   const watched = load.watchdogs.filter((each) => each.wakes > 0).map((each) => each.of);
   const message =
@@ -86,13 +83,13 @@ interface Period {
 }
 
 /** Returns how much of a delay falls within a period. A watchdog process reports the delay when it wakes up late, at `atMs`. */
-function within({ atMs, lateMs }: Load['late'][number], { fromMs, toMs }: Period): number {
+function delayWithin({ atMs, lateMs }: Load['late'][number], { fromMs, toMs }: Period): number {
   return Math.max(0, Math.min(atMs, toMs) - Math.max(atMs - lateMs, fromMs));
 }
 
 function standstills({ late }: Load, period: Period): string[] {
   return late
-    .filter((wake) => within(wake, period) > standstillLimitMs)
+    .filter((wake) => delayWithin(wake, period) > standstillLimitMs)
     .map(
       ({ of, atMs, lateMs }) =>
         `${of} got no CPU time for ${inSeconds(lateMs)}, ending at ${inSeconds(atMs)} (${period.when})`,
@@ -102,7 +99,7 @@ function standstills({ late }: Load, period: Period): string[] {
 function starvation({ late }: Load, period: Period): string[] {
   const length = period.toMs - period.fromMs;
   return [...new Set(late.map((wake) => wake.of))].flatMap((of) => {
-    const lost = sum(late.filter((wake) => wake.of === of).map((wake) => within(wake, period)));
+    const lost = sum(late.filter((wake) => wake.of === of).map((wake) => delayWithin(wake, period)));
     return lost > standstillLimitMs && lost > starvedShareLimit * length
       ? [`${of} waited for CPU time for ${inSeconds(lost)} of ${inSeconds(length)} (${period.when})`]
       : [];
@@ -141,15 +138,15 @@ function judgeClocks({ clocks, clients }: RunRecord): Judgement {
 
 function judgeSchedule({ name, samples }: ClientResult, fromMs: number, toMs: number): Judgement {
   const { dueMs, startMs, intervalMs } = samples;
-  // A write that was due before the fault, but started after it, was delayed by the fault.
+  // Ignore writes that were due before the fault but started after it: the fault may have delayed them.
   const lateness = dueMs.flatMap((due, i) => {
     const start = startMs[i] ?? due;
     return due >= fromMs && due < toMs && start < toMs ? [start - due] : [];
   });
-  if (lateness.length < operationsNeeded)
+  if (lateness.length < minWrites)
     return {
       verdict: 'unknown',
-      message: `${name} made too few writes before the first fault to judge its schedule (${lateness.length}, at least ${operationsNeeded} needed)`,
+      message: `${name} made too few writes before the first fault to judge its schedule (${lateness.length}, at least ${minWrites} needed)`,
     };
   const share = lateness.filter((late) => late > intervalMs).length / lateness.length;
   const worst = lateness.reduce((a, b) => Math.max(a, b));

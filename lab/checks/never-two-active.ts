@@ -6,24 +6,24 @@ import { inSeconds } from '../results/figures.ts';
 /** Exported for users' own checks. */
 export const overlapToleranceMs = toleranceMs;
 
-/** The things that only one server may hold, and the verb for a message when two servers do. */
-const things = {
-  address: { thing: 'the service address', both: 'held' },
-  announcement: { thing: 'the service address in ARP', both: 'announced' },
-  service: { thing: 'the clients', both: 'served' },
-  replica: { thing: 'the primary replica', both: 'had' },
+/** The resources that only one server may hold at a time, with the words that messages use for them. */
+const resources = {
+  address: { noun: 'the service address', verb: 'held' },
+  announcement: { noun: 'the service address in ARP', verb: 'announced' },
+  service: { noun: 'the clients', verb: 'served' },
+  replica: { noun: 'the primary replica', verb: 'had' },
 } as const;
 const kinds = ['address', 'announcement', 'service', 'replica'] as const;
 
 /**
- * Two servers never hold the service address, announce it, serve clients or have the primary replica at the same time. A server
- * that is proven dead from outside, or fenced, holds nothing.
+ * Fails if two servers hold the service address, announce it, serve clients or are DRBD primary at the same time. A server stops
+ * counting once it is fenced, or `lab` has confirmed from outside that it is down.
  */
 export const neverTwoActive: Check = {
   name: 'never-two-active',
   judge({ tenures: periods, events }) {
     const overlaps = longestOfEach(overlapsOf(periods));
-    if (overlaps.length > 0) return { verdict: 'fail', message: overlaps.map(both).join('; ') };
+    if (overlaps.length > 0) return { verdict: 'fail', message: overlaps.map(describeOverlap).join('; ') };
     if (periods.length === 0)
       return { verdict: 'unknown', message: 'it was not recorded which server was active' };
     const missed = events.find((event) => event.kind === 'sightings-missed');
@@ -44,28 +44,28 @@ export const neverTwoActive: Check = {
   },
 };
 
-/** The longest overlap of each thing, longest first. */
+/** Returns the longest overlap for each resource, longest first. */
 function longestOfEach(overlaps: readonly Overlap[]): Overlap[] {
   const sorted = [...overlaps].sort((a, b) => b.toMs - b.fromMs - (a.toMs - a.fromMs));
   return sorted.filter((overlap, i) => sorted.findIndex((other) => nameOf(other) === nameOf(overlap)) === i);
 }
 
-function both(overlap: Overlap): string {
+function describeOverlap(overlap: Overlap): string {
   const { of, holders, fromMs, toMs } = overlap;
   const length =
     toMs - fromMs < overlapToleranceMs ? `${Math.round(toMs - fromMs)} ms` : inSeconds(toMs - fromMs);
-  return `${holders.join(' and ')} both ${things[of].both} ${nameOf(overlap)} for ${length}, starting at ${inSeconds(fromMs)}`;
+  return `${holders.join(' and ')} both ${resources[of].verb} ${nameOf(overlap)} for ${length}, starting at ${inSeconds(fromMs)}`;
 }
 
 function nameOf({ of, subject }: Pick<Overlap, 'of' | 'subject'>): string {
   if (subject?.startsWith('/') === true) return `the shared file system ${subject}`;
-  return things[of].thing + (subject === undefined ? '' : ` ${subject}`);
+  return resources[of].noun + (subject === undefined ? '' : ` ${subject}`);
 }
 
 /** Lists the successive holders of each address or replica, e.g. `the service address (nfs01, nfs02, nfs01)`. */
 function holdersOf(of: HoldingPeriod['of'], periods: readonly HoldingPeriod[]): string[] {
   const held = periods.filter((period) => period.of === of);
-  if (held.length === 0) return [`${things[of].thing} (not recorded)`];
+  if (held.length === 0) return [`${resources[of].noun} (not recorded)`];
   return [...new Set(held.map(({ subject }) => nameOf({ of, subject })))].map((name) => {
     const nodes = held.filter(({ subject }) => nameOf({ of, subject }) === name).map(({ node }) => node);
     return `${name} (${nodes.join(', ')})`;

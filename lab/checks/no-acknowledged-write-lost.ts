@@ -3,7 +3,7 @@ import { independentReads, missingNumbers, unreadReplicas, whyUnchecked } from '
 import type { ClientResult, ReadBack } from '../results/record.ts';
 import { groupBy } from '../util/group-by.ts';
 
-/** Other clients and the replicas have every acknowledged write, undamaged. */
+/** Checks that every acknowledged write was read back intact by other clients and from the replicas. */
 export const noAcknowledgedWriteLost: Check = {
   name: 'no-acknowledged-write-lost',
   judge(record) {
@@ -21,6 +21,7 @@ export const noAcknowledgedWriteLost: Check = {
 
 function judgeClient(client: ClientResult): Judgement {
   const { name, acknowledged } = client;
+  // `cutOff` marks a replica that is known to be out of date. Writes that are missing only there do not count as lost.
   const incomplete = client.readBacks.filter((each) => each.cutOff !== true && each.lost + each.damaged > 0);
   const failure = (found: string): Judgement => ({
     verdict: 'fail',
@@ -30,7 +31,7 @@ function judgeClient(client: ClientResult): Judgement {
     const places = [...groupBy(incomplete, lossInWords)].map(
       ([loss, readBacks]) => `${loss} according to ${readersOf(readBacks)}`,
     );
-    return failure(places.join('; ') + missingOn(client));
+    return failure(places.join('; ') + outdatedReplicasNote(client));
   }
   const [lost, damaged] = [client.lost ?? 0, client.damaged ?? 0];
   if (lost + damaged > 0) return failure(`${lost} missing and ${damaged} damaged`);
@@ -40,7 +41,7 @@ function judgeClient(client: ClientResult): Judgement {
   const readers = readersOf(independentReads(client));
   return {
     verdict: 'pass',
-    message: `all ${acknowledged} acknowledged writes of ${name} are intact according to ${readers}${missingOn(client)}`,
+    message: `all ${acknowledged} acknowledged writes of ${name} are intact according to ${readers}${outdatedReplicasNote(client)}`,
   };
 }
 
@@ -50,8 +51,7 @@ const readersOf = (readBacks: readonly ReadBack[]): string =>
 const lossInWords = (readBack: ReadBack): string =>
   `${readBack.lost} missing and ${readBack.damaged} damaged (${missingNumbers(readBack, 4)})`;
 
-/** Describes the writes that outdated replicas lack. They are not lost if the service has them. */
-function missingOn({ readBacks }: ClientResult): string {
+function outdatedReplicasNote({ readBacks }: ClientResult): string {
   return readBacks
     .filter(({ cutOff }) => cutOff === true)
     .map(({ reader, lost, damaged }) => `; ${reader} is not up to date and lacks ${lost + damaged}`)

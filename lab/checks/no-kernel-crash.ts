@@ -1,6 +1,6 @@
 import type { Check } from '../check.ts';
 
-/** No kernel had an oops or a panic, even if the cluster survived it. */
+/** Fails if any kernel had an oops or a panic, even if the cluster survived it. */
 export const noKernelCrash: Check = {
   name: 'no-kernel-crash',
   judge({ events }) {

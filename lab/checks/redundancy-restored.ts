@@ -1,7 +1,7 @@
 import type { Check } from '../check.ts';
 import { problemsOf } from '../results/health.ts';
 
-/** At the end the cluster is healthy again, so that it would survive the next fault. */
+/** Checks that the cluster is healthy again at the end of the run, so that it would survive the next fault. */
 export const redundancyRestored: Check = {
   name: 'redundancy-restored',
   judge({ final }) {

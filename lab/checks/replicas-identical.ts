@@ -1,6 +1,6 @@
 import type { Check } from '../check.ts';
 
-/** At the end all replicas have the same blocks. */
+/** Checks that all replicas have the same blocks at the end of the run. */
 export const replicasIdentical: Check = {
   name: 'replicas-identical',
   judge({ final, events }) {

@@ -3,7 +3,7 @@ import type { RunRecord } from '../results/record.ts';
 import { isTrouble } from '../results/state/story/happening.ts';
 import { happeningsOf } from '../results/state/story/happenings.ts';
 
-/** At the end the service runs on the server that the scenario and the settings predict, and only there. */
+/** Checks that the service ends up on the server that the scenario and the settings predict, and only there. */
 export const serviceOnExpectedNode: Check = {
   name: 'service-on-expected-node',
   judge(record) {
@@ -21,9 +21,9 @@ export const serviceOnExpectedNode: Check = {
 };
 
 /**
- * Returns `unknown` if a fenced server rebooted and served again, because the run then does not show that another server can take
- * over. Runs with a power cut are left out: the server then only returns when the scenario lets it. So are runs with several different
- * faults, in which no other server may have been able to take over. A broken fence device is no such fault: it only delays a takeover.
+ * Returns `unknown` if a fenced server rebooted and resumed the service itself, because no takeover was tested. Exceptions:
+ * - a power cut, after which the server stays down until the scenario powers it on;
+ * - several different faults, which may leave no server able to take over. `fence-device` is not counted: it just adds a delay.
  */
 function untestedTakeover({ faults, tenures: holdingPeriods, events }: RunRecord): Judgement | undefined {
   const [first, ...more] = faults.filter(({ name }) => name !== 'fence-device');
@@ -45,7 +45,7 @@ function untestedTakeover({ faults, tenures: holdingPeriods, events }: RunRecord
   };
 }
 
-/** Returns a sentence if the server never had the service address, even if it was DRBD primary for a time. */
+/** Returns a "did not take over" message if the server never held the service address. Becoming DRBD primary is not enough. */
 function missedTakeover(server: string, record: RunRecord): string | undefined {
   const servingPeriods = record.tenures.filter(({ of }) => of !== 'replica'); // `tenures`: who held what, and when.
   if (servingPeriods.length === 0 || servingPeriods.some(({ node }) => node === server)) return undefined;

@@ -4,7 +4,7 @@ import { stallsOutside, unnoticedSeconds, type OutsideStall } from '../results/s
 import { becauseIn } from '../results/state/story/outages.ts';
 import { highest } from '../results/figures.ts';
 
-/** No client stalled for longer than the settings of the stack allow. Outside the measured windows, stalls must be short. */
+/** Fails if a stall exceeds the budget of its window, or if a client stalls noticeably outside all windows. */
 export const stallWithinBudget: Check = {
   name: 'stall-within-budget',
   judge(record) {
@@ -17,8 +17,8 @@ export const stallWithinBudget: Check = {
 };
 
 function judgeOutside(stall: OutsideStall, record: RunRecord): Judgement {
-  const { client, seconds: length, startMs, endMs, open } = stall;
-  const span = `from ${seconds(startMs / 1000)} to ${open ? 'the end of the run' : seconds(endMs / 1000)}`;
+  const { client, seconds: length, startMs, endMs, open: neverEnded } = stall;
+  const span = `from ${seconds(startMs / 1000)} to ${neverEnded ? 'the end of the run' : seconds(endMs / 1000)}`;
   return {
     verdict: 'fail',
     message: `${client} stalled for ${seconds(length)} outside the measured windows, ${span}${becauseIn(record, startMs, endMs)}; the limit there is ${seconds(unnoticedSeconds)}`,
@@ -26,12 +26,12 @@ function judgeOutside(stall: OutsideStall, record: RunRecord): Judgement {
 }
 
 function judgeWindow(window: Window, record: RunRecord, outside: readonly OutsideStall[]): Judgement[] {
-  const { name, stalls, budget, without } = window;
-  const allowedFor = ({ budget: own = budget }: Window['stalls'][number]): string =>
+  const { name, stalls, budget, without: excludedClient } = window;
+  const budgetText = ({ budget: own = budget }: Window['stalls'][number]): string =>
     `the budget of ${seconds(own.seconds)}`;
   const silent = record.clients
     .map((client) => client.name)
-    .filter((client) => client !== without && !stalls.some((stall) => stall.client === client));
+    .filter((client) => client !== excludedClient && !stalls.some((stall) => stall.client === client));
   const unmeasured = silent.map((client): Judgement => {
     return { verdict: 'unknown', message: `no write of ${client} was acknowledged in ${name}` };
   });
@@ -45,19 +45,19 @@ function judgeWindow(window: Window, record: RunRecord, outside: readonly Outsid
   const stall = highest(failing, excessOf);
   if (stall !== undefined) {
     const over = excessOf(stall);
-    const whole = outside.find((each) => each.window === name && each.client === stall.client);
-    const later = whole === undefined || whole.open ? '' : `; it wrote again after ${seconds(whole.seconds)}`;
+    const full = outside.find((each) => each.window === name && each.client === stall.client);
+    const later = full === undefined || full.open ? '' : `; it wrote again after ${seconds(full.seconds)}`;
     const what = stall.open
       ? `was still blocked at the end of ${name}, after ${seconds(stall.seconds)}`
       : `stalled for ${seconds(stall.seconds)} in ${name}`;
-    const excess = `${over > 0 ? `${seconds(over)} over` : 'within'} ${allowedFor(stall)}`;
+    const excess = `${over > 0 ? `${seconds(over)} over` : 'within'} ${budgetText(stall)}`;
     const because = becauseIn(record, stall.startMs, stall.endMs);
     const message = `${stall.client} ${what}, ${excess}${because}${later}`;
     return [{ verdict: 'fail', message }, ...unmeasured];
   }
   if (unmeasured.length > 0) return unmeasured;
   const longest = stalls.reduce((a, b) => (b.seconds > a.seconds ? b : a));
-  const message = `the longest stall in ${name} was ${seconds(longest.seconds)} (${longest.client}), within ${allowedFor(longest)}`;
+  const message = `the longest stall in ${name} was ${seconds(longest.seconds)} (${longest.client}), within ${budgetText(longest)}`;
   return [{ verdict: 'pass', message }];
 }
 

@@ -5,8 +5,8 @@ import { highest, inSeconds } from '../results/figures.ts';
 /** Checks that a scenario that is meant to cause a split brain did cause one. Otherwise the run says nothing about the recovery. */
 export const twoActiveSeen: Check = {
   name: 'two-active-seen',
-  judge({ tenures, events }) {
-    const overlaps = overlapsOf(tenures.filter(({ of }) => of === 'replica'));
+  judge({ tenures: holdingPeriods, events }) {
+    const overlaps = overlapsOf(holdingPeriods.filter(({ of }) => of === 'replica'));
     const longest = highest(overlaps, ({ fromMs, toMs }) => toMs - fromMs);
     if (longest === undefined)
       return {

@@ -129,7 +129,7 @@ function pathOf(command: CommandUnknownOpts): string {
   return command.parent === null ? command.name() : `${pathOf(command.parent)} ${command.name()}`;
 }
 
-/** Left-aligned terms with their meaning. */
+/** Formats [term, description] pairs as two aligned columns. */
 export function columns(lines: readonly (readonly [string, string])[]): string {
   const width = Math.max(...lines.map(([term]) => term.length));
   return lines.map(([term, text]) => `  ${term.padEnd(width)}  ${text}`.trimEnd()).join('\n');

@@ -14,9 +14,9 @@ export interface KnownCommand {
   addTo: (program: Program, context: CliContext) => Promise<void>;
 }
 
-/** A command's module is loaded only when it is asked for, so that lab starts fast. */
+/** Imports a command's module on demand, so that lab starts fast. */
 async function loadCommand(name: string): Promise<CommandModule> {
-  // Like this file, it ends with .js once it is compiled.
+  // Use this file's extension: .ts when run from source, .js when compiled.
   const file = new URL(`commands/${name}${extname(import.meta.url)}`, import.meta.url);
   return (await import(file.href)) as CommandModule;
 }

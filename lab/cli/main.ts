@@ -11,7 +11,7 @@ const flushTimeoutMs = 10_000;
 export async function main(argv: readonly string[]): Promise<never> {
   unsetEmptyVariables(process.env);
   const interruption = listenForInterrupts();
-  tolerateClosedReaders();
+  ignoreBrokenPipes();
   const code = await runCommandLine(argv, {
     cwd: process.cwd(),
     env: process.env,
@@ -28,7 +28,7 @@ export async function main(argv: readonly string[]): Promise<never> {
   process.exit(interruption.signal.aborted ? exitCode.interrupted : code);
 }
 
-/** An empty LAB_... variable counts as unset. CI systems pass a missing secret as an empty one. */
+/** Removes empty LAB_* variables, because CI systems pass a missing secret as an empty string. */
 function unsetEmptyVariables(env: NodeJS.ProcessEnv): void {
   for (const [name, value] of Object.entries(env))
     if (name.startsWith('LAB_') && value === '') Reflect.deleteProperty(env, name);
@@ -46,7 +46,7 @@ export async function runCommandLine(
       code = asked;
     },
   };
-  const wanted = commandNameOf(argv);
+  const commandName = commandNameOf(argv);
   // Configure error handling first, because a command inherits it at the moment it is added.
   const program = createProgram()
     .exitOverride()
@@ -58,18 +58,18 @@ export async function runCommandLine(
     });
   try {
     for (const known of knownCommands) {
-      if (known.name === wanted) await known.addTo(program, context);
+      if (known.name === commandName) await known.addTo(program, context);
       else program.command(known.name).description(known.summary);
     }
     await program.parseAsync(argv, { from: 'user' });
     return code;
   } catch (error) {
     if (error instanceof CommanderError && error.exitCode === 0) return exitCode.pass;
-    if (error instanceof CommanderError && error.code === 'commander.help' && wanted === undefined) {
+    if (error instanceof CommanderError && error.code === 'commander.help' && commandName === undefined) {
       context.stderr.write(program.helpInformation());
       return exitCode.usage;
     }
-    const shown = error instanceof CommanderError ? usageErrorOf(error, wanted) : error;
+    const shown = error instanceof CommanderError ? usageErrorOf(error, commandName) : error;
     return printError(shown, context, argv.includes('--verbose') || argv.includes('-v'));
   }
 }
@@ -94,17 +94,17 @@ function usageErrorOf(error: CommanderError, command = ''): UsageError {
   if (error.code === 'commander.help') return new UsageError('no command given', help);
   const [first = '', ...rest] = error.message.replace(/^error: /, '').split('\n');
   const suggestion = /^\((.*)\)$/.exec(rest.join(' '))?.[1]?.replace(/^Did/, 'did');
-  const other =
+  const commandHint =
     error.code === 'commander.unknownCommand' && Object.hasOwn(commandHints, command)
       ? commandHints[command]
       : undefined;
-  return new UsageError(first, other ?? suggestion ?? help);
+  return new UsageError(first, commandHint ?? suggestion ?? help);
 }
 
 function stackTraceOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
-  const own = error.stack ?? error.message;
-  return error.cause === undefined ? own : `${own}\ncaused by: ${stackTraceOf(error.cause)}`;
+  const trace = error.stack ?? error.message;
+  return error.cause === undefined ? trace : `${trace}\ncaused by: ${stackTraceOf(error.cause)}`;
 }
 
 /** The first Ctrl-C makes lab heal its faults and clean up; the second exits at once. */
@@ -119,8 +119,8 @@ function listenForInterrupts(): AbortController {
   return controller;
 }
 
-/** `lab list | head -1` closes the output early. The command still finishes normally. */
-function tolerateClosedReaders(): void {
+/** Ignores EPIPE, so that a command finishes normally if its output is closed early, as in `lab list | head -1`. */
+function ignoreBrokenPipes(): void {
   for (const stream of [process.stdout, process.stderr])
     stream.on('error', (error: NodeJS.ErrnoException) => {
       if (error.code !== 'EPIPE') throw error;

@@ -4,8 +4,6 @@ import { UsageError, inQuotes } from '../util/errors.ts';
 import { didYouMean } from '../util/did-you-mean.ts';
 import type { GlobalOptions, Subcommand } from './program.ts';
 
-/** Options that several commands share, each with its help text and the function that parses its value. */
-
 export const stackOption = new Option(
   '--stack <name>',
   'cluster to test: a stack, its file, or your own folder or archive (default: lab.yaml, then the running one)',
@@ -19,14 +17,11 @@ export const stackArgument = new Argument(
 
 export const sameStackOption = new Option('--stack <name>', 'same as the argument');
 
-/**
- * Returns the stack that was given as an argument (`word`) or with --stack (`option`).
- * @throws UsageError if both are given and differ
- */
-export function oneStack(word: string | undefined, option: string | undefined): string | undefined {
-  if (word !== undefined && option !== undefined && word !== option)
-    throw new UsageError(`two stacks given: ${word} and ${option}`, 'name one of them');
-  return word ?? option;
+/** Returns the stack from the positional argument or from --stack. @throws UsageError if they differ */
+export function oneStack(argument: string | undefined, option: string | undefined): string | undefined {
+  if (argument !== undefined && option !== undefined && argument !== option)
+    throw new UsageError(`two stacks given: ${argument} and ${option}`, 'name one of them');
+  return argument ?? option;
 }
 
 export const editionOption = new Option(
@@ -53,7 +48,8 @@ export interface ApplicationOptions {
   load?: string | undefined;
 }
 
-export function applicationsOf({ client, load }: ApplicationOptions): Record<string, string> {
+/** Converts --client and --load to the settings that they stand for. */
+export function clientAndLoadSettings({ client, load }: ApplicationOptions): Record<string, string> {
   return { ...(client !== undefined && { 'client.command': client }), ...(load !== undefined && { load }) };
 }
 

@@ -6,7 +6,7 @@ import type { CliContext, GlobalOptions, OutputStream } from './program.ts';
 import { jsonEscape } from '../../reports/shared/html.ts';
 import type { Layout, Paint } from '../../reports/shared/terminal-text.ts';
 
-/** Prints a result on stdout, which is for results only. Escape sequences in it do not reach the terminal. */
+/** Prints a result on stdout, with terminal escape sequences made harmless. Use `tell` for notes and errors. */
 export function print(context: CliContext, text: string): void {
   context.stdout.write(withNewline(printableLines(text)));
 }
@@ -24,7 +24,7 @@ function withNewline(text: string): string {
   return text.endsWith('\n') ? text : `${text}\n`;
 }
 
-/** Prints JSON. Characters that could change the terminal are escaped, which changes no value. */
+/** Prints JSON. Control characters are written as JSON escapes, so they cannot affect the terminal but parse the same. */
 export function printJson(context: CliContext, value: unknown): void {
   const text = JSON.stringify(value, null, 2).replace(/[\u007f-\u009f\p{Bidi_Control}]/gu, jsonEscape);
   context.stdout.write(`${text}\n`);

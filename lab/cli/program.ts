@@ -7,7 +7,7 @@ import { helpLayout } from './help.ts';
 const packageFile = new URL('../../package.json', import.meta.url);
 const { version } = JSON.parse(readFileSync(packageFile, 'utf8')) as { version: string };
 
-/** The program with its global options, which can come before or after the command. */
+/** Creates the command-line parser with the global options, which can come before or after the command. */
 export function createProgram() {
   return new Command('lab')
     .description(
@@ -48,7 +48,6 @@ export type Subcommand = ReturnType<typeof subcommandOf>;
 /** The examples at the end of a command's help. */
 export type Examples = readonly (readonly [command: string, meaning: string])[];
 
-/** Streams that may be a terminal. */
 export type InputStream = Readable & { isTTY?: boolean };
 export type OutputStream = NodeJS.WritableStream & { isTTY?: boolean; columns?: number; rows?: number };
 

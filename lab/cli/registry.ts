@@ -57,7 +57,7 @@ import type { Stack } from '../stack.ts';
 import type { BoxProviderOptions } from '../providers/vagrant.ts';
 import type { WantedMachines } from '../providers/qemu/kept-machines.ts';
 
-/** All stacks, scenarios and providers. index.ts exports the stacks, too. */
+/** The built-in stacks. When you add one, also export it from index.ts. */
 export const stacks: readonly Stack[] = [
   pacemakerNfs,
   heartbeatSarge,
@@ -120,7 +120,7 @@ interface ProviderEntry {
   open: (options: ProviderOptions) => Promise<Provider>;
 }
 
-/** What any of the providers needs. QEMU does not use the Vagrant boxes. */
+/** The options of all providers combined. Each ignores what it does not need, e.g. QEMU ignores the Vagrant boxes. */
 export type ProviderOptions = BoxProviderOptions & WantedMachines;
 
 /** Each provider is loaded when it is first used, so that other commands start faster. */

@@ -29,9 +29,9 @@ export async function writeOut(
   try {
     const changed: OutFile[] = [];
     for (const file of files) {
-      const present = await readIfExists(join(folder, file.path));
-      if (present === file.text) continue;
-      if (present !== undefined && !force && !isOwn(present)) throw refusal(join(folder, file.path));
+      const existing = await readIfExists(join(folder, file.path));
+      if (existing === file.text) continue;
+      if (existing !== undefined && !force && !isOwn(existing)) throw overwriteError(join(folder, file.path));
       changed.push(file);
     }
     for (const { path, text } of changed) {
@@ -45,7 +45,7 @@ export async function writeOut(
   }
 }
 
-export function refusal(path: string): UsageError {
+export function overwriteError(path: string): UsageError {
   return new UsageError(
     `${path} already exists with different content`,
     'overwrite it with --force, or choose another --out',

@@ -20,11 +20,11 @@ export function clockJump(seconds: number, limits?: FaultTimeLimits): Fault {
     return `date -s "@$(${time} "$(cat ${offsetFile})" ${jump})" >/dev/null`;
   };
   let offsetBefore: number | undefined;
-  const jumped = (output: string): number => Number(output) - (offsetBefore ?? NaN);
+  const jumpSeconds = (output: string): number => Number(output) - (offsetBefore ?? NaN);
   const offsetOf = async ({ lab, node }: FaultContext): Promise<number> =>
     Number((await lab.machine(node).exec(printOffset)).stdout);
-  /** Discards earlier readings of the wall clock, so that log lines get the right time. */
-  const readClockAgain = async ({ lab, node }: FaultContext): Promise<void> => {
+  /** Measures the node's clock offset afresh, so that its log timestamps are converted correctly after the jump. */
+  const recalibrate = async ({ lab, node }: FaultContext): Promise<void> => {
     lab.machine(node).wallClock.reset();
     await lab.machine(node).calibrate(8);
   };
@@ -39,13 +39,13 @@ export function clockJump(seconds: number, limits?: FaultTimeLimits): Fault {
       proven: {
         until: `the clock to jump by ${seconds} s`,
         command: printOffset,
-        accepts: (output) => Math.abs(jumped(output) - seconds) <= toleranceSeconds,
+        accepts: (output) => Math.abs(jumpSeconds(output) - seconds) <= toleranceSeconds,
       },
-      proof: (output) => `the wall clock jumped by ${jumped(output).toFixed(1)} s`,
+      proof: (output) => `the wall clock jumped by ${jumpSeconds(output).toFixed(1)} s`,
       healed: {
         until: 'the clock to be right',
         command: printOffset,
-        accepts: (output) => offsetBefore === undefined || Math.abs(jumped(output)) <= toleranceSeconds,
+        accepts: (output) => offsetBefore === undefined || Math.abs(jumpSeconds(output)) <= toleranceSeconds,
       },
     },
     limits,
@@ -56,12 +56,12 @@ export function clockJump(seconds: number, limits?: FaultTimeLimits): Fault {
       offsetBefore = await offsetOf(context);
       context.lab.machine(context.node).wallClock.reset();
       await fault.inject(context);
-      await readClockAgain(context);
+      await recalibrate(context);
     },
     heal: async (context) => {
       context.lab.machine(context.node).wallClock.reset();
       await fault.heal(context);
-      await readClockAgain(context);
+      await recalibrate(context);
     },
   };
 }

@@ -5,7 +5,7 @@ import { guestFault } from './parts/guest-fault.ts';
 const slice = '/sys/fs/cgroup/system.slice';
 
 /** A Perl program that joins the services' cgroup, spins for a second, and prints the percentage of that second in which it had the CPU. */
-const probe = `use Time::HiRes qw(time clock); mkdir "${slice}/lab-probe";
+const measureCpuShare = `use Time::HiRes qw(time clock); mkdir "${slice}/lab-probe";
 open my $group, ">", "${slice}/lab-probe/cgroup.procs" or die $!; syswrite $group, $$ or die $!;
 my ($start, $used) = (time, clock); 1 while time < $start + 1; printf "%.0f", 100 * (clock - $used) / (time - $start)`;
 
@@ -31,7 +31,7 @@ export function cpuLimit(percent: number, limits?: FaultTimeLimits): Fault {
       heal: limit(''),
       proven: {
         until: 'services to get less CPU time',
-        command: `${isLimited} && ${perlCommand(probe)}`,
+        command: `${isLimited} && ${perlCommand(measureCpuShare)}`,
         accepts: (output) => output !== '' && Number(output) <= 1.2 * percent + 2,
       },
       proof: (output) => `a busy service gets ${output} % of a processor`,

@@ -1,5 +1,5 @@
 import type { Fault, FaultTimeLimits } from '../fault.ts';
-import { directRead, otherTarget } from './parts/disk-table.ts';
+import { directRead, replaceDmTarget } from './parts/disk-table.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
 /**
@@ -12,7 +12,7 @@ export function diskError(disk: string, limits?: FaultTimeLimits): Fault {
     {
       name: 'disk-error',
       title: `I/O errors of ${disk}`,
-      ...otherTarget(disk, `disk-error-${disk}`, 'error'),
+      ...replaceDmTarget(disk, `disk-error-${disk}`, 'error'),
       proven: {
         until: `reads of ${disk} to fail`,
         command: read,

@@ -6,11 +6,11 @@ import { guestFault } from './parts/guest-fault.ts';
 
 const fileName = '.lab-disk-full';
 
-/** One file takes every free block of a file system, including those reserved for root. */
+/** Fills a file system with a single file, including the blocks reserved for root. */
 export function diskFull(mountPoint: string, limits?: FaultTimeLimits): Fault {
   const file = shellQuote(posix.join(mountPoint, fileName));
-  const tried = shellQuote(posix.join(mountPoint, `${fileName}.tried`));
-  const write = `dd if=/dev/zero of=${tried} bs=64k count=1 conv=fsync 2>&1; rm -f ${tried}`;
+  const testFile = shellQuote(posix.join(mountPoint, `${fileName}.tried`));
+  const write = `dd if=/dev/zero of=${testFile} bs=64k count=1 conv=fsync 2>&1; rm -f ${testFile}`;
   return guestFault(
     {
       name: 'disk-full',
@@ -25,7 +25,7 @@ export function diskFull(mountPoint: string, limits?: FaultTimeLimits): Fault {
         `  if fallocate -o $at -l $piece ${file} 2>/dev/null; then at=$((at + piece)); else piece=$((piece / 2)); fi`,
         'done',
       ].join('\n'),
-      heal: `rm -f ${file} ${tried}`,
+      heal: `rm -f ${file} ${testFile}`,
       proven: {
         until: `writes to ${mountPoint} to fail`,
         command: write,

@@ -4,8 +4,8 @@ import { directRead } from './parts/disk-table.ts';
 import { guestFault } from './parts/guest-fault.ts';
 import { faultFolder } from './parts/reversible-command.ts';
 
-/** A healthy disk answers within milliseconds. */
-const readWaitsSeconds = 2;
+/** A read that takes this long counts as hung; a healthy disk answers within milliseconds. */
+const hungAfterSeconds = 2;
 
 /**
  * A disk hangs: requests neither fail nor return until the fault is healed.
@@ -16,7 +16,7 @@ export function diskStall(disk: string, limits?: FaultTimeLimits): Fault {
   const id = `disk-stall-${disk}`;
   const state = `"$(dmsetup info -c --noheadings -o suspended ${name})"`;
   const read = directRead(disk);
-  const answered = `${faultFolder}/${id}.read`;
+  const doneFile = `${faultFolder}/${id}.read`;
   return guestFault(
     {
       name: 'disk-stall',
@@ -29,14 +29,14 @@ export function diskStall(disk: string, limits?: FaultTimeLimits): Fault {
         // Reads in the background: a process that waits for the device cannot be killed.
         command: [
           `[ ${state} = Suspended ] || { echo not suspended; exit; }`,
-          `mkdir -p ${faultFolder}; rm -f ${answered}`,
-          `(setsid sh -c '${read} && : > ${answered}' </dev/null >/dev/null 2>&1 &)`,
-          `sleep ${readWaitsSeconds}`,
-          `[ -e ${answered} ] && echo answered || echo hangs`,
+          `mkdir -p ${faultFolder}; rm -f ${doneFile}`,
+          `(setsid sh -c '${read} && : > ${doneFile}' </dev/null >/dev/null 2>&1 &)`,
+          `sleep ${hungAfterSeconds}`,
+          `[ -e ${doneFile} ] && echo answered || echo hangs`,
         ].join('\n'),
         accepts: (output) => output === 'hangs',
       },
-      proof: () => `a direct read of ${disk} got no answer for ${readWaitsSeconds} s`,
+      proof: () => `a direct read of ${disk} got no answer for ${hungAfterSeconds} s`,
       healed: {
         until: `reads of ${disk} to succeed`,
         command: `[ ${state} = Active ] && ${read} 2>/dev/null && echo succeeded`,

@@ -6,7 +6,7 @@ import { nicSysfsPath, untilCarrier } from './parts/node-polling.ts';
 import { guestNicName, providerNicName } from '../machines/topology.ts';
 
 export interface FlapOptions {
-  /** How long the cable is pulled out, and then how long it is plugged in, each time. */
+  /** In each cycle, the link is down for `outMs` and then up for `inMs`. */
   outMs: number;
   inMs: number;
   provenWithinMs?: number;

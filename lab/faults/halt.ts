@@ -39,13 +39,13 @@ export function haltProvenWithin(provenWithinMs: number): Fault {
       return `${fenced.by} fenced ${node} ${agoSeconds} s ago (power ${cycle}); it is booting`;
     },
 
-    // A halted machine counts as running, but does not answer.
+    // The power state of a halted machine is still `running`, so test it with a command, which throws while it is halted.
     ended: async ({ lab, node, signal }) => {
       await lab.machine(node).exec('true', { timeoutMs: 5000, signal });
       return `${node} runs again`;
     },
 
-    // A halted machine still has power, so it must be reset.
+    // A halted machine still has power, so `power(node, 'on')` resets it.
     heal: async ({ lab, node }) => {
       await lab.power(node, 'on');
     },

@@ -27,7 +27,7 @@ export function linkCut(nic: string, { provenWithinMs = 30_000 }: ProofTimeLimit
       const where = `${names.join(', ')} of ${context.node}`;
       const carrier = `${where} ${cables.length === 1 ? 'has' : 'have'} no carrier`;
       const network = networkOf(context, nic);
-      // If the node never sent a frame on this network, its silence proves nothing.
+      // Skip the silence check if the node never sent a frame on this network, because it would prove nothing.
       if ((await context.lab.network.lastFrameFromMs(context.node, network)) === null)
         return { proof: [carrier] };
       const { sentence } = await untilSilent(context, provenWithinMs, { network, where });

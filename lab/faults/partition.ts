@@ -1,12 +1,12 @@
 import type { Fault, FaultTimeLimits } from '../fault.ts';
 import { rulesFault, type RuleRequest } from './parts/network-rules.ts';
 
-/** Selects frames that travel between the fault's own node and its peers. The own node is the one on which the fault is injected. */
+/** Selects the traffic between the node on which the fault is injected and its peers. */
 export interface Between {
   networks: readonly string[];
   /** The other node, or several (default: all of them). */
   peer?: string | readonly string[];
-  /** The direction, as seen from the own node (default: both). */
+  /** The direction, as seen from the node with the fault (default: both). */
   direction?: 'both' | 'out' | 'in';
 }
 
@@ -47,5 +47,5 @@ export function rulesFor(
   );
 }
 
-/** @deprecated The name of `rulesFor` in the first release, which users may import. */
+/** @deprecated The name of `rulesFor` in the first version of lab, kept because users' scenarios may import it. */
 export const wishesFor = rulesFor;

@@ -4,10 +4,7 @@ import { guestFault } from './parts/guest-fault.ts';
 /** How many times the counters are read before the port counts as idle. */
 const polls = 5;
 
-/**
- * Packets from and to a TCP port are dropped, at either end of the connection. Other traffic passes. The rules are in an nftables
- * table of their own.
- */
+/** Drops TCP packets with this source or destination port, using a separate nftables table. Other traffic passes. */
 export function portCut(port: number, limits?: FaultTimeLimits): Fault {
   const table = `inet lab_port_cut_${port}`;
   const chain = (name: 'input' | 'output'): string =>
@@ -29,7 +26,7 @@ export function portCut(port: number, limits?: FaultTimeLimits): Fault {
       heal: `nft delete table ${table} 2>/dev/null || :`,
       proven: {
         until: `the rules for TCP port ${port} to be active`,
-        // The port may be idle. In case it is not, wait a moment for packets to show up in the counters.
+        // Wait briefly for dropped packets. Counts of 0 are accepted too, because the port may be idle.
         command: [
           `for i in $(seq ${polls}); do`,
           `  nft list table ${table} >/dev/null 2>&1 || exit 0`,

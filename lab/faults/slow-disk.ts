@@ -1,6 +1,6 @@
 import type { Fault, FaultTimeLimits } from '../fault.ts';
 import { shellQuote } from '../util/shell-quote.ts';
-import { directRead, otherTarget } from './parts/disk-table.ts';
+import { directRead, replaceDmTarget } from './parts/disk-table.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
 /**
@@ -14,11 +14,11 @@ export function slowDisk(disk: string, latencyMs: number, limits?: FaultTimeLimi
     {
       name: 'slow-disk',
       title: `latency of ${latencyMs} ms on ${disk}`,
-      ...otherTarget(disk, `slow-disk-${disk}`, `delay $beneath ${Math.ceil(latencyMs)}`),
+      ...replaceDmTarget(disk, `slow-disk-${disk}`, `delay $beneath ${Math.ceil(latencyMs)}`),
       proven: {
         until: `reads of ${disk} to be slow`,
         command: `${table} | grep -q ' delay ' && LC_ALL=C ${directRead(disk)} 2>&1`,
-        // The kernel counts the delay in ticks of 4 ms.
+        // Allow 4 ms less, because the kernel measures the delay in ticks of 4 ms.
         accepts: (output) => msOf(output) >= latencyMs - 4,
       },
       proof: (output) => `a direct read of ${disk} takes ${Math.round(msOf(output))} ms`,

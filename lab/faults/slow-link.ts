@@ -10,31 +10,25 @@ export function delayed(
 ): Fault {
   const jitter = jitterMs === 0 ? '' : ` ± ${jitterMs} ms`;
   const title = `${delayMs} ms${jitter} of delay`;
-  return degraded({ kind: 'delay', delayMs, jitterMs }, { title, counted: 'delayed' }, between, limits);
+  return degraded({ kind: 'delay', delayMs, jitterMs }, { title, verb: 'delayed' }, between, limits);
 }
 
 /** Frames are lost with this probability, from 0 to 1. */
 export function lossy(between: Between, probability: number, limits: FaultTimeLimits = {}): Fault {
   const title = `${(probability * 100).toFixed(0)} % packet loss`;
-  return degraded({ kind: 'loss', probability }, { title, counted: 'dropped' }, between, limits);
+  return degraded({ kind: 'loss', probability }, { title, verb: 'dropped' }, between, limits);
 }
 
-/** The bandwidth is limited, with a queue of a tenth of a second, but of at least one full frame. */
+/** Limits the bandwidth. The queue holds 100 ms of traffic, or one full frame (1514 bytes) if that is more. */
 export function throttled(between: Between, bytesPerSecond: number, limits: FaultTimeLimits = {}): Fault {
   const title = `bandwidth limit of ${bytesPerSecond} bytes/s`;
   const queueBytes = Math.max(bytesPerSecond / 10, 1514);
-  return degraded(
-    { kind: 'rate', bytesPerSecond, queueBytes },
-    { title, counted: 'queued' },
-    between,
-    limits,
-  );
+  return degraded({ kind: 'rate', bytesPerSecond, queueBytes }, { title, verb: 'queued' }, between, limits);
 }
 
-/** Returns a fault that is named after its effect. */
 function degraded(
   effect: RuleRequest['effect'],
-  { title, counted }: { title: string; counted: string },
+  { title, verb }: { title: string; verb: string },
   between: Between,
   limits: FaultTimeLimits,
 ): Fault {
@@ -42,7 +36,7 @@ function degraded(
   return rulesFault(
     { name: effect.kind, title: `${title} to ${peer}` },
     ({ node }) => rulesFor(node, between, effect),
-    counted,
+    verb,
     limits,
   );
 }

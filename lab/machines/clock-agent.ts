@@ -10,37 +10,37 @@ export interface ClockAgent {
 }
 
 export async function startClockAgent(machine: Pick<Machine, 'name' | 'stream'>): Promise<ClockAgent> {
-  let deliver: ((line: string, receivedMs: number) => void) | undefined;
-  let giveUp: () => void = () => undefined;
-  let lost = false;
+  let onReply: ((line: string, receivedMs: number) => void) | undefined;
+  let failPending: () => void = () => undefined;
+  let hasExited = false;
   const program = guestProgram(new URL('clock-agent.pl', import.meta.url));
   const running = await machine.stream(`exec ${perlCommand(program)}`, (line, hostMs) =>
-    deliver?.(line, hostMs),
+    onReply?.(line, hostMs),
   );
   void running.ended.then(() => {
-    lost = true;
-    giveUp();
+    hasExited = true;
+    failPending();
   });
-  let turn: Promise<unknown> = Promise.resolve();
+  let queue: Promise<unknown> = Promise.resolve();
   const readOnce = (): Promise<{ sentMs: number; receivedMs: number; wallMs: number; monotonicMs: number }> =>
     new Promise((resolve, reject) => {
-      giveUp = () => {
-        cancel();
-        deliver = undefined;
+      failPending = () => {
+        cancelTimeout();
+        onReply = undefined;
         reject(new InfrastructureError(`${machine.name}: the clock agent is gone`));
       };
-      const cancel = labClock.after(10_000, () => {
-        deliver = undefined;
+      const cancelTimeout = labClock.after(10_000, () => {
+        onReply = undefined;
         reject(new TimeoutError(`${machine.name} to tell its clock`, 10_000, 'no answer'));
       });
-      if (lost) {
-        giveUp();
+      if (hasExited) {
+        failPending();
         return;
       }
       const sentMs = labClock.nowMs();
-      deliver = (line, receivedMs) => {
-        cancel();
-        deliver = undefined;
+      onReply = (line, receivedMs) => {
+        cancelTimeout();
+        onReply = undefined;
         const [wallMs, monotonicMs] = line.split(' ').map(Number);
         if (wallMs === undefined || monotonicMs === undefined || !Number.isFinite(wallMs + monotonicMs))
           reject(new InfrastructureError(`${machine.name}: its clock answered ${JSON.stringify(line)}`));
@@ -50,8 +50,8 @@ export async function startClockAgent(machine: Pick<Machine, 'name' | 'stream'>)
     });
   return {
     read: () => {
-      const result = turn.then(readOnce, readOnce);
-      turn = result.catch(() => undefined);
+      const result = queue.then(readOnce, readOnce);
+      queue = result.catch(() => undefined);
       return result;
     },
     end: () => {

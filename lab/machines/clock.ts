@@ -38,13 +38,12 @@ export class ClockTrack {
     this.readings.push({ hostMs, offsetMs: guestMs - hostMs, uncertaintyMs: (receivedMs - sentMs) / 2 });
   }
 
-  /** Forgets everything: the node rebooted or was restored, and its clock started again. */
+  /** Discards all readings. Call it when the node's clock restarts or jumps, e.g. after a reboot or a restore. */
   reset(): void {
     this.used = undefined;
     this.readings = [];
   }
 
-  /** Returns a copy that keeps the current readings after a reset. */
   copy(): ClockTrack {
     const copy = new ClockTrack();
     copy.readings = [...this.readings];
@@ -67,22 +66,22 @@ export class ClockTrack {
    * @returns undefined before the first reading
    */
   toHost(guestMs: number): { hostMs: number; uncertaintyMs: number } | undefined {
-    const nodes = this.tightest();
-    const first = nodes[0];
-    const last = nodes.at(-1);
+    const points = this.tightest();
+    const first = points[0];
+    const last = points.at(-1);
     if (first === undefined || last === undefined) return undefined;
-    const guestOf = (node: Offset): number => node.hostMs + node.offsetMs;
-    const after = nodes.findIndex((node) => guestOf(node) >= guestMs);
+    const guestOf = (point: Offset): number => point.hostMs + point.offsetMs;
+    const after = points.findIndex((point) => guestOf(point) >= guestMs);
     if (after <= 0) {
       const edge = after === 0 ? first : last;
-      const awayMs = Math.abs(guestMs - guestOf(edge));
+      const distanceMs = Math.abs(guestMs - guestOf(edge));
       return {
         hostMs: guestMs - edge.offsetMs,
-        uncertaintyMs: edge.uncertaintyMs + awayMs * maxDrift,
+        uncertaintyMs: edge.uncertaintyMs + distanceMs * maxDrift,
       };
     }
-    const a = nodes[after - 1] ?? first;
-    const b = nodes[after] ?? last;
+    const a = points[after - 1] ?? first;
+    const b = points[after] ?? last;
     const share = (guestMs - guestOf(a)) / (guestOf(b) - guestOf(a));
     return {
       hostMs: guestMs - (a.offsetMs + share * (b.offsetMs - a.offsetMs)),
@@ -102,8 +101,8 @@ export class ClockTrack {
     const best = new Map<number, Offset>();
     for (const reading of this.readings) {
       const slot = Math.floor(reading.hostMs / 10_000);
-      const held = best.get(slot);
-      if (held === undefined || reading.uncertaintyMs < held.uncertaintyMs) best.set(slot, reading);
+      const bestSoFar = best.get(slot);
+      if (bestSoFar === undefined || reading.uncertaintyMs < bestSoFar.uncertaintyMs) best.set(slot, reading);
     }
     const slots = [...best.values()].sort((a, b) => a.hostMs - b.hostMs);
     return slots.filter((reading) =>

@@ -6,8 +6,8 @@ const pkcs8Start = Buffer.from('302e020100300506032b657004220420', 'hex');
 const publicBytes = 32;
 
 /**
- * Returns the ed25519 key pair, in the format of OpenSSH, that is derived from a secret and a purpose. A cluster that is built twice from
- * one image then gets the same keys. With random keys, sshd would execute a different number of instructions, which changes the timing in virtual time.
+ * Derives an ed25519 key pair in OpenSSH format, so that a cluster built twice from one image gets the same keys. With random
+ * keys, sshd would execute a different number of CPU instructions, which changes the timing in virtual time.
  */
 export function deriveKeyPair(secret: string, purpose: string): { privateKey: string; publicKey: string } {
   const seed = createHash('sha256').update(`${secret}\0${purpose}`).digest();

@@ -40,10 +40,10 @@ export interface Machine {
   exec(command: string, options?: ExecOptions): Promise<ExecResult>;
   /** `onLine` gets each line of standard output and the time of its arrival on the lab's clock (see labClock). */
   stream(command: string, onLine: (line: string, hostMs: number) => void): Promise<RunningCommand>;
-  /** Writes a file with these permission bits; replaces it in one step. */
+  /** Writes a file with these permission bits; an existing file is replaced atomically. */
   upload(path: string, content: string | Buffer, mode: number): Promise<void>;
   download(path: string): Promise<Buffer>;
-  /** The node's wall clock (CLOCK_REALTIME), which logs carry. */
+  /** The node's wall clock (CLOCK_REALTIME), from which its logs get their timestamps. */
   readonly wallClock: WallClock;
   /** The node's monotonic clock, which writers use; it starts again when the node boots. */
   readonly monotonicClock: ClockTrack;

@@ -29,7 +29,7 @@ export interface Qmp {
   close(): void;
 }
 
-/** Connects to a QEMU monitor socket and negotiates (QEMU docs/interop/qmp-spec). One client at a time is served. */
+/** Connects to the QMP socket of the machine `owner` (QEMU docs/interop/qmp-spec). QEMU serves one client at a time. */
 export async function connectQmp(path: string, owner: string, timeoutMs = 10_000): Promise<Qmp> {
   const socket = await open(path, owner, timeoutMs);
   const closed = (): Error => new InfrastructureError(`${owner}: QEMU closed its monitor`);
@@ -74,8 +74,8 @@ export async function connectQmp(path: string, owner: string, timeoutMs = 10_000
   };
   const event: Qmp['event'] = async (name, eventTimeoutMs = 10_000) => {
     if (socket.destroyed) throw closed();
-    const came = Promise.race([once(events, `event ${name}`), ended.then(() => Promise.reject(closed()))]);
-    await inTime(`${owner}: ${name} of QEMU`, eventTimeoutMs, 'no answer', came);
+    const arrived = Promise.race([once(events, `event ${name}`), ended.then(() => Promise.reject(closed()))]);
+    await inTime(`${owner}: ${name} of QEMU`, eventTimeoutMs, 'no answer', arrived);
   };
   try {
     const closedEarly = ended.then(() => {

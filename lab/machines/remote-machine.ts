@@ -21,7 +21,7 @@ export interface CommandChannel extends Duplex {
   close(): void;
 }
 
-/** A way to run commands on a machine, as ssh2 offers it. */
+/** A connection that runs commands on a machine. The interface is modelled on the ssh2 library. */
 export interface Connection {
   readonly ready: Promise<{
     /**
@@ -43,7 +43,7 @@ export class RemoteMachine implements Machine {
   private readonly connect: (onClose: () => void) => Connection;
   private connection: Connection | undefined;
   private agent: Promise<ClockAgent> | undefined;
-  private away: string | undefined;
+  private unreachableReason: string | undefined;
 
   constructor(name: string, connect: (onClose: () => void) => Connection) {
     this.name = name;
@@ -58,11 +58,11 @@ export class RemoteMachine implements Machine {
       const stderr: Buffer[] = [];
       let status: number | null | undefined;
       let channel: CommandChannel | undefined;
-      let over = false;
+      let isSettled = false;
       let endInput = (): void => undefined;
       const cleanUp = (): void => {
-        over = true;
-        cancel();
+        isSettled = true;
+        cancelTimeout();
         endInput();
         signal?.removeEventListener('abort', interrupt);
       };
@@ -74,11 +74,11 @@ export class RemoteMachine implements Machine {
       const interrupt = (): void => {
         giveUp(new InterruptedError());
       };
-      const cancel = labClock.after(timeoutMs, () => {
-        const seen = Buffer.concat([...stdout, ...stderr])
+      const cancelTimeout = labClock.after(timeoutMs, () => {
+        const lastOutput = Buffer.concat([...stdout, ...stderr])
           .toString()
           .slice(-500);
-        const state = channel === undefined ? 'the command could not be started yet' : seen;
+        const state = channel === undefined ? 'the command could not be started yet' : lastOutput;
         giveUp(new TimeoutError(`${this.name}: ${quoted}`, timeoutMs, state));
       });
       if (signal?.aborted === true) {
@@ -87,19 +87,17 @@ export class RemoteMachine implements Machine {
       }
       signal?.addEventListener('abort', interrupt, { once: true });
       this.open(command, (opened) => {
-        if (over) {
+        if (isSettled) {
           abandon(opened);
           return;
         }
         channel = opened;
-        opened.on('data', (chunk: Buffer) => {
-          if (onOutput === undefined) stdout.push(chunk);
-          else onOutput('stdout', chunk);
-        });
-        opened.stderr.on('data', (chunk: Buffer) => {
-          if (onOutput === undefined) stderr.push(chunk);
-          else onOutput('stderr', chunk);
-        });
+        const receive = (from: 'stdout' | 'stderr', chunks: Buffer[]) => (chunk: Buffer) => {
+          if (onOutput === undefined) chunks.push(chunk);
+          else onOutput(from, chunk);
+        };
+        opened.on('data', receive('stdout', stdout));
+        opened.stderr.on('data', receive('stderr', stderr));
         opened.on('exit', (code: number | null) => {
           status = code;
         });
@@ -129,15 +127,15 @@ export class RemoteMachine implements Machine {
       finish = resolve;
     });
     const channel = await new Promise<CommandChannel>((resolve, reject) => {
-      let over = false;
-      const cancel = labClock.after(streamOpensWithinMs, () => {
-        over = true;
+      let isSettled = false;
+      const cancelTimeout = labClock.after(streamOpensWithinMs, () => {
+        isSettled = true;
         const quoted = JSON.stringify(command.slice(0, 200));
         reject(new TimeoutError(`${this.name} to start ${quoted}`, streamOpensWithinMs, 'no answer'));
       });
       this.open(command, (opened) => {
-        cancel();
-        if (over) {
+        cancelTimeout();
+        if (isSettled) {
           abandon(opened);
           return;
         }
@@ -157,7 +155,7 @@ export class RemoteMachine implements Machine {
         });
         resolve(opened);
       }).catch((error: unknown) => {
-        cancel();
+        cancelTimeout();
         reject(error instanceof Error ? error : new Error(messageOf(error)));
       });
     });
@@ -168,15 +166,15 @@ export class RemoteMachine implements Machine {
       },
       stop: async (timeoutMs) => {
         channel.end();
-        // A node that is gone never answers the closing of a channel.
-        const cancel = labClock.after(timeoutMs, () => {
+        // A node that is down never confirms that the channel is closed, so stop waiting after timeoutMs.
+        const cancelTimeout = labClock.after(timeoutMs, () => {
           channel.close();
           finish(null);
         });
         try {
           return await ended;
         } finally {
-          cancel();
+          cancelTimeout();
         }
       },
     };
@@ -184,9 +182,9 @@ export class RemoteMachine implements Machine {
 
   async upload(path: string, content: string | Buffer, mode: number): Promise<void> {
     const target = shellQuote(path);
-    const fresh = shellQuote(`${path}.lab-new`);
+    const tempFile = shellQuote(`${path}.lab-new`);
     await this.exec(
-      `umask 077 && mkdir -p "$(dirname ${target})" && cat > ${fresh} && chmod ${mode.toString(8)} ${fresh} && mv -f ${fresh} ${target}`,
+      `umask 077 && mkdir -p "$(dirname ${target})" && cat > ${tempFile} && chmod ${mode.toString(8)} ${tempFile} && mv -f ${tempFile} ${target}`,
       { input: content },
     );
   }
@@ -206,7 +204,7 @@ export class RemoteMachine implements Machine {
         this.monotonicClock.add({ sentMs, receivedMs, guestMs: monotonicMs });
       }
     } catch (error) {
-      // After a timeout, the agent's late answer could be mistaken for the answer to the next request.
+      // Discard the agent: after a timeout, its late answer could be mistaken for the answer to the next request.
       if (this.agent === starting) this.agent = undefined;
       starting.then(
         (agent) => {
@@ -226,12 +224,13 @@ export class RemoteMachine implements Machine {
   }
 
   setAway(reason: string | undefined): void {
-    this.away = reason;
+    this.unreachableReason = reason;
     if (reason !== undefined) this.disconnect();
   }
 
   private async open(command: string, attach: (channel: CommandChannel) => void): Promise<void> {
-    if (this.away !== undefined) throw new InfrastructureError(`${this.name} does not answer: ${this.away}`);
+    if (this.unreachableReason !== undefined)
+      throw new InfrastructureError(`${this.name} does not answer: ${this.unreachableReason}`);
     this.connection ??= this.reconnect();
     const { run } = await this.connection.ready;
     await run(command, attach);

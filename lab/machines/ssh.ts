@@ -14,15 +14,15 @@ export interface SshEndpoint {
   algorithms?: { kex?: readonly string[]; serverHostKey?: readonly string[]; cipher?: readonly string[] };
 }
 
-/** @param shown the key's blob, which begins with the name of its type (RFC 4253, 6.6) */
-function acceptsHostKey(hostKey: SshEndpoint['hostKey'], shown: Buffer): boolean {
-  const blob = shown.toString('base64');
+/** @param offeredKey the key's blob, which begins with the name of its type (RFC 4253, 6.6) */
+function acceptsHostKey(hostKey: SshEndpoint['hostKey'], offeredKey: Buffer): boolean {
+  const blob = offeredKey.toString('base64');
   if (typeof hostKey === 'string') return (hostKey.split(/\s+/)[1] ?? '') === blob;
-  hostKey.learn(`${shown.toString('latin1', 4, 4 + shown.readUInt32BE(0))} ${blob}`);
+  hostKey.learn(`${offeredKey.toString('latin1', 4, 4 + offeredKey.readUInt32BE(0))} ${blob}`);
   return true;
 }
 
-/** These need the least CPU time under emulation. lab controls both ends of the connection. */
+/** The default algorithms, which need the least CPU time under emulation. lab sets up the SSH servers, so a few suffice. */
 const fastAlgorithms = {
   kex: ['curve25519-sha256', 'curve25519-sha256@libssh.org', 'ecdh-sha2-nistp256'],
   cipher: ['aes128-gcm@openssh.com', 'aes128-ctr', 'chacha20-poly1305@openssh.com'],
@@ -37,7 +37,7 @@ export function generateKeyPair(comment: string): { privateKey: string; publicKe
     const { private: privateKey, public: publicKey } = ssh2.utils.generateKeyPairSync('ed25519', { comment });
     if (!(ssh2.utils.parseKey(privateKey) instanceof Error)) return { privateKey, publicKey };
   }
-  throw new InfrastructureError('no SSH key pair could be made that can be read again');
+  throw new InfrastructureError('could not generate a valid SSH key pair');
 }
 
 /**
@@ -53,9 +53,9 @@ export class SshMachine extends RemoteMachine {
 /** Runs a command on a terminal, over a connection of its own. The terminal closes if the machine is silent for ten seconds. */
 export async function openTerminal(name: string, endpoint: SshEndpoint, command: string): Promise<Duplex> {
   const client = new ssh2.Client();
-  const impatient = { readyTimeout: 10_000, keepaliveInterval: 2000, keepaliveCountMax: 4 };
+  const shortTimeouts = { readyTimeout: 10_000, keepaliveInterval: 2000, keepaliveCountMax: 4 };
   const getEndpoint = (): Promise<SshEndpoint> => Promise.resolve(endpoint);
-  await handshake(name, client, getEndpoint, () => true, impatient);
+  await handshake(name, client, getEndpoint, () => true, shortTimeouts);
   return await new Promise((resolve, reject) => {
     run(
       name,

@@ -78,15 +78,15 @@ export const Topology = strictShape({
     context.addIssue({ code: 'custom', path, message });
   };
   const networks = new Map(topology.networks.map((network) => [network.name, network.cidr]));
-  const holders = new Map<string, string>();
+  const addressOwners = new Map<string, string>();
 
-  const unique = (kind: string, items: readonly { name: string }[], path: PropertyKey[]): void => {
+  const checkUniqueNames = (kind: string, items: readonly { name: string }[], path: PropertyKey[]): void => {
     items.forEach(({ name }, i) => {
       const isFirst = items.findIndex((each) => each.name === name) === i;
       if (!isFirst) complain([...path, i, 'name'], `two ${kind} are called ${name}`);
     });
   };
-  const place = (address: string | undefined, network: string, holder: string, path: PropertyKey[]): void => {
+  const claim = (address: string | undefined, network: string, holder: string, path: PropertyKey[]): void => {
     const range = networks.get(network);
     if (range === undefined) {
       complain(
@@ -99,41 +99,41 @@ export const Topology = strictShape({
     const at = [...path, 'address'];
     if (prefixOf(address) !== prefixOf(range) || !sameNetwork(address, range))
       complain(at, `${address} is not in ${network}, which is ${range}`);
-    const taken = holders.get(addressOf(address));
+    const taken = addressOwners.get(addressOf(address));
     if (taken !== undefined) complain(at, `${addressOf(address)} is already the address of ${taken}`);
-    holders.set(addressOf(address), holder);
+    addressOwners.set(addressOf(address), holder);
   };
 
-  unique('networks', topology.networks, ['networks']);
-  unique('nodes', topology.nodes, ['nodes']);
+  checkUniqueNames('networks', topology.networks, ['networks']);
+  checkUniqueNames('nodes', topology.nodes, ['nodes']);
   topology.nodes.forEach((node, n) => {
-    unique(`NICs of ${node.name}`, node.nics, ['nodes', n, 'nics']);
+    checkUniqueNames(`NICs of ${node.name}`, node.nics, ['nodes', n, 'nics']);
     node.nics.forEach((nic, i) => {
-      place(nic.address, nic.network, node.name, ['nodes', n, 'nics', i]);
+      claim(nic.address, nic.network, node.name, ['nodes', n, 'nics', i]);
     });
     const bonds = node.bonds ?? [];
-    unique(`bonds of ${node.name}`, bonds, ['nodes', n, 'bonds']);
+    checkUniqueNames(`bonds of ${node.name}`, bonds, ['nodes', n, 'bonds']);
     bonds.forEach((bond, i) => {
       const at = ['nodes', n, 'bonds', i];
-      place(bond.address, bond.network, node.name, at);
-      for (const wrong of wrongSlaves(node, bond)) complain([...at, 'slaves'], wrong);
+      claim(bond.address, bond.network, node.name, at);
+      for (const wrong of bondSlaveErrors(node, bond)) complain([...at, 'slaves'], wrong);
     });
   });
   topology.nodes.forEach((node, n) => {
-    unique(`disks of ${node.name}`, node.disks ?? [], ['nodes', n, 'disks']);
+    checkUniqueNames(`disks of ${node.name}`, node.disks ?? [], ['nodes', n, 'disks']);
   });
-  const plugged = new Set<string>();
+  const nodesWithSerialCable = new Set<string>();
   topology.serialLines?.forEach(({ between }, i) => {
     between.forEach((end, e) => {
       const at = ['serialLines', i, 'between', e];
       const names = topology.nodes.map((node) => node.name);
       if (!names.includes(end)) complain(at, `no node is called ${end}; ${didYouMean(end, names)}`);
-      if (plugged.has(end)) complain(at, `the second serial port of ${end} is taken already`);
-      plugged.add(end);
+      if (nodesWithSerialCable.has(end)) complain(at, `the second serial port of ${end} is taken already`);
+      nodesWithSerialCable.add(end);
     });
   });
   topology.serviceAddresses.forEach(({ address, network }, i) => {
-    place(address, network, 'the service', ['serviceAddresses', i]);
+    claim(address, network, 'the service', ['serviceAddresses', i]);
   });
 });
 export type Topology = z.infer<typeof Topology>;
@@ -164,7 +164,7 @@ export function clientsOf(topology: Topology): Node[] {
   return topology.nodes.filter((node) => node.role === 'client');
 }
 
-/** Returns the NICs and bonds of a node that have an address. */
+/** Returns the addresses of a node's NICs and bonds. */
 export function addressesOf({
   nics,
   bonds = [],
@@ -187,7 +187,7 @@ export function guestNicName({ nodes }: Topology, node: string, nic: string): st
   return nodes.find(({ name }) => name === node)?.nics.find(({ name }) => name === nic)?.guestName ?? nic;
 }
 
-/** The opposite of `guestNicName`. A name that no NIC has inside the node is returned as it is. */
+/** The inverse of `guestNicName`. Returns `guestName` unchanged if no NIC was renamed to it. */
 export function providerNicName({ nodes }: Topology, node: string, guestName: string): string {
   return (
     nodes.find(({ name }) => name === node)?.nics.find((nic) => nic.guestName === guestName)?.name ??
@@ -200,7 +200,7 @@ export function linkOf({ bonds = [] }: Node, nic: string): readonly string[] {
   return bonds.find(({ slaves }) => slaves.includes(nic))?.slaves ?? [nic];
 }
 
-function wrongSlaves({ nics, bonds = [] }: Node, { name, slaves, network }: Bond): string[] {
+function bondSlaveErrors({ nics, bonds = [] }: Node, { name, slaves, network }: Bond): string[] {
   return slaves.flatMap((slave, i) => {
     const nic = nics.find((each) => each.name === slave);
     const names = nics.map((each) => each.name);

@@ -23,7 +23,7 @@ export async function untilTakesCommands(
 /** Waits until a machine that was just booted or restored runs a first command. Then sets the machine's clock, except in virtual time. */
 export async function wake(
   machine: Machine,
-  awaited: string, // What is waited for, in the words of a message, e.g. 'nfs01 to answer SSH'.
+  awaited: string, // For the timeout message, e.g. 'nfs01 to answer SSH'.
   firstCommand: () => string,
   options: WaitOptions,
 ): Promise<void> {

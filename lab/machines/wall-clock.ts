@@ -22,7 +22,7 @@ export class WallClock {
     const track = new ClockTrack();
     track.add(reading);
     const current = this.stretches.at(-1);
-    if (current?.untilMs === Infinity && !isRuledOut(reading, current.track)) {
+    if (current?.untilMs === Infinity && !contradictsTrack(reading, current.track)) {
       current.track.add(reading);
       current.lastReadingMs = reading.receivedMs;
       return;
@@ -32,13 +32,12 @@ export class WallClock {
     this.stretches.push({ track, fromMs, untilMs: Infinity, lastReadingMs: reading.receivedMs });
   }
 
-  /** The clock is about to be set, or starts again: earlier readings no longer apply. */
+  /** Ends the current stretch. Call this when the clock is set or the node boots, as earlier readings no longer apply. */
   reset(atMs = labClock.nowMs()): void {
     const current = this.stretches.at(-1);
     if (current !== undefined) current.untilMs = Math.min(current.untilMs, atMs);
   }
 
-  /** The number of readings in all stretches. */
   get count(): number {
     return this.stretches.reduce((sum, { track }) => sum + track.count, 0);
   }
@@ -71,7 +70,7 @@ export class WallClock {
 }
 
 /** Returns true if the reading contradicts the earlier ones, which means that the clock was set. */
-function isRuledOut({ sentMs, receivedMs, guestMs }: ClockReading, track: ClockTrack): boolean {
+function contradictsTrack({ sentMs, receivedMs, guestMs }: ClockReading, track: ClockTrack): boolean {
   const expected = track.toHost(guestMs);
   return (
     expected === undefined ||

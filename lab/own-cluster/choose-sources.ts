@@ -7,21 +7,25 @@ import { isSameMachine, nodeLists, type NamedNode } from './nodes.ts';
 
 const backupPath = /(?:^|\/)(?:backups?|bak|old|orig)(?:[^/]*\/|[_.-])/i;
 
-export const hasOddName = ({ file, path = file }: Source): boolean => kindByPath(path) === undefined;
+export const hasNonstandardName = ({ file, path = file }: Source): boolean => kindByPath(path) === undefined;
 
-/** Returns true for a script, which may be one of several steps or attempts of a setup. */
+/** Returns true for a pcs or crmsh script. Unlike a CIB dump, it may be one step of a setup, or an abandoned version. */
 export const isScript = (source: Source): boolean =>
-  ['pcs', 'crmsh'].includes(source.kind) && (hasOddName(source) || nameOf(source).endsWith('.crm'));
+  ['pcs', 'crmsh'].includes(source.kind) && (hasNonstandardName(source) || nameOf(source).endsWith('.crm'));
 
-/** Sorts files by preference: originals before backups, then usual names before odd ones, then files in higher folders first. */
+/** Sorts files by preference: originals before backups, then standard file names first, then shallower paths first. */
 export function bestFirst(among: readonly Source[]): Source[] {
-  const rank = (each: Source): number => 2 * Number(backupPath.test(each.file)) + Number(hasOddName(each));
+  const rank = (each: Source): number =>
+    2 * Number(backupPath.test(each.file)) + Number(hasNonstandardName(each));
   const depth = ({ file }: Source): number => file.split('/').length;
   return among.toSorted((a, b) => rank(a) - rank(b) || (a.kind === b.kind ? depth(a) - depth(b) : 0));
 }
 
-/** Returns the best file; if it is a script, all scripts of its setup. If two define the same resource, the one that defines more wins. */
-export function stepsAmong(sources: readonly Source[]): Source[] {
+/**
+ * Returns the files from which Pacemaker's configuration is read: the preferred file or, if that is a script, all scripts of its
+ * kind. Of two scripts that define the same resource, the one with more resources is kept.
+ */
+export function choosePacemakerSources(sources: readonly Source[]): Source[] {
   const [best] = bestFirst(sources);
   if (best === undefined || !isScript(best)) return best === undefined ? [] : [best];
   const scripts = sources.filter(
@@ -40,7 +44,7 @@ export function stepsAmong(sources: readonly Source[]): Source[] {
   return scripts.filter((each) => steps.includes(each));
 }
 
-function folderOf({ file }: Source): string {
+function serverFolderOf({ file }: Source): string {
   return `/${file}`
     .replace(/\/(?:(?:etc|var|usr|proc|tmp|root|sos_commands|corosync|[\w.]+\.d)\/.*|[^/]*)$/, '')
     .slice(1);
@@ -52,12 +56,12 @@ export function byServer(sources: readonly Source[]): [string, Source[]][] {
   // Scripts with different names, and files of Ansible roles, may be parts of one setup, so they do not indicate another server.
   const isCounterpart = (one: Source, other: Source): boolean =>
     formatOf(other) === formatOf(one) &&
-    folderOf(other) !== folderOf(one) &&
+    serverFolderOf(other) !== serverFolderOf(one) &&
     !/(?:^|\/)roles\//.test(one.file) &&
     (!isScript(one) || nameOf(one) === nameOf(other));
   const repeated = sources.filter((one) => sources.some((other) => isCounterpart(one, other)));
   const all = [
-    ...new Set(repeated.filter(({ kind }) => kind !== 'versions' && kind !== 'copied').map(folderOf)),
+    ...new Set(repeated.filter(({ kind }) => kind !== 'versions' && kind !== 'copied').map(serverFolderOf)),
   ];
   const folders = all.filter(
     (folder) =>
@@ -70,10 +74,10 @@ export function byServer(sources: readonly Source[]): [string, Source[]][] {
       oneClusterHint,
     );
   return folders.map((folder) => {
-    const own = sources.filter((source) => folderOf(source) === folder);
+    const own = sources.filter((source) => serverFolderOf(source) === folder);
     const isLacking = (source: Source): boolean =>
       !own.some((each) =>
-        folders.includes(folderOf(source))
+        folders.includes(serverFolderOf(source))
           ? formatOf(each) === formatOf(source)
           : basename(each.file) === basename(source.file),
       );
@@ -111,14 +115,14 @@ export function ensureOneCluster(configurations: readonly Configuration[], isTem
   const names = new Set(
     configurations.flatMap(({ corosync }) => valueOf(corosync?.options, 'totem.cluster_name') ?? []),
   );
-  const most = Math.max(2, ...lists.map((nodes) => nodes.length));
-  if (names.size > 1 || configurations.length > most)
+  const maxServers = Math.max(2, ...lists.map((nodes) => nodes.length));
+  if (names.size > 1 || configurations.length > maxServers)
     throw new UsageError(
       `these folders have the files of different clusters: ${configurations.map(({ folder }) => folder).join(', ')}`,
       oneClusterHint,
     );
-  const [only, ...rest] = lists.flat();
+  const [first, ...rest] = lists.flat();
   const hasAutojoin = configurations.some(({ haCf }) => (valueOf(haCf, 'autojoin') ?? 'none') !== 'none');
-  if (only !== undefined && rest.every(({ name }) => name === only.name) && !hasAutojoin && !isTemplate)
-    throw unreadable(only.at, `a node is missing: found only ${only.name}`, 'name both servers');
+  if (first !== undefined && rest.every(({ name }) => name === first.name) && !hasAutojoin && !isTemplate)
+    throw unreadable(first.at, `a node is missing: found only ${first.name}`, 'name both servers');
 }

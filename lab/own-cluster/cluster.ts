@@ -23,7 +23,7 @@ export interface OwnCluster {
   others: Collected['others'];
 }
 
-/** The configuration of one server. If their files were not given, `sbd`, `exports` and `nfsConf` are empty, other formats undefined. */
+/** The configuration of one server. A field whose file was not given is undefined (`sbd`, `exports`, `nfsConf`: empty). */
 export interface Configuration {
   /** The server's folder or archive; empty if all servers have the same files. */
   folder: string;

@@ -6,7 +6,6 @@ import { isOff, isOn, optionOf, secondsOf, valueOf, type Option, type Place } fr
 import { hasPlaceholder } from './input/placeholders.ts';
 import { attribute } from './tools/element.ts';
 
-/** How a cluster uses SBD. */
 export interface Sbd {
   at: Place;
   /** Empty if SBD uses only a watchdog. */
@@ -17,7 +16,7 @@ export interface Sbd {
 }
 
 /** The default watchdog timeout of sbd(8), in seconds. The default msgwait is twice as long. */
-export const usualWatchdogSeconds = 5;
+export const defaultWatchdogSeconds = 5;
 
 export function isSbdDevice({ type }: Resource): boolean {
   return type === 'fence_sbd' || type === 'external/sbd';
@@ -37,14 +36,9 @@ export function watchdogWaitOf({ cib }: Configuration): Option | undefined {
 export function sbdOf(configuration: Configuration): Sbd | undefined {
   const { cib, sbd } = configuration;
   const devices = resourcesOf(configuration, 'fence').filter(isSbdDevice);
-  const detected = optionOf(cib?.properties, 'have-watchdog');
-  const evidence =
-    devices[0] ??
-    (detected === undefined
-      ? (watchdogWaitOf(configuration) ?? optionOf(sbd, 'SBD_DEVICE'))
-      : isOn(detected.value)
-        ? detected
-        : undefined);
+  const haveWatchdog = optionOf(cib?.properties, 'have-watchdog');
+  if (devices.length === 0 && haveWatchdog !== undefined && !isOn(haveWatchdog.value)) return undefined;
+  const evidence = devices[0] ?? haveWatchdog ?? watchdogWaitOf(configuration) ?? optionOf(sbd, 'SBD_DEVICE');
   if (cib === undefined || evidence === undefined) return undefined;
   const named = valueOf(sbd, 'SBD_DEVICE') ?? valueOf(devices[0]?.params, 'devices', 'sbd_device');
   const disks =
@@ -72,14 +66,14 @@ export function quorumDeviceOf({
 }
 
 /** Returns true for fence devices that are meant for tests, or that cannot switch off a server that hangs. */
-export function isMakeshift(type: string): boolean {
+export function isUnreliableFenceAgent(type: string): boolean {
   return /^(?:null|suicide|(?:external\/|fence_)?ssh|fence_dummy|fence_kdump|external\/kdumpcheck)$/.test(
     type,
   );
 }
 
 /** Returns the devices with which Pacemaker can fence a node, judging by their parameters and location bans. */
-export function devicesAgainst(configuration: Configuration, node: string, nodes: string[]): Resource[] {
+export function devicesThatCanFence(configuration: Configuration, node: string, nodes: string[]): Resource[] {
   const others = nodes.filter((each) => each !== node);
   const bans = locationsOf(configuration).filter((each) => attribute(each, 'score') === '-INFINITY');
   return resourcesOf(configuration, 'fence').filter(({ id, type, params, meta }) => {
@@ -88,7 +82,7 @@ export function devicesAgainst(configuration: Configuration, node: string, nodes
         ?.toLowerCase()
         .match(/(?<=^|[\s,;])[^\s,;:=]+/g) ?? [];
     const pacemakerHosts = ['pcmk_host_list', 'pcmk_host_map'].flatMap(hostsIn);
-    // Only the plugins of cluster-glue have these parameters.
+    // `hostlist` and `hostname` name the targets of cluster-glue plugins, so ignore them for fence_* agents.
     const pluginHosts = type.startsWith('fence_') ? [] : ['hostlist', 'hostname'].flatMap(hostsIn);
     const named = [pacemakerHosts, pluginHosts].find(({ length }) => length > 0);
     const isListed =
@@ -97,7 +91,10 @@ export function devicesAgainst(configuration: Configuration, node: string, nodes
     const isBanned = (other: string): boolean =>
       bans.some((each) => attribute(each, 'rsc') === id && attribute(each, 'node') === other);
     return (
-      isListed && !isMakeshift(type) && valueOf(meta, 'target-role') !== 'Stopped' && !others.every(isBanned)
+      isListed &&
+      !isUnreliableFenceAgent(type) &&
+      valueOf(meta, 'target-role') !== 'Stopped' &&
+      !others.every(isBanned)
     );
   });
 }

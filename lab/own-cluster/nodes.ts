@@ -8,7 +8,7 @@ import { hasPlaceholder } from './input/placeholders.ts';
 
 export interface NamedNode {
   name: string;
-  /** The addresses that this file gives. */
+  /** The node's addresses, if the file that names the node also lists them. */
   addresses: readonly string[];
   at: Place;
 }
@@ -28,7 +28,7 @@ export function nodeLists({ drbd, haCf, corosync, cib }: Configuration): NamedNo
 }
 
 /** Returns the nodes with the names that the cluster manager uses; none if its files list no nodes. */
-export function membersNamed({ haCf, corosync, cib }: Configuration): NamedNode[] {
+export function clusterMembersOf({ haCf, corosync, cib }: Configuration): NamedNode[] {
   const corosyncMembers = corosyncNodes(corosync);
   const pacemakerMembers = (cib?.nodes ?? []).map((node) => ({
     ...node,

@@ -1,4 +1,11 @@
-import { bestFirst, byServer, ensureOneCluster, hasOddName, isScript, stepsAmong } from './choose-sources.ts';
+import {
+  bestFirst,
+  byServer,
+  ensureOneCluster,
+  hasNonstandardName,
+  isScript,
+  choosePacemakerSources,
+} from './choose-sources.ts';
 import type { OwnCluster, Configuration } from './cluster.ts';
 import { olderNames } from './formats/cib-pairs.ts';
 import { readCib } from './formats/cib.ts';
@@ -66,14 +73,14 @@ export async function readCluster(
   for (const each of [first, ...further].flatMap((own) => own.cib ?? []))
     each.isPartial ||= [
       ...report.unchecked,
-      ...placeholders.filter((one) => !isPlainValue(one, sources)),
+      ...placeholders.filter((one) => !isHarmlessPlaceholder(one, sources)),
     ].some(({ at }) => sources.some(({ file, kind }) => file === at.file && kind === each.source.kind));
   ensureOneCluster([first, ...further], placeholders.length > 0);
   return { configurations: [first, ...further], placeholders, others, ...report };
 }
 
 /** Returns true if the only placeholders in a line are addresses or accounts, which the scheduler ignores. */
-function isPlainValue({ at }: Line, sources: readonly Source[]): boolean {
+function isHarmlessPlaceholder({ at }: Line, sources: readonly Source[]): boolean {
   const source = sources.find(({ file, path }) => file === at.file && path === undefined);
   const line = source?.text.split('\n')[at.line - 1] ?? '';
   const ignored = '\\b(?:ip|ipaddr|cidr_netmask|nic|login|username|clientspec)=';
@@ -90,14 +97,14 @@ async function readConfiguration(
   const { skipped, unread } = report;
   const unused = new Set<Source>();
   const all = (kind: Kind): Source[] => given.filter((source) => source.kind === kind && !unused.has(source));
-  /** Returns the files that are read, and reports the others. */
-  const only = (chosen: Source[], among: readonly Source[]): Source[] => {
+  /** Returns `chosen`. Marks the other files in `among` as unused, and reports those whose text differs. */
+  const keepOnly = (chosen: Source[], among: readonly Source[]): Source[] => {
     const [first] = chosen;
     for (const source of among.filter((each) => !chosen.includes(each))) {
       unused.add(source);
       if (first === undefined || chosen.some(({ text }) => text === source.text)) continue;
       const isAmbiguous =
-        (source.kind === first.kind && hasOddName(first)) || (isScript(source) && isScript(first));
+        (source.kind === first.kind && hasNonstandardName(first)) || (isScript(source) && isScript(first));
       // If it is unclear which of the two files is in use, report this file as unchecked rather than skipped.
       (isAmbiguous ? report.unchecked : skipped).push({
         text: `${first.file} is read instead of this file`,
@@ -106,8 +113,8 @@ async function readConfiguration(
     }
     return chosen;
   };
-  const best = (among: Source[]): Source | undefined => only(bestFirst(among).slice(0, 1), among)[0];
-  const attempt = async <T>(read: () => T | Promise<T>): Promise<T | undefined> => {
+  const keepBest = (among: Source[]): Source | undefined => keepOnly(bestFirst(among).slice(0, 1), among)[0];
+  const readOrReport = async <T>(read: () => T | Promise<T>): Promise<T | undefined> => {
     try {
       return await read();
     } catch (error) {
@@ -117,15 +124,18 @@ async function readConfiguration(
     }
   };
   const readBest = <T>(kind: Kind, read: (source: Source) => T): Promise<T | undefined> => {
-    const source = best(all(kind));
-    return attempt(() => source && read(source));
+    const source = keepBest(all(kind));
+    return readOrReport(() => source && read(source));
   };
-  const [pacemaker, ...later] = only(stepsAmong(pacemakerKinds.flatMap(all)), pacemakerKinds.flatMap(all));
+  const pacemakerFiles = pacemakerKinds.flatMap(all);
+  const [pacemaker, ...later] = keepOnly(choosePacemakerSources(pacemakerFiles), pacemakerFiles);
   for (const name of new Set(all('drbd').map(nameOf)))
-    best(all('drbd').filter((each) => nameOf(each) === name));
+    keepBest(all('drbd').filter((each) => nameOf(each) === name));
   /** Reads the DRBD files. If drbdadm refuses a file, tries again without that file, because the others may be fine. */
   const readReplication = async (): Promise<Drbd | undefined> => {
-    const sources = all('drbd').toSorted((a, b) => Number(hasOddName(a)) - Number(hasOddName(b)));
+    const sources = all('drbd').toSorted(
+      (a, b) => Number(hasNonstandardName(a)) - Number(hasNonstandardName(b)),
+    );
     if (sources.length === 0) return undefined;
     try {
       const drbd = await readDrbd(sources, tools);
@@ -139,12 +149,12 @@ async function readConfiguration(
     } catch (error) {
       if (!(error instanceof UnreadableError)) throw error;
       const bad = sources.findLast(({ file }) => file === error.at.file) ?? sources[0];
-      const named = sources.find((each) => !hasOddName(each));
+      const fileWithStandardName = sources.find((each) => !hasNonstandardName(each));
       if (bad === undefined) throw error;
       unused.add(bad);
-      if (named !== undefined && hasOddName(bad))
+      if (fileWithStandardName !== undefined && hasNonstandardName(bad))
         skipped.push({
-          text: 'This file looks like configuration of DRBD, but drbdadm cannot read it',
+          text: 'This file looks like DRBD configuration, but drbdadm cannot read it',
           at: startOf(bad.file),
         });
       else unread.push(error);
@@ -159,11 +169,11 @@ async function readConfiguration(
     keepalived: await readBest('keepalived', (source) =>
       readKeepalived(source, all('copied'), all('fstab')[0]),
     ),
-    exports: (await attempt(() => all('exports').flatMap(readExports))) ?? [],
-    nfsConf: (await attempt(() => readNfsConf(all('nfs.conf'), all('nfs-variables'), skipped))) ?? [],
+    exports: (await readOrReport(() => all('exports').flatMap(readExports))) ?? [],
+    nfsConf: (await readOrReport(() => readNfsConf(all('nfs.conf'), all('nfs-variables'), skipped))) ?? [],
   };
   const [cib, drbd] = await Promise.all([
-    attempt(() => pacemaker && readCib([pacemaker, ...later], tools, report)),
+    readOrReport(() => pacemaker && readCib([pacemaker, ...later], tools, report)),
     readReplication(),
   ]);
   const configuration = { folder, sources: given.filter((each) => !unused.has(each)), ...plain, cib, drbd };

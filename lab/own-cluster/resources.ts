@@ -7,7 +7,7 @@ import type { Parent } from './formats/cib.ts';
 import { descendantsOf, type Element } from './tools/element.ts';
 import type { DrbdResource } from './formats/drbd.ts';
 
-/** What a resource does, by the name of its agent, script or unit. */
+/** The kinds of resources, each with a pattern for the name of its agent, init script or systemd unit. */
 const kinds = {
   address: /^(?:IPaddr2?|azure-lb|aws-vpc-move-ip)$/,
   drbd: /^(?:drbd|drbddisk)$/,
@@ -63,15 +63,15 @@ export function resourceLinesOf(configuration: Configuration): ResourceLine[] {
   return manager === 'keepalived' ? (configuration.keepalived?.instances ?? []) : [];
 }
 
-/** Returns the resources of these kinds, or all. */
+/** Returns the resources of these kinds, or all resources if no kind is given. */
 export function resourcesOf(configuration: Configuration, ...wanted: ResourceKind[]): Resource[] {
   const all =
     configuration.cib?.resources ?? resourceLinesOf(configuration).flatMap(({ resources }) => resources);
   return all.filter((resource) => wanted.length === 0 || wanted.includes(kindOf(resource)));
 }
 
-/** How the resources of a configuration depend on each other. It is cached, because large configurations would be slow. */
-interface Links {
+/** How the resources of a configuration depend on each other. It is cached, because computing it is slow for large ones. */
+interface Graph {
   /** For the id of each primitive, group and clone, the primitives that it stands for. */
   members: Map<string, Resource[]>;
   /** For each resource, the resources that start directly before it. */
@@ -82,19 +82,19 @@ interface Links {
   together: Map<Resource, Resource[]>;
 }
 
-const linksCache = new WeakMap<Configuration, Links>();
+const graphCache = new WeakMap<Configuration, Graph>();
 
-function linksOf(configuration: Configuration): Links {
-  const made = linksCache.get(configuration);
-  if (made !== undefined) return made;
-  const links: Links = { members: new Map(), before: new Map(), beside: new Map(), together: new Map() };
-  linksCache.set(configuration, links);
-  const { members, before, beside } = links;
+function graphOf(configuration: Configuration): Graph {
+  const cached = graphCache.get(configuration);
+  if (cached !== undefined) return cached;
+  const graph: Graph = { members: new Map(), before: new Map(), beside: new Map(), together: new Map() };
+  graphCache.set(configuration, graph);
+  const { members, before, beside } = graph;
   const add = <K>(map: Map<K, Resource[]>, key: K, value: Resource | undefined): void => {
     if (!map.has(key)) map.set(key, []);
     if (value !== undefined) map.get(key)?.push(value);
   };
-  const tie = (one: Resource, other: Resource | undefined): void => {
+  const colocate = (one: Resource, other: Resource | undefined): void => {
     if (other === undefined || isCloned(one) || isCloned(other)) return;
     add(beside, one, other);
     add(beside, other, one);
@@ -111,20 +111,20 @@ function linksOf(configuration: Configuration): Links {
   ])
     for (const [n, resource] of group.entries()) {
       add(before, resource, group[n - 1]);
-      tie(resource, group[n - 1]);
+      colocate(resource, group[n - 1]);
     }
   for (const { kind, leader, follower } of configuration.cib?.constraints ?? []) {
     const [leaders = [], [first] = []] = [members.get(leader), members.get(follower)];
     if (first === undefined) continue;
     if (kind === 'order') add(before, first, leaders.at(-1));
-    else tie(first, leaders[0]);
+    else colocate(first, leaders[0]);
   }
-  return links;
+  return graph;
 }
 
-/** Returns the primitives that an id of a constraint stands for. */
+/** Returns the primitive with this id, or the primitives inside the group or clone with this id. */
 export function membersOf(configuration: Configuration, id: string): Resource[] {
-  return linksOf(configuration).members.get(id) ?? [];
+  return graphOf(configuration).members.get(id) ?? [];
 }
 
 /** Returns true if a resource is in a clone that is not promotable. */
@@ -140,12 +140,12 @@ function reachable(start: Resource, next: ReadonlyMap<Resource, Resource[]>): Re
 
 /** Returns the resources that have to run before this one starts. */
 export function startedBefore(configuration: Configuration, resource: Resource): Resource[] {
-  return reachable(resource, linksOf(configuration).before);
+  return reachable(resource, graphOf(configuration).before);
 }
 
 /** Returns the resource and all that move with it, in start order. They all get the same array, so a Set can remove duplicates. */
 export function movingWith(configuration: Configuration, resource: Resource): Resource[] {
-  const { beside, together } = linksOf(configuration);
+  const { beside, together } = graphOf(configuration);
   if (!together.has(resource)) {
     const tied = new Set([resource, ...reachable(resource, beside)]);
     const sorted = resourcesOf(configuration)

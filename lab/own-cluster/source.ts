@@ -5,7 +5,7 @@ import type { Kind } from './input/file-kinds.ts';
 export interface Source {
   /** The path relative to the folder or archive that was given. */
   file: string;
-  /** Set only for a here-document: the file that it writes. `file` is then the script, and the script's other lines are empty in `text`. */
+  /** For a here-document: the path that it is written to. `file` is then the script, whose other lines are blank in `text`. */
   path?: string;
   kind: Kind;
   text: string;
@@ -19,7 +19,7 @@ export interface Place {
 
 export const startOf = (file = ''): Place => ({ file, line: 1 });
 
-/** A named value of any format. */
+/** One setting from any kind of configuration file, with the place where it is set. */
 export interface Option {
   name: string;
   value: string;

@@ -7,7 +7,7 @@ export const TwinOptions = strictShape({
     .ipv4()
     .optional()
     .describe(
-      'Address of the service that scenarios aim at, also if the files have none. Default: the first one',
+      'Service address that scenarios test; can be set even if the files have none. Default: the first one',
     ),
   export: z
     .string()

@@ -2,17 +2,17 @@ import type { Configuration } from './cluster.ts';
 import { linesOf, valueOf, type Option } from './source.ts';
 
 /** Matches a version as rpm -qa, dpkg -l, /proc/drbd, os-release and the sysinfo.txt of crm report write it. */
-const packaged = (names: string): RegExp =>
+const versionPattern = (names: string): RegExp =>
   new RegExp(String.raw`^(?:ii\s+)?(?:${names})(?:-|:?\s+)(?:\d:)?(\d+(?:\.\d+)+)`, 'i');
 const patterns = {
   system: /^(?:PRETTY_NAME=|Distribution: )"?([^"]+)/,
-  DRBD: packaged('version|drbd-dkms|kmod-drbd\\w*|drbd-kmp-default'),
-  Pacemaker: packaged('pacemaker'),
-  Corosync: packaged('corosync'),
-  heartbeat: packaged('heartbeat'),
-  keepalived: packaged('keepalived'),
-  'resource-agents': packaged('resource-agents'),
-  'nfs-utils': packaged('nfs-utils|nfs-kernel-server'),
+  DRBD: versionPattern('version|drbd-dkms|kmod-drbd\\w*|drbd-kmp-default'),
+  Pacemaker: versionPattern('pacemaker'),
+  Corosync: versionPattern('corosync'),
+  heartbeat: versionPattern('heartbeat'),
+  keepalived: versionPattern('keepalived'),
+  'resource-agents': versionPattern('resource-agents'),
+  'nfs-utils': versionPattern('nfs-utils|nfs-kernel-server'),
 };
 export type Software = keyof typeof patterns;
 
@@ -32,7 +32,7 @@ export function versionsOf({ sources, cib }: Configuration): (Option & { name: S
   });
 }
 
-/** Returns the versions of DRBD that the servers may have. */
+/** Returns the installed DRBD version (8.4 or 9) if it is known, or else the versions that accept the files. */
 export function possibleDrbdVersions(configuration: Configuration): string[] {
   const installed = valueOf(versionsOf(configuration), 'DRBD');
   if (installed === undefined) return configuration.drbd?.versions ?? ['8.4', '9'];

@@ -2,11 +2,11 @@ import { kvmDevice } from '../machines/host/capacity.ts';
 import { hasVirtualisation } from '../machines/host/processor.ts';
 import type { Provider } from '../provider.ts';
 import { libvirtHypervisor } from './libvirt/hypervisor.ts';
-import { proveAccelerator } from './qemu/accelerator.ts';
+import { detectAccelerator } from './qemu/accelerator.ts';
 import { ensureImage } from './qemu/image.ts';
 import { vagrantProvider, type BoxProviderOptions } from './vagrant.ts';
 import { boxOfNodes, sourceBox, thisBoxHost } from './vagrant/source-box.ts';
-import { finishedKernel } from '../machines/host/findings.ts';
+import { kernelOfCachedImage } from '../machines/host/findings.ts';
 import { cacheDirectory } from './qemu/paths.ts';
 
 /** libvirt through Vagrant and its plugin vagrant-libvirt. */
@@ -24,11 +24,11 @@ export function libvirtProvider({ home, boxFor, packages }: BoxProviderOptions):
       const isPacked = sourceBox(platform, 'libvirt', thisBoxHost(), boxFor(platform)).use === 'packed';
       const kernel = isPacked
         ? (await ensureImage(platform, progress, signal, packages)).kernel
-        : finishedKernel(cacheDirectory());
+        : kernelOfCachedImage(cacheDirectory());
       if (kernel === undefined) return device === 'absent' || !hasVirtualisation();
-      const proven = await progress.step('prove the accelerator', () => proveAccelerator(kernel));
-      progress.note(proven.why);
-      return proven.name === 'tcg';
+      const accelerator = await progress.step('test whether KVM works', () => detectAccelerator(kernel));
+      progress.note(accelerator.why);
+      return accelerator.name === 'tcg';
     },
     box: (platform, progress, signal, emulated) =>
       boxOfNodes(

@@ -18,14 +18,14 @@ import { chooseAccelerator } from './qemu/choose-accelerator.ts';
 import { giveIdentity } from './qemu/give-identity.ts';
 import { ensureImage } from './qemu/image.ts';
 import { openLab, resumeFrom, snapshotDirectory } from './qemu/lab.ts';
-import { keepMachines, readMachines, savedStateFormat, type WantedMachines } from './qemu/kept-machines.ts';
+import { writeMachines, readMachines, savedStateFormat, type WantedMachines } from './qemu/kept-machines.ts';
 import { machineSpec, outgoingFile, type LabPlace, type Machines } from './qemu/place.ts';
 import { endRuntime, prepareRuntime } from './qemu/runtime.ts';
 import { removeKilledBuilds } from '../util/cached-build.ts';
 import { continueLoaded, createOverlay, startMachine } from './qemu/machine.ts';
 import {
   cacheDirectory,
-  isOurs,
+  isOwnFolder,
   machineSockets,
   nodeFiles,
   runtimeDirectory,
@@ -34,7 +34,7 @@ import {
 import { endMachine } from './qemu/process.ts';
 import { qemuVersion } from '../machines/host/qemu-versions.ts';
 import { makeFolder } from '../util/make-folder.ts';
-import { machineProcess } from './qemu/running.ts';
+import { runningMachinePid } from './qemu/running.ts';
 
 export interface QemuOptions extends WantedMachines {
   packages?: PackageSource;
@@ -82,7 +82,7 @@ export async function endEverything(): Promise<string[]> {
   for (const kind of ['images', 'bases', 'boxes', 'plugins', 'tools'])
     await removeKilledBuilds(join(cacheDirectory(), kind));
   const root = runtimeRoot();
-  if (!isOurs(root)) return [];
+  if (!isOwnFolder(root)) return [];
   const ended = await together(
     (await readdir(root)).map((entry) => async () => {
       const runtime = join(root, entry);
@@ -125,9 +125,9 @@ async function attach(
   const machines = await readMachines(options, request, { restores: false });
   if (machines === undefined) return undefined;
   const runtime = runtimeDirectory(join(options.home, request.name));
-  const pids = await Promise.all(request.topology.nodes.map(({ name }) => machineProcess(runtime, name)));
-  const living = pids.map((pid) => pid !== undefined);
-  if (!(evenBroken ? living.includes(true) : living.every((lives) => lives))) return undefined;
+  const pids = await Promise.all(request.topology.nodes.map(({ name }) => runningMachinePid(runtime, name)));
+  const isRunning = (pid: unknown): boolean => pid !== undefined;
+  if (!(evenBroken ? pids.some(isRunning) : pids.every(isRunning))) return undefined;
   try {
     return await openLab(await placeOf(options.home, request, machines), { watch: false });
   } catch (error) {
@@ -161,10 +161,10 @@ async function restore(
   const place = await placeOf(options.home, request, machines);
   return await progress.step('restore the frozen lab', async () => {
     for (const { name } of request.topology.nodes) await endMachine(machineSockets(place.runtime, name));
-    // A new fabric starts its clock at 0, and has no rules or learned addresses.
+    // Restart the fabric (the virtual switch), so that its clock starts at 0 and it has no rules or learned addresses.
     await stopFabric(place.runtime);
     ensureMemory(request);
-    await keepMachines(place.state, machines);
+    await writeMachines(place.state, machines);
     return await startAll(place, signal, async () => {
       for (const [, qmp] of await resumeFrom(place, snapshot)) qmp.close();
     });
@@ -177,11 +177,11 @@ async function restore(
  */
 async function startAll(place: LabPlace, signal: AbortSignal, start: () => Promise<void>): Promise<Lab> {
   let lab: Lab | undefined;
-  let time: FabricConnection | undefined;
+  let clockConnection: FabricConnection | undefined;
   try {
     await prepareRuntime(place);
-    time = await connectFabric(place.runtime);
-    await time.takePart();
+    clockConnection = await connectFabric(place.runtime);
+    await clockConnection.takePart();
     await start();
     const opened = await openLab(place, { watch: true });
     lab = opened;
@@ -197,7 +197,7 @@ async function startAll(place: LabPlace, signal: AbortSignal, start: () => Promi
     await endRuntime(place.runtime);
     throw error;
   } finally {
-    time?.close();
+    clockConnection?.close();
   }
 }
 
@@ -208,7 +208,7 @@ async function cloneFromBase(
   signal: AbortSignal,
 ): Promise<Lab> {
   const image = await ensureImage(request.platform, progress, signal, packages);
-  const accelerator = await progress.step('prove the accelerator', (inner) =>
+  const accelerator = await progress.step('choose the accelerator', (inner) =>
     chooseAccelerator({ time, virtualTime }, image.kernel, inner, signal),
   );
   ensureMemory(request);
@@ -232,7 +232,7 @@ async function cloneFromBase(
     publicKey: key.publicKey,
     hostKeys: Object.fromEntries([...hostKeys].map(([name, pair]) => [name, pair.publicKey])),
   };
-  await keepMachines(state, machines);
+  await writeMachines(state, machines);
   const place = await placeOf(home, request, machines);
   const bases = new Map<string, Base>();
   for (const node of request.topology.nodes) {

@@ -50,7 +50,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
   };
 
   /** Returns undefined if a machine is missing or incomplete. */
-  const placeOf = async (request: LabRequest): Promise<VagrantSetup | undefined> => {
+  const loadSetup = async (request: LabRequest): Promise<VagrantSetup | undefined> => {
     const directory = join(home, request.name);
     const state = await readState(directory, hypervisor.name, request.topology);
     const ids = await idsOf(request);
@@ -77,19 +77,19 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
   };
 
   /** Opens the lab and waits until every node answers. If one does not, the machines are left running. */
-  const opened = async (
-    place: VagrantSetup,
+  const openAndWait = async (
+    setup: VagrantSetup,
     signal: AbortSignal,
     prepare?: typeof keepRulesOverReboots,
   ): Promise<Lab> => {
-    await startFencing(place.directory, fenceConfigOf(place));
-    const lab = openVagrantLab(place, { checkEveryMs: 3000 });
+    await startFencing(setup.directory, fenceConfigOf(setup));
+    const lab = openVagrantLab(setup, { checkEveryMs: 3000 });
     try {
       await together(
         lab.topology.nodes.map(({ name, role }) => async (inner) => {
           await lab.reachable(name, 300_000, inner);
           await prepare?.(lab.machine(name), inner);
-          if (role === 'server') await untilFencingWorks(place.directory, lab.machine(name), inner);
+          if (role === 'server') await untilFencingWorks(setup.directory, lab.machine(name), inner);
         }),
         signal,
       );
@@ -122,41 +122,41 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
         progress,
         signal,
       });
-      const place = await placeOf(request);
-      if (place === undefined)
+      const setup = await loadSetup(request);
+      if (setup === undefined)
         throw new InfrastructureError(
           `vagrant up succeeded, but machines are missing in ${directory}`,
           'run lab down --purge, then lab up',
         );
       if (request.fences === true) await makeFolder(fencingFiles(directory).folder, { mode: 0o700 });
       await rememberStart(hypervisor.name, process.env);
-      return await opened(
-        place,
+      return await openAndWait(
+        setup,
         signal,
         request.platform.init === 'systemd' ? keepRulesOverReboots : undefined,
       );
     },
     attach: async (request, _signal, { evenBroken = false } = {}) => {
-      const place = await placeOf(request);
-      if (place === undefined) return undefined;
-      const states = await Promise.all([...place.ids.values()].map((id) => hypervisor.state(id)));
-      const runs = evenBroken
+      const setup = await loadSetup(request);
+      if (setup === undefined) return undefined;
+      const states = await Promise.all([...setup.ids.values()].map((id) => hypervisor.state(id)));
+      const isRunning = evenBroken
         ? states.some((state) => state === 'running')
         : states.every((state) => state === 'running');
-      if (!runs) return undefined;
-      // Somebody may have started the machines without lab.
-      await startFencing(place.directory, fenceConfigOf(place));
-      return openVagrantLab(place);
+      if (!isRunning) return undefined;
+      // Start the fence server if it is not running, e.g. because the machines were started with plain `vagrant up`.
+      await startFencing(setup.directory, fenceConfigOf(setup));
+      return openVagrantLab(setup);
     },
     restore: async (request, snapshot, progress, signal) => {
-      const place = await placeOf(request);
+      const setup = await loadSetup(request);
       const ids = await idsOf(request);
-      if (place === undefined || !(await hypervisor.hasSnapshot(ids, snapshot))) return undefined;
+      if (setup === undefined || !(await hypervisor.hasSnapshot(ids, snapshot))) return undefined;
       return await progress.step('restore the snapshot of all nodes', async () => {
-        // The fence server's logins would not survive the restore, and it might exit while all machines are off.
-        await stopFencing(place.directory);
+        // Restart the fence server: its SSH sessions would not survive the restore, and it might exit while all machines are off.
+        await stopFencing(setup.directory);
         await hypervisor.restoreSnapshot(ids, snapshot);
-        return await opened(place, signal);
+        return await openAndWait(setup, signal);
       });
     },
     destroy: async (name, { purge }) => {
@@ -174,7 +174,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
   };
 }
 
-/** True when at least one machine of the lab runs. */
+/** True when at least one machine of the lab is running or paused. */
 export async function runsOnVagrant(home: string, name: string, hypervisor: Hypervisor): Promise<boolean> {
   for (const id of await existingMachines(join(home, name), hypervisor.name)) {
     const state = await hypervisor.state(id);

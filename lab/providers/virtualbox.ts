@@ -5,7 +5,6 @@ import type { Hypervisor } from './vagrant/hypervisor.ts';
 import { virtualboxHypervisor } from './virtualbox/hypervisor.ts';
 import { installedTools } from './virtualbox/tools.ts';
 
-/** VirtualBox through Vagrant. */
 export function virtualboxProvider({ home, boxFor, packages }: BoxProviderOptions): Provider {
   return vagrantProvider({
     home,
@@ -20,7 +19,6 @@ export function virtualboxProvider({ home, boxFor, packages }: BoxProviderOption
   });
 }
 
-/** The VirtualBox of this host. */
 export function installedHypervisor(): Hypervisor {
   return virtualboxHypervisor(installedTools(process.env));
 }

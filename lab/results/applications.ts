@@ -27,7 +27,7 @@ export const Application = z.strictObject({
   unfinished: FailedCall.optional(),
   /** When the application restarted after a boot of the client. */
   restartsMs: z.array(z.number()).optional(),
-  /** Whether a call succeeded again after the scenario. Absent if the run broke, or the client was down. */
+  /** Whether a call succeeded again after the scenario. Absent if the test setup failed, or the client was down. */
   isBack: z.boolean().optional(),
   stoppedMs: z.number(),
   /** The result of `client.verify`: true if it passed, false if it did not start, or else the failed call. */
@@ -35,7 +35,7 @@ export const Application = z.strictObject({
 });
 export type Application = z.infer<typeof Application>;
 
-/** Says how a call ended, and quotes its last two lines. */
+/** Describes how a call ended, and quotes the last two distinct lines of its output. */
 export function callInWords({ error, output }: FailedCall): string {
   const how =
     error === null
@@ -43,8 +43,8 @@ export function callInWords({ error, output }: FailedCall): string {
       : error === 'FLOOD'
         ? 'printed more than 1 MiB, and was stopped'
         : error.replace('EXIT', 'ended with status ').replace('SIGNAL', 'was killed by signal ');
-  const words = [...new Set(output.split('\n').filter((line) => line.trim() !== ''))].slice(-2).join(' / ');
-  return words === '' ? how : `${how}: "${words.length > 160 ? `…${words.slice(-160)}` : words}"`;
+  const tail = [...new Set(output.split('\n').filter((line) => line.trim() !== ''))].slice(-2).join(' / ');
+  return tail === '' ? how : `${how}: "${tail.length > 160 ? `…${tail.slice(-160)}` : tail}"`;
 }
 
 /** Returns the longest time without a successful call, after the first success. Gaps in which the client rebooted are ignored. */

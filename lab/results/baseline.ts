@@ -11,7 +11,7 @@ export const AcceptedRuns = z.strictObject({
 });
 export type AcceptedRuns = z.infer<typeof AcceptedRuns>;
 
-/** What nights are compared with. `baseline.json` in the results folder. */
+/** `baseline.json` in the results folder: the accepted runs that each night is compared with. */
 export const Baseline = z.strictObject({
   schema: z.literal(1),
   /** By the key of the cell, then by the kind of host. */

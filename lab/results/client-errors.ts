@@ -11,20 +11,20 @@ interface Circumstances {
 }
 
 /**
- * Returns the errors that no client should have got. A program that writes to a file system or a disk can wait for any outage, but
- * few programs survive an error.
+ * Filters out expected errors: ENOSPC if the disk was full, and `outageErrors` unless the client writes to a file system or block
+ * device. Such a client should block during an outage, because few programs survive an I/O error.
  */
 export function harmfulErrors(
   errors: ClientResult['errors'],
   { lock, diskWasFull, workload }: Circumstances,
 ): ClientResult['errors'] {
-  const onFiles =
+  const usesFilesOrDisk =
     workload === undefined
       ? lock !== null && lock !== 'none'
       : ['nfs-append', 'smb-append', 'block-append'].includes(workload);
   return Object.fromEntries(
     Object.entries(errors).filter(
-      ([name]) => (onFiles || !outageErrors.test(name)) && !(diskWasFull && name === 'ENOSPC'),
+      ([name]) => (usesFilesOrDisk || !outageErrors.test(name)) && !(diskWasFull && name === 'ENOSPC'),
     ),
   );
 }

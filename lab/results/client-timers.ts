@@ -1,6 +1,6 @@
 import type { Phase } from './record.ts';
 
-/** The timers that can end the wait of an NFS client, as the phase `reconnect` names them. */
+/** Descriptions of the timers that can make an NFS client retry. Reports show one next to the `reconnect` phase. */
 export const clientTimers = {
   retransmission: 'the back-off of TCP; portblock would avoid it',
   notReset: 'the back-off of TCP; portblock did not reset this connection',

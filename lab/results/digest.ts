@@ -3,8 +3,8 @@ import type { RunRecord } from './record.ts';
 import type { TimelineEvent } from './timeline.ts';
 
 /**
- * Returns a hash of what happened in a run, to the microsecond: every event, write, lock request and stall. It leaves out what depends
- * on the host or on earlier runs, and how a release words or explains the run.
+ * Hashes every event, write, lock request and stall of a run, to the microsecond, to check whether two runs were identical.
+ * Leaves out anything that depends on the host, on earlier runs, or on how this version of lab words and explains a run.
  */
 export function digestOf(record: RunRecord): string {
   const { clients, windows, locks, durationMs } = record;
@@ -24,7 +24,7 @@ export function observedIn({ events }: RunRecord): TimelineEvent[] {
   return events.filter(({ kind }) => kind !== 'client-tries');
 }
 
-/** Two events are the same if they have the same key. */
+/** Returns a key for comparing events. It omits the text of events from lab and its writers (`probe`), which may be reworded. */
 export function eventKey({ atMs, source, kind, node, subject, text, command }: TimelineEvent): string {
   return JSON.stringify([atMs, kind, node, subject, source === 'lab' || source === 'probe' ? command : text]);
 }

@@ -74,22 +74,22 @@ export function withDetails<E extends Pick<TimelineEvent, 'source' | 'kind' | 't
     return { ...event, drbd: { change, object, ...Object.fromEntries(fields) } };
   }
   if (source !== 'cluster' && source !== 'kernel') return event;
-  const [shows, pattern] = Object.entries(logPatterns).find(([, each]) => each.test(text)) ?? [];
-  if (shows === undefined && kind === 'log') return event;
+  const [label, pattern] = Object.entries(logPatterns).find(([, each]) => each.test(text)) ?? [];
+  if (label === undefined && kind === 'log') return event;
   const action = (/Actions: (\w+)/.exec(text) ??
     /\b(start|stop|promote|demote)(?: operation|$)/.exec(text))?.[1]?.toLowerCase();
   // A duration such as 1m30s or 9000 ms: the timeout of an operation, or how long a peer has been silent.
-  const time = /\b(?:within|after|interval|received in) ((?:[\d.]+ ?(?:ms|[hms]))+)\b/.exec(text)?.[1];
-  const parts = [...(time ?? '').matchAll(/([\d.]+) ?(ms|[hms])/g)];
+  const duration = /\b(?:within|after|interval|received in) ((?:[\d.]+ ?(?:ms|[hms]))+)\b/.exec(text)?.[1];
+  const parts = [...(duration ?? '').matchAll(/([\d.]+) ?(ms|[hms])/g)];
   return {
     ...event,
     ...(pattern && {
-      shows: shows as Sign,
+      shows: label as Sign,
       ...Object.fromEntries(Object.entries(pattern.exec(text)?.groups ?? {}).filter(([, each]) => each)),
     }),
     ...(action !== undefined && { action }),
     ...(/timed[ _]out|timer expired|did not complete/i.test(text) && { timedOut: true }),
-    ...(time !== undefined && {
+    ...(duration !== undefined && {
       ms: parts.reduce((ms, [, amount, unit = '']) => ms + Number(amount) * (msPerUnit[unit] ?? 0), 0),
     }),
   };

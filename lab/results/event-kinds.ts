@@ -1,14 +1,14 @@
 /**
- * What can happen in a run. Monitors, faults and the lab itself write these words; phases, checks and reports look for them.
- * Records of other releases and users' own stacks may contain additional kinds.
+ * The kinds of event in a run. Monitors, faults and lab itself emit them; phases, checks and reports look for them.
+ * Records from other versions of lab and from users' own stacks may contain additional kinds.
  */
 export type EventKind =
   // a line that is only shown in the timeline
   | 'log'
   // steps of the run, from the lab itself
   | 'step'
-  | 'order'
-  | 'seen'
+  | 'order' // lab ran an operator's command
+  | 'seen' // output that the scenario read from a node
   | 'window-opened'
   | 'window-closed'
   | 'both-active'
@@ -17,7 +17,7 @@ export type EventKind =
   | 'never-at-rest' // the cluster kept changing after the scenario
   | 'moved-unmeasured' // the service moved after the writers had stopped
   | 'whole-again' // a health check that failed at the end of the scenario passed soon after
-  | 'replica-not-read' // a replica that should have the records could not be read
+  | 'replica-not-read' // a replica that should have the writes could not be read
   | 'replicas-not-compared'
   | 'monitor-ended'
   // faults
@@ -39,11 +39,11 @@ export type EventKind =
   | 'lock-lost'
   | 'lock-released'
   // frames on the network
-  | 'sightings-missed'
+  | 'sightings-missed' // some frames may not have been observed
   | 'address-holder' // a different node now uses the address
   | 'address-announcer' // a different node now announces the address
   | 'address-announced'
-  | 'address-asked'
+  | 'address-asked' // an ARP request
   | 'service-holder' // a different node now serves the clients
   | 'connection-attempt'
   | 'connection-accepted'
@@ -107,9 +107,9 @@ export type EventKind =
   | 'grace-begun'
   | 'grace-ended'
   | 'lock-not-reclaimed'
-  | 'server-silent'
+  | 'server-silent' // NFS: server not responding
   | 'server-answers'
-  | 'session-silent'
+  | 'session-silent' // iSCSI: ping timeout
   | 'session-lost'
   | 'session-recovered'
   | 'session-given-up'

@@ -5,7 +5,7 @@ import type { RunRecord } from './record.ts';
  * Runs on different kinds of host are never compared. A part that the record lacks is `unknown`.
  */
 export function hostClassOf({ accelerator, host }: Pick<RunRecord, 'accelerator' | 'host'>): string {
-  // In virtual time, figures depend on the modelled hardware instead of the host. Earlier records do not name it.
+  // In virtual time, figures depend on the modelled hardware instead of the host. Older records lack `mips`.
   if (accelerator === virtual) {
     const { mips, flushMs } = host;
     return mips === undefined ? virtual : `${virtual} / ${oneLine(mips)} MIPS / flush ${flushMs} ms`;

@@ -41,7 +41,7 @@ const legacyPatterns: Record<Situation, RegExp> = {
   'both-down': /down.*down/,
 };
 
-/** Migrates a try or a moment of an older hunt, which stored the state only as text. */
+/** Derives `servers` from the text in `state`, for entries of an older hunt.json that stored only the text. */
 export function addMissingServers<T extends { state: string; servers?: Servers | undefined }>(
   stored: T,
 ): T & { servers: Servers } {

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { oneOf, strictShape } from '../util/strict-schema.ts';
 
-/** The server that is active when a try begins, and its peer. They keep these names when the service moves. */
+/** The servers' roles at the start of a try (one run of a hunt). Each server keeps its role name when the service moves. */
 export const roles = ['active', 'standby'] as const;
 export type Role = (typeof roles)[number];
 
@@ -22,7 +22,7 @@ export const Step = strictShape({
 });
 export type Step = z.infer<typeof Step>;
 
-/** A step of a user's file. It may also name a machine, and run a command. */
+/** A step in a user's scenario file. Unlike a hunt's step, it can name any machine in `on`, and run a command. */
 export const OwnStep = strictShape({
   ...Step.shape,
   on: z.string(),
@@ -39,8 +39,8 @@ const targets: Record<string, string> = {
   both: 'both servers',
 };
 
-const actions: Record<string, (target: string, one: boolean) => string> = {
-  'power-off': (target, one) => `${target} ${one ? 'loses' : 'lose'} power`,
+const actions: Record<string, (target: string, isSingular: boolean) => string> = {
+  'power-off': (target, isSingular) => `${target} ${isSingular ? 'loses' : 'lose'} power`,
   partition: (target) => `${target} is cut off from its peer`,
   'port-cut': (target) => `replication is cut on ${target}`,
   'link-cut': (target) => `the cable of ${target} is pulled`,
@@ -73,9 +73,9 @@ export function stepInWords({ after, wait = 0, do: action, on, with: options = {
   const moment =
     after === undefined ? (wait === 0 ? '' : `${time} later, `) : `${time} after the event ${after}, `;
   const target = (Object.hasOwn(targets, on) ? targets[on] : undefined) ?? on;
-  const given = Object.entries(options).map(([name, value]) => `${name}=${value}`);
-  const isUsual = given.every((each) => action === 'partition' && /^peer=(?:active|standby)$/.test(each));
+  const pairs = Object.entries(options).map(([name, value]) => `${name}=${value}`);
+  const isDefault = pairs.every((each) => action === 'partition' && /^peer=(?:active|standby)$/.test(each));
   const words =
-    isUsual && Object.hasOwn(actions, action) ? actions[action]?.(target, on !== 'both') : undefined;
-  return moment + (words ?? [action, ...given, 'on', target].join(' '));
+    isDefault && Object.hasOwn(actions, action) ? actions[action]?.(target, on !== 'both') : undefined;
+  return moment + (words ?? [action, ...pairs, 'on', target].join(' '));
 }

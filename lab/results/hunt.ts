@@ -27,7 +27,7 @@ const StoredViolation = z.object({
 const Violation = StoredViolation.transform(addMissingCauseId);
 export type Violation = z.infer<typeof Violation>;
 
-/** A moment after the last step of a try, at which another step could follow. */
+/** A point after the last step of a try (one run of the hunt) at which a later try could add another step. */
 const StoredMoment = z.object({
   when: Step.pick({ after: true, wait: true }),
   /** The state of both servers in words, plus the next event if it is imminent. `servers` has that state as data. */
@@ -57,8 +57,9 @@ export const healthyStart: Moment = {
 export const Outcome = z.object({
   run: z.string(),
   digest: z.string(),
-  /** The version of its record. Digests of different versions cannot be compared. Absent in older hunts. */
+  /** The schema version of the run's record. Digests of different versions cannot be compared. Absent in older hunts. */
   recordSchema: z.number().optional(),
+  /** What went wrong, e.g. lost writes. */
   harm: Violation.optional(),
   /** Why the run is inconclusive. */
   doubt: z.string().optional(),

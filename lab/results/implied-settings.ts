@@ -11,8 +11,8 @@ export const impliedSettings: Settings = {
 };
 
 /**
- * Implied settings for one stack only, because other stacks have always stored these settings. Each key is a setting that is unique to the
- * stack, which identifies the stack and its variants.
+ * Settings that are implied for one stack but stored for the others. The key is not the stack's name, but a setting that only
+ * this stack and its variants have.
  */
 const impliedByStack: Readonly<Record<string, Settings>> = {
   nfsserver: {
@@ -28,26 +28,25 @@ const impliedByStack: Readonly<Record<string, Settings>> = {
 };
 
 function impliedFor(settings: Settings): Settings {
-  const own = Object.entries(impliedByStack).find(([name]) => name in settings)?.[1];
-  return { ...impliedSettings, ...own };
+  const stackSpecific = Object.entries(impliedByStack).find(([name]) => name in settings)?.[1];
+  return { ...impliedSettings, ...stackSpecific };
 }
 
-/** Returns true if the files of a twin give a setting several values, and each file keeps its own. `settings` then has one of these values. */
+/** Returns true if the user's files disagree on a setting, e.g. a different `deadtime` per server, and it was not overridden. */
 export function keepsFileValues(settings: Settings, name: string): boolean {
   return `; ${String(settings['asWritten'])}; `.includes(`; ${name}=${String(settings[name])}; `);
 }
 
-/** Adds the settings that were left out. */
 export function withImplied(settings: Settings): Settings {
   return { ...impliedFor(settings), ...settings };
 }
 
 /** Removes the implied settings. A setting that overrides a recommended value is kept; otherwise a rerun would use the recommendation. */
-export function withoutImplied(settings: Settings, advised: Settings = {}): Settings {
+export function withoutImplied(settings: Settings, recommended: Settings = {}): Settings {
   const implied = impliedFor(settings);
   return Object.fromEntries(
     Object.entries(settings).filter(
-      ([name, value]) => implied[name] !== value || (advised[name] ?? value) !== value,
+      ([name, value]) => implied[name] !== value || (recommended[name] ?? value) !== value,
     ),
   );
 }

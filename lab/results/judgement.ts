@@ -18,7 +18,7 @@ export const Rules = z.strictObject({
   suspicion: z.number().positive().max(1).default(0.05),
   /** The maximum number of these additional runs. */
   confirmRepeats: z.int().nonnegative().default(15),
-  /** Errors of clients that are not reported. */
+  /** Client errors to leave out of the report. */
   ignoredErrors: z.array(z.string()).default([]),
 });
 export type Rules = z.infer<typeof Rules>;
@@ -68,7 +68,7 @@ export const CellJudgement = z.strictObject({
       governedBy: z.string().nullable(),
     })
     .nullable(),
-  /** What else is different from the history: `package drbd-utils on nfs01: 9.15 -> 9.22`, `setting deadtime: 10 -> 30`. */
+  /** Changes that may explain the result: `package drbd-utils on nfs01: 9.15 -> 9.22`, `setting deadtime: 10 -> 30`. */
   suspects: z.array(z.string()),
 });
 export type CellJudgement = z.infer<typeof CellJudgement>;

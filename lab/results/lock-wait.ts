@@ -4,26 +4,26 @@ import { highest } from './figures.ts';
 
 /** A time in which no client could lock a file of the service. */
 export interface LockWait {
-  /** The client that asked. */
+  /** The client that requested the lock. */
   client: string;
   startMs: number;
   endMs: number;
   seconds: number;
-  /** True if no request was answered until the end of the run. */
+  /** True if the client was still waiting at the end of the run. */
   open: boolean;
   /** Like the phases of a stall, except that they may not add up to the whole time. */
   phases: Phase[];
 }
 
-/** An answer may take this long on a slow emulated machine. */
-const promptMs = 2000;
+/** A lock request counts as a wait only if it takes longer than this, which allows for slow emulated machines. */
+const maxNormalReplyMs = 2000;
 /** Clients ask again after 5 s (NFSv3) to 15 s (NFSv4). */
 const nextAttemptMs = 15_000;
 /** nfsd's grace period if nfs.conf does not set one. */
 const defaultGraceSeconds = 90;
 
 /** A time in which the service was down, as the stalls of the writers show. */
-interface Absence {
+interface Downtime {
   fromMs: number;
   toMs: number;
   governedBy: string | undefined;
@@ -37,30 +37,30 @@ export function longestLockWait(
 ): LockWait | undefined {
   const client = record.locks?.contender ?? undefined;
   if (client === undefined || record.locks?.outcome === 'local') return undefined;
-  const longest = highest(unanswered(record), ({ startMs, endMs }) => endMs - startMs);
+  const longest = highest(unansweredPeriods(record), ({ startMs, endMs }) => endMs - startMs);
   if (longest === undefined) return undefined;
-  const phases = phasesOf(longest, absencesIn(record.windows), record.settings);
+  const phases = phasesOf(longest, downtimesIn(record.windows), record.settings);
   return { client, ...longest, seconds: Math.round(longest.endMs - longest.startMs) / 1000, phases };
 }
 
-type Stretch = Pick<LockWait, 'startMs' | 'endMs' | 'open'>;
+type WaitPeriod = Pick<LockWait, 'startMs' | 'endMs' | 'open'>;
 
-function unanswered({ locks, windows }: Pick<RunRecord, 'locks' | 'windows'>): Stretch[] {
-  const stretches: Stretch[] = [];
-  let current: Stretch | undefined;
+function unansweredPeriods({ locks, windows }: Pick<RunRecord, 'locks' | 'windows'>): WaitPeriod[] {
+  const periods: WaitPeriod[] = [];
+  let current: WaitPeriod | undefined;
   let answeredMs = 0;
   for (const { startMs, endMs, result } of locks?.tries ?? []) {
     const answered = ['refused', 'granted', 'disputed'].includes(result);
-    if (current === undefined && (!answered || endMs - startMs > promptMs)) {
+    if (current === undefined && (!answered || endMs - startMs > maxNormalReplyMs)) {
       current = { startMs: waitStartMs(startMs, answeredMs, windows), endMs, open: true };
-      stretches.push(current);
+      periods.push(current);
     }
     if (current !== undefined) Object.assign(current, { endMs, open: !answered });
     if (!answered) continue;
     current = undefined;
     answeredMs = endMs;
   }
-  return stretches;
+  return periods;
 }
 
 /** Returns when a lock wait began. Locks are only requested every 5 s, so the start of an ongoing write stall is used if earlier. */
@@ -72,23 +72,25 @@ function waitStartMs(askedMs: number, answeredMs: number, windows: readonly Wind
   return Math.min(askedMs, ...stalled);
 }
 
-function absencesIn(windows: readonly Window[]): Absence[] {
-  return windows.flatMap(({ phases }): Absence[] => {
-    const away = phases.filter(({ name, seconds }) => !isClientPhase(name) && seconds !== null);
-    const [fromMs, toMs] = [away[0]?.startMs ?? null, away.at(-1)?.endMs ?? null];
+function downtimesIn(windows: readonly Window[]): Downtime[] {
+  return windows.flatMap(({ phases }): Downtime[] => {
+    const serverPhases = phases.filter(({ name, seconds }) => !isClientPhase(name) && seconds !== null);
+    const [fromMs, toMs] = [serverPhases[0]?.startMs ?? null, serverPhases.at(-1)?.endMs ?? null];
     if (fromMs === null || toMs === null) return [];
-    const governed = away.filter(({ governedBy }) => governedBy !== undefined);
+    const governed = serverPhases.filter(({ governedBy }) => governedBy !== undefined);
     const governing = highest(governed, ({ seconds }) => seconds ?? 0);
     const restarted = phases.some(({ name }) => ['serve', 'start', 'restart', 'export'].includes(name));
-    // Without a grace period, requests for locks wait for the connection, as writes do.
-    const backMs = restarted ? null : phases.findLast(({ name }) => name === 'reconnect')?.endMs;
-    return [{ fromMs, toMs: Math.max(toMs, backMs ?? toMs), governedBy: governing?.governedBy, restarted }];
+    // If NFS was not restarted, extend the downtime until the client reconnects: lock requests wait for that, as writes do.
+    const reconnectedMs = restarted ? null : phases.findLast(({ name }) => name === 'reconnect')?.endMs;
+    return [
+      { fromMs, toMs: Math.max(toMs, reconnectedMs ?? toMs), governedBy: governing?.governedBy, restarted },
+    ];
   });
 }
 
 function phasesOf(
-  { startMs, endMs }: Stretch,
-  absences: readonly Absence[],
+  { startMs, endMs }: WaitPeriod,
+  downtimes: readonly Downtime[],
   settings: RunRecord['settings'],
 ): Phase[] {
   const phases: Phase[] = [];
@@ -114,18 +116,18 @@ function phasesOf(
   const grace =
     graceTime === undefined ? `grace-time=${graceSeconds} of nfsd` : `nfs.graceTime=${graceSeconds}`;
 
-  const during = absences.filter((each) => each.toMs > startMs && each.fromMs < endMs);
-  for (const [i, { toMs, governedBy, restarted }] of during.entries()) {
+  const overlapping = downtimes.filter((each) => each.toMs > startMs && each.fromMs < endMs);
+  for (const [i, { toMs, governedBy, restarted }] of overlapping.entries()) {
     const again = i > 0;
-    const nextMs = during[i + 1]?.fromMs ?? endMs;
+    const nextMs = overlapping[i + 1]?.fromMs ?? endMs;
     add(again ? 'away-again' : 'away', toMs, 'the writes of the clients stalled', governedBy);
     if (restarted || nextMs - toMs > nextAttemptMs) {
-      const endsMs = toMs + graceSeconds * 1000;
+      const graceEndMs = toMs + graceSeconds * 1000;
       const cause = again && governedBy !== undefined ? `${governedBy}, ${grace}` : grace;
       add(
-        again ? 'lock-grace-again' : nextMs < Math.min(endsMs, endMs) ? 'lock-grace-cut' : 'lock-grace',
-        Math.min(endsMs, nextMs),
-        endsMs < nextMs ? calculated : nextMs < endMs ? 'the service stopped again' : answer,
+        again ? 'lock-grace-again' : nextMs < Math.min(graceEndMs, endMs) ? 'lock-grace-cut' : 'lock-grace',
+        Math.min(graceEndMs, nextMs),
+        graceEndMs < nextMs ? calculated : nextMs < endMs ? 'the service stopped again' : answer,
         cause,
       );
     }

@@ -90,13 +90,13 @@ export interface Reason {
   text: string;
   /** True if the line reports a problem, false if it reports progress. */
   isTrouble: boolean;
-  /** How often this line was logged in the time that was searched. It may have gone on afterwards. */
+  /** How often this line occurs in the period that was searched. There may be more occurrences after it. */
   times: number;
   atMs?: number;
 }
 
 /** Replaces every number with 0, so that lines that differ only in numbers compare equal. Digits in names such as db1 are kept. */
-export const shapeOf = (text: string): string =>
+export const withoutNumbers = (text: string): string =>
   text.replace(/(?<![a-z\d])(?:\d[\dxa-f]*|[\da-f]{16,})/g, '0');
 
 /** Returns a line as reports quote it, without its severity and without secrets. */
@@ -105,14 +105,14 @@ export function reasonOf(line: LogLine): Reason {
     line.source === 'kernel'
       ? null
       : /^(?!notice|warning|error|info:)([^\s:]+): (?:\1: )?(.*)$/s.exec(line.text);
-  const [, program = '', words = line.text] = named ?? [];
+  const [, program = '', message = line.text] = named ?? [];
   const text = withoutSecrets(
-    words
+    message
       .replace(/^(?:notice|info|warn(?:ing)?|error|crit): +/i, '')
       // nginx adds its own time and process, and the whole request.
       .replace(/^[\d/: ]+\[\w+\] \d+#\d+: (?:\*\d+ )?|, client: \S+, server: .*/g, '')
       .replace(/#012|\\n(?:ocf-exit-reason:)?/g, '; ')
-      // The scheduler pads the column with the server. Before a long reason, that column is dropped to keep the reason on the screen.
+      // Pacemaker logs "(   nfs01   )". Remove the padding, or the whole column before "due to required", to save width.
       .replace(
         /\( +(.*?) +\)( +due to required)?/,
         (_, server: string, reason?: string) => reason ?? `(${server})`,
@@ -128,29 +128,33 @@ export function reasonOf(line: LogLine): Reason {
  * reported, so its lines come last.
  * @param resource if set, the lines of this resource's agent come first; if none reports trouble, its last lines are used
  */
-export function reasonsIn(lines: readonly LogLine[], most: number, resource?: string): Reason[] {
+export function reasonsIn(lines: readonly LogLine[], maxCount: number, resource?: string): Reason[] {
   const found = new Map<string, Reason & { rank: number }>();
   const progress = resource === undefined ? [] : lines.filter(reportsProgress).reverse();
   for (const line of new Set([...lines.filter(reportsTrouble), ...progress])) {
     const reason = reasonOf(line);
     const { node, program, text, isTrouble } = reason;
-    const isOwn = resource !== undefined && isOf(resource, program, text);
-    // The agent of another resource says nothing about this one.
+    const isOwn = resource !== undefined && isAboutResource(resource, program, text);
+    // Skip lines from the agents of other resources.
     if (resource !== undefined && !isOwn && /^[\w/.]+\((?!default\))|_monitor_0@/.test(`${program} ${text}`))
       continue;
     const troubleRank = isOwn ? 0 : managerLine.test(line.text) ? 4 : line.source === 'kernel' ? 2 : 1;
-    const known = found.get(shapeOf(text));
+    const known = found.get(withoutNumbers(text));
     if (known === undefined)
-      found.set(shapeOf(text), { ...reason, atMs: line.atMs, rank: isTrouble ? troubleRank : isOwn ? 3 : 5 });
+      found.set(withoutNumbers(text), {
+        ...reason,
+        atMs: line.atMs,
+        rank: isTrouble ? troubleRank : isOwn ? 3 : 5,
+      });
     else if (known.node === node && known.program === program && known.text === text) known.times += 1;
   }
   const all = [...found.values()].sort((a, b) => a.rank - b.rank);
-  // Progress only counts if no agent or service has reported trouble.
-  return all.filter(({ isTrouble }) => isTrouble || (all[0]?.rank ?? 0) > 1).slice(0, most);
+  // Drop the progress lines if an agent or service has reported trouble (rank 0 or 1).
+  return all.filter(({ isTrouble }) => isTrouble || (all[0]?.rank ?? 0) > 1).slice(0, maxCount);
 }
 
 /** Returns true if a line is from the agent of a resource, directly or through Pacemaker, or about its unit. */
-export function isOf(resource: string, program: string, text: string): boolean {
+export function isAboutResource(resource: string, program: string, text: string): boolean {
   const isOutput = text.startsWith(`${resource}_`) && text.includes(' output [');
   return isOutput || text.startsWith(`${resource}.service: `) || program.split(/[()]/).includes(resource);
 }

@@ -2,28 +2,30 @@ import type { ClientResult, ReadBack, RunRecord } from './record.ts';
 
 /** Compresses ascending numbers into ranges of consecutive numbers, each as `[first, last]`. */
 export function rangesOf(numbers: readonly number[]): [number, number][] {
-  const series: [number, number][] = [];
+  const ranges: [number, number][] = [];
   for (const number of numbers) {
-    const last = series.at(-1);
+    const last = ranges.at(-1);
     if (last?.[1] === number - 1) last[1] = number;
-    else series.push([number, number]);
+    else ranges.push([number, number]);
   }
-  return series;
+  return ranges;
 }
 
 /** Returns the numbers of the lost and damaged writes, e.g. `7, 29 to 53`. Older records have only the first few. */
-export function missingNumbers({ missing, examples, lost, damaged }: ReadBack, most: number): string {
+export function missingNumbers({ missing, examples, lost, damaged }: ReadBack, maxRanges: number): string {
   const all = missing?.map(([from, to]) => (from === to ? String(from) : `${from} to ${to}`)) ?? examples;
-  const isComplete = all.length <= most && (missing !== undefined || all.length === lost + damaged);
-  return `${all.slice(0, most).join(', ')}${isComplete ? '' : ' ...'}`;
+  const isComplete = all.length <= maxRanges && (missing !== undefined || all.length === lost + damaged);
+  return `${all.slice(0, maxRanges).join(', ')}${isComplete ? '' : ' ...'}`;
 }
 
-/** Returns the id under which a client reads records back. */
+/** Returns the value of `ReadBack.reader` for a client. */
 export const clientReader = (name: string): string => `client ${name}`;
 
 /** Returns the read-backs that count: all except those by the writer's own client or from an outdated replica. */
 export function independentReads({ name, readBacks }: ClientResult): ReadBack[] {
-  return readBacks.filter(({ reader, cutOff }) => reader !== clientReader(name) && cutOff !== true);
+  return readBacks.filter(
+    ({ reader, cutOff: isOutdated }) => reader !== clientReader(name) && isOutdated !== true,
+  );
 }
 
 /** Counts the lost writes that another client could still read, e.g. from the memory of the server. */
@@ -39,13 +41,15 @@ export function whyUnchecked(client: ClientResult): string | undefined {
   const reads = independentReads(client);
   if (reads.length === 0 || client.lost === null || client.damaged === null)
     return `no other client or replica read the ${writes}`;
-  const short = reads.find(
+  const partial = reads.find(
     ({ records, lost, damaged }) => lost + damaged === 0 && records < client.acknowledged,
   );
-  return short && `${short.reader} read only ${short.records} of the ${writes}, but reports none missing`;
+  return (
+    partial && `${partial.reader} read only ${partial.records} of the ${writes}, but reports none missing`
+  );
 }
 
-/** Returns a sentence for each replica that should have the records, and could not be read. */
+/** Returns a sentence for each replica that should hold the clients' writes but could not be read. */
 export function unreadReplicas({ events }: RunRecord): string[] {
   return events.filter(({ kind }) => kind === 'replica-not-read').map(({ text }) => text);
 }

@@ -16,20 +16,19 @@ export function nightsOfShards(shards: readonly Night[]): Night[][] {
   const bySeed = groupBy(shards, (night) => Object.values(commonFacts(night)).join(' '));
   const groups = [...bySeed.values()].flatMap((group) =>
     // A seed that is set in nightly.yaml is the same for every night, so split such a group by id.
-    isUnambiguous(group) ? [group] : [...groupBy(group, wholeNightId).values()],
+    hasUniqueIndexes(group) ? [group] : [...groupBy(group, wholeNightId).values()],
   );
   for (const [i, group] of groups.entries())
     for (const other of groups.slice(i + 1)) {
       const [a, b] = [group[0], other[0]];
-      const oneId = wholeNightId(a) === wholeNightId(b);
-      const areComplementary = a.shard?.of === b.shard?.of && isUnambiguous([...group, ...other]);
-      if (oneId || areComplementary) ensureFits(a, b);
+      const haveSameId = wholeNightId(a) === wholeNightId(b);
+      const areComplementary = a.shard?.of === b.shard?.of && hasUniqueIndexes([...group, ...other]);
+      if (haveSameId || areComplementary) ensureSameNight(a, b);
     }
   return groups;
 }
 
-/** Returns true if no shard number occurs twice. */
-function isUnambiguous(shards: readonly Night[]): boolean {
+function hasUniqueIndexes(shards: readonly Night[]): boolean {
   return new Set(shards.map(({ shard }) => shard?.index)).size === shards.length;
 }
 
@@ -43,18 +42,18 @@ export function joinShards(given: readonly Night[]): Night {
   const [first] = shards;
   const of = first?.shard?.of;
   if (first === undefined || of === undefined) throw new UsageError('there is no shard to join');
-  for (const shard of shards) ensureFits(first, shard);
+  for (const shard of shards) ensureSameNight(first, shard);
   const indexes = shards.map(({ shard }) => shard?.index ?? 0);
-  const twice = indexes.find((index, i) => index === indexes[i + 1]);
-  if (twice !== undefined)
-    throw new UsageError(`shard ${twice} of ${of} of ${wholeNightId(first)} is there twice`);
+  const duplicate = indexes.find((index, i) => index === indexes[i + 1]);
+  if (duplicate !== undefined)
+    throw new UsageError(`shard ${duplicate} of ${of} of ${wholeNightId(first)} is there twice`);
   const missing = Array.from({ length: of }, (_, i) => i + 1).filter((index) => !indexes.includes(index));
   const cells = shards.flatMap((shard) => shard.cells).sort((a, b) => (a.key < b.key ? -1 : 1));
   for (const [i, { key }] of cells.entries())
     if (cells[i + 1]?.key === key)
       throw new UsageError(
         `${key} is in two shards of ${wholeNightId(first)}`,
-        'all shards of a night are cut from the same nightly.yaml by the same release of lab',
+        'all shards of a night must use the same nightly.yaml and the same version of lab',
       );
   const ended = shards.flatMap(({ endedAt }) => endedAt ?? []).sort();
   return {
@@ -89,13 +88,12 @@ function commonFacts(night: Night): Record<string, string> {
   };
 }
 
-/** @throws UsageError */
-function ensureFits(first: Night, other: Night): void {
+function ensureSameNight(first: Night, other: Night): void {
   const theirs = commonFacts(other);
   for (const [name, value] of Object.entries(commonFacts(first)))
     if (value !== theirs[name])
       throw new UsageError(
         `${first.id} and ${other.id} do not fit together: their ${name} is ${value} and ${theirs[name] ?? ''}`,
-        'all shards of a night are cut from the same nightly.yaml, with the same --seed',
+        'all shards of a night must use the same nightly.yaml and the same --seed',
       );
 }

@@ -1,8 +1,7 @@
 import { z } from 'zod';
 import type { RunSummary } from './run-summary.ts';
 
-/** The maximum number of shards of a night. */
-export const mostShards = 100;
+export const maxShards = 100;
 
 /** Ids of runs and nights become folder names. Results may come from other machines, so paths and hidden names are rejected. */
 const FolderName = z.string().regex(/^[a-z0-9][\w.-]*$/i, 'not the name of a folder');
@@ -19,7 +18,7 @@ export const NightCell = z.strictObject({
   /** Distinguishes variants of the same stack in a night; null if there is only one variant. */
   label: z.string().nullable(),
   scenario: z.string(),
-  /** Settings that were asked for; the rest are defaults. */
+  /** Settings that were set explicitly; the rest are defaults. */
   settings: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
   repeats: z.int().positive(),
   /** Estimated seconds of one run, and of provisioning its lab. `from` says in words what they are based on, e.g. earlier runs. */
@@ -41,7 +40,7 @@ export const Attempt = z.strictObject({
 });
 export type Attempt = z.infer<typeof Attempt>;
 
-/** A night: what it meant to run and what it has run so far. Rewritten after each attempt, so that it can be resumed. */
+/** A night: its planned runs and those done so far. Rewritten after each attempt, so that it can be resumed. */
 export const Night = z.strictObject({
   schema: z.literal(1),
   /** `night-20261122T010000Z`, with `-1of3` for a shard. */
@@ -55,7 +54,7 @@ export const Night = z.strictObject({
   seed: z.int().nonnegative(),
   /** The longest stall that passes; absent if it is calculated from the settings of each stack. */
   maxStallSeconds: z.number().positive().optional(),
-  shard: z.strictObject({ index: z.int().positive(), of: z.int().positive().max(mostShards) }).nullable(),
+  shard: z.strictObject({ index: z.int().positive(), of: z.int().positive().max(maxShards) }).nullable(),
   cells: z.array(NightCell),
   attempts: z.array(Attempt),
   /** Repeats of cells that the time budget or an interruption left out, with the reason. */
@@ -110,8 +109,8 @@ export function inOrderOfHistory<T extends Pick<Night, 'id'>>(
 ): T[] {
   const first = new Map<string, number>();
   for (const [i, { night }] of runs.entries()) if (night !== null && !first.has(night)) first.set(night, i);
-  const place = ({ id }: T): number => first.get(id) ?? runs.length;
-  return nights.toSorted((a, b) => place(a) - place(b) || (a.id < b.id ? -1 : 1));
+  const position = ({ id }: T): number => first.get(id) ?? runs.length;
+  return nights.toSorted((a, b) => position(a) - position(b) || (a.id < b.id ? -1 : 1));
 }
 
 /** Sorts attempts by cell, repeat and attempt number, regardless of where and when they ran. */
@@ -119,7 +118,7 @@ export function inOrderOfPlan(
   cells: readonly Pick<NightCell, 'key'>[],
   attempts: readonly Attempt[],
 ): Attempt[] {
-  const place = new Map(cells.map(({ key }, i) => [key, i]));
-  const of = ({ cell }: Attempt): number => place.get(cell) ?? cells.length;
-  return [...attempts].sort((a, b) => of(a) - of(b) || a.repeat - b.repeat || a.attempt - b.attempt);
+  const position = new Map(cells.map(({ key }, i) => [key, i]));
+  const rank = ({ cell }: Attempt): number => position.get(cell) ?? cells.length;
+  return [...attempts].sort((a, b) => rank(a) - rank(b) || a.repeat - b.repeat || a.attempt - b.attempt);
 }

@@ -11,7 +11,7 @@ const legacyLabels: readonly [kind: string, text: RegExp, shows: Sign][] = [
   ['fault-injected', /^delay of /, 'only-slow'],
 ];
 
-const reworded: readonly [RegExp, string][] = [
+const rewrites: readonly [RegExp, string][] = [
   [/^(\S+) may not be the promoted one$/, 'the operator moves the service away from $1'],
   [
     /^(?:only )?(\S+) may (?:be the promoted one again.*|run the service)$/,
@@ -22,7 +22,7 @@ const reworded: readonly [RegExp, string][] = [
 
 /** Adds the fields that a record before version 10 had only as part of its texts. The texts are not changed. */
 export function withNewerDetails(record: RunRecord): RunRecord {
-  const windows = record.windows.map((window) => ({ ...window, phases: window.phases.map(olderPhase) }));
+  const windows = record.windows.map((window) => ({ ...window, phases: window.phases.map(migratePhase) }));
   const checks = record.checks.map((each) =>
     each.name.startsWith('service ') ? { ...each, service: each.name.slice(8) } : each,
   );
@@ -35,9 +35,9 @@ export function withNewerDetails(record: RunRecord): RunRecord {
     ...record,
     clients,
     checks,
-    events: olderEvents(record),
+    events: migrateEvents(record),
     windows,
-    phases: record.phases.map(olderPhase),
+    phases: record.phases.map(migratePhase),
   };
 }
 
@@ -47,7 +47,7 @@ const timers = {
   retry: /back-off of TCP|^timeo=|^a fixed pause/,
 };
 
-export function olderPhase(phase: Phase): Phase {
+export function migratePhase(phase: Phase): Phase {
   const { governedBy = '' } = phase;
   const setting = /^([\w.-]+)=/.exec(governedBy)?.[1];
   const timer = (['timeo', 'reset', 'retry'] as const).find((each) => timers[each].test(governedBy));
@@ -60,17 +60,18 @@ export function olderPhase(phase: Phase): Phase {
   };
 }
 
-export function olderEvents({ events, faults }: Pick<RunRecord, 'events' | 'faults'>): TimelineEvent[] {
-  const knowsFailures = events.some(({ kind }) => kind === 'fence-failed');
+export function migrateEvents({ events, faults }: Pick<RunRecord, 'events' | 'faults'>): TimelineEvent[] {
+  const hasFenceFailedEvents = events.some(({ kind }) => kind === 'fence-failed');
   return events.map(withDetails).map((event) => {
     const { kind, text, server } = event;
-    if (!knowsFailures && event.shows === 'fence-refused' && text.includes('error: '))
+    if (!hasFenceFailedEvents && event.shows === 'fence-refused' && text.includes('error: '))
       return { ...event, kind: 'fence-failed', subject: server };
     if (kind === 'fenced') return { ...event, action: text.endsWith('(off)') ? 'off' : 'reboot' };
+    // An `order` is an operator's command, with the text "<title>: <command>".
     if (kind === 'order') {
       const [title = '', ...command] = text.split(': ');
-      const words = reworded.reduce((each, [pattern, better]) => each.replace(pattern, better), title);
-      return { ...event, title: words, command: command.join(': ') };
+      const newTitle = rewrites.reduce((each, [pattern, better]) => each.replace(pattern, better), title);
+      return { ...event, title: newTitle, command: command.join(': ') };
     }
     const shows = legacyLabels.find(([of, pattern]) => of === kind && pattern.test(text))?.[2];
     return { ...withFaultName(event, faults), ...(shows && { shows }) };

@@ -1,8 +1,8 @@
 import { holderOf, type HoldingPeriod } from './record.ts';
 
-/** In real time, shorter overlaps prove nothing: a busy host delays both frames and the programs that timestamp events. */
+/** In real time, overlaps up to this length are ignored: a busy host can delay frames and timestamps that much. */
 export const overlapToleranceMs = 250;
-/** In virtual time, only the guest's own scheduler delays the program that timestamps an event. */
+/** In virtual time, this is added to the clocks' uncertainty, to allow for scheduling delays inside the guest. */
 const stampDelayMs = 10;
 
 /** A time in which two servers held the same address, service or primary role. */
@@ -21,8 +21,8 @@ export function overlapsOf(periods: readonly HoldingPeriod[]): Overlap[] {
   return inOrder.flatMap((a, i) =>
     inOrder.slice(i + 1).flatMap((b) => {
       const toMs = Math.min(a.toMs, b.toMs);
-      const isSame = a.of === b.of && a.subject === b.subject && holderOf(a) !== holderOf(b);
-      return isSame && toMs - b.fromMs > toleranceMs(b, a.toMs < b.toMs ? a : b)
+      const isConflict = a.of === b.of && a.subject === b.subject && holderOf(a) !== holderOf(b);
+      return isConflict && toMs - b.fromMs > toleranceMs(b, a.toMs < b.toMs ? a : b)
         ? [{ of: a.of, subject: a.subject, holders: [holderOf(a), holderOf(b)], fromMs: b.fromMs, toMs }]
         : [];
     }),

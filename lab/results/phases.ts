@@ -78,7 +78,7 @@ const table = {
     ends: [],
   },
 
-  // the service moves on purpose
+  // a planned move of the service
   'held-up': {
     label: 'wait before the move',
     endsWhen: 'the move is ordered',
@@ -188,7 +188,7 @@ const table = {
     ends: [['takeover-complete']],
   },
 
-  // the service stays, and something keeps the clients from it
+  // the service does not move, but the clients cannot use it
   outage: {
     label: 'outage',
     endsWhen: 'the outage is over',
@@ -309,7 +309,6 @@ export function phaseFacts(name: string): PhaseFacts | undefined {
 /** Returns true for a phase in which the service is back, but the client does not write yet. */
 export const isClientPhase = (name: string): boolean => phaseFacts(name)?.ofClient === true;
 
-/** Returns the name of a phase in reports. */
 export function phaseLabel(name: string): string {
   return phaseFacts(name)?.label ?? name;
 }

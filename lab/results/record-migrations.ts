@@ -2,13 +2,13 @@ import { z } from 'zod';
 
 const OlderRecord = z.looseObject({ schema: z.int().min(1).max(11) });
 
-/** Before version 8, each NFS write resent its whole page of 32 records, which could hide the loss of up to 31. */
+/** Before version 8, each NFS write resent its whole page, which holds 32 writes. That could hide the loss of up to 31. */
 const hiddenByCache = 31;
 
 const anyObject = z.looseObject({});
 
-/** For each version that needs new fields: what it reads from a record of the version before, and the fields that it sets. */
-const changes: Readonly<Record<number, z.ZodType<object>>> = {
+/** Migrations, keyed by target version. Each parses a record of the previous version and returns the fields to set. */
+const migrations: Readonly<Record<number, z.ZodType<object>>> = {
   2: z.object({ windows: z.array(anyObject) }).transform(({ windows }) => ({
     windows: windows.map((window) => ({ ...window, prediction: null })),
     blow: null,
@@ -33,9 +33,9 @@ const changes: Readonly<Record<number, z.ZodType<object>>> = {
  *
  * Each version has added these fields:
  * 2: `blow` (the delay of the fault), `load`, `prediction` of windows, `shorten` of phases, and `phases` of budget terms.
- * 3: `locks`, `mac` of events and `tenures`, and two more values for `of` in `tenures`.
+ * 3: `locks`, `mac` of events and `tenures` (who held the service when), and two more values for `of` in `tenures`.
  * 4: `load.others`.
- * 5: `cutOff` of read-backs.
+ * 5: `cutOff` of read-backs, which marks an outdated replica.
  * 6: `lab`.
  * 7: `twin`.
  * 8: `missing`, `problem`, `uncertaintyMs` of `tenures`, and `unseenLoss`, which marks the earlier NFS writer.
@@ -48,6 +48,6 @@ export function withNewerFields(json: unknown): unknown {
   const old = OlderRecord.safeParse(json).data;
   if (old === undefined) return json;
   const schema = old.schema + 1;
-  const changed = changes[schema]?.safeParse(old);
+  const changed = migrations[schema]?.safeParse(old);
   return changed?.success === false ? json : withNewerFields({ ...old, schema, ...changed?.data });
 }

@@ -11,7 +11,7 @@ import { highest } from './figures.ts';
 
 export { Samples };
 
-/** Version of the record's schema. A reader refuses newer ones and reads older ones. */
+/** Version of the record's schema. lab migrates older records and rejects newer ones. */
 export const recordSchema = 12;
 
 export const Verdict = z.enum(['pass', 'fail', 'unknown']);
@@ -125,11 +125,11 @@ export const Window = z.strictObject({
 });
 export type Window = z.infer<typeof Window>;
 
-/** What one reader found of the acknowledged writes. */
+/** The result of reading the acknowledged writes back from one client or replica. */
 export const ReadBack = z.strictObject({
   /** E.g. `client sv02` or `replica nfs01`. */
   reader: z.string(),
-  /** The number of records that the reader found. */
+  /** The number of writes that the reader found. */
   records: z.int().nonnegative(),
   /** The number of acknowledged writes that the reader did not find. */
   lost: z.int().nonnegative(),
@@ -298,7 +298,7 @@ export const NfsLock = z.strictObject({
   /** When the contender first got the lock while the holder still held it. */
   lostMs: z.number().nullable(),
   releasedMs: z.number().nullable(),
-  /** What the contender got: `refused`, `granted`, `disputed` (F_GETLK and F_SETLK disagree), or an errno name. */
+  /** The contender's requests. `result`: `refused`, `granted`, `disputed` (F_GETLK and F_SETLK disagree), or an errno name. */
   tries: z.array(z.strictObject({ startMs: z.number(), endMs: z.number(), result: z.string() })),
 });
 export type NfsLock = z.infer<typeof NfsLock>;
@@ -335,7 +335,7 @@ export const RunRecord = z.strictObject({
   verdict: Verdict,
   /** Why the run could not be judged. The first line is the reason. */
   broken: z.string().nullable(),
-  /** Present if the worker process of the run died. That says nothing about the cluster. */
+  /** Present if the worker process of the run died. This is not a failure of the cluster. */
   workerDied: z.literal(true).optional(),
   /** When the clock of the run was 0. */
   startedAt: z.string(),
@@ -386,7 +386,7 @@ export type RunRecord = z.infer<typeof RunRecord>;
 
 /**
  * Reads a record from JSON text.
- * @throws InfrastructureError when it is not JSON, of another schema version, or does not fit; the message names the path.
+ * @throws InfrastructureError if it is not JSON, has a newer schema, or is invalid; the message begins with `origin`
  */
 export function parseRecord(text: string, origin: string): RunRecord {
   let json: unknown;
@@ -403,7 +403,7 @@ export function recordOf(json: unknown, origin: string): RunRecord {
   const version = z.looseObject({ schema: z.number() }).safeParse(json);
   if (version.success && version.data.schema > recordSchema)
     throw new InfrastructureError(
-      `${origin}: schema ${version.data.schema} is newer than this lab reads (${recordSchema})`,
+      `${origin}: schema ${version.data.schema} is newer than this version of lab supports (${recordSchema})`,
       'update lab',
     );
   const parsed = RunRecord.safeParse(withNewerFields(json));

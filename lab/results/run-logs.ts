@@ -1,12 +1,12 @@
 import { withoutSecrets } from '../util/secrets.ts';
 import { withDetails } from './event-details.ts';
-import { parseLog, reportsProgress, reportsTrouble, shapeOf, type LogLine } from './log-lines.ts';
+import { parseLog, reportsProgress, reportsTrouble, withoutNumbers, type LogLine } from './log-lines.ts';
 import type { RunRecord } from './record.ts';
 import type { TimelineEvent } from './timeline.ts';
 import { highest } from './figures.ts';
 
 /** A record keeps at most this many lines that differ only in numbers, and this many lines in total. */
-const [mostOfShape, mostLines] = [200, 5000];
+const [maxSimilarLines, maxLines] = [200, 5000];
 
 /** Returns true if a file of a run is a log in the format of syslog. */
 export const isLog = (file: string): boolean =>
@@ -15,7 +15,7 @@ export const isLog = (file: string): boolean =>
 /**
  * Returns the lines of a run that a report may need, apart from lines that are already events.
  * @param logs texts by their paths, `nodes/<node>/…`; the logs of one node may overlap
- * @param timeBeforeRun the run time (negative) of a line that was logged before the run, by the readings of its node's clock
+ * @param timeBeforeRun returns the (negative) time on the run's clock of a line that was logged before the run began
  */
 export function runLogsOf(
   { events, durationMs }: Pick<RunRecord, 'events' | 'durationMs'>,
@@ -42,10 +42,10 @@ export function runLogsOf(
     .filter(({ atMs }) => atMs >= 0 && atMs <= durationMs)
     .sort((a, b) => a.atMs - b.atMs)
     .filter(({ text }) => {
-      counts.set(shapeOf(text), (counts.get(shapeOf(text)) ?? 0) + 1);
-      return (counts.get(shapeOf(text)) ?? 0) <= mostOfShape;
+      counts.set(withoutNumbers(text), (counts.get(withoutNumbers(text)) ?? 0) + 1);
+      return (counts.get(withoutNumbers(text)) ?? 0) <= maxSimilarLines;
     })
-    .slice(0, mostLines)
+    .slice(0, maxLines)
     .map((line) => ({ ...line, text: withoutSecrets(line.text.slice(0, 400)) }));
 }
 
@@ -67,21 +67,22 @@ function clockOffsets(
   const pairs = events.map((event) =>
     (times.get(keyOf(event)) ?? []).map((atMs) => ({ node: event.node, atMs, offsetMs: event.atMs - atMs })),
   );
-  // A text may have been logged more than once. The true offset is the one on which most lines agree.
+  // An event may match several log lines with the same text, so pick the offset that most matches agree on, to 100 ms.
   const votes = new Map<number, number>();
   const bucketOf = ({ offsetMs }: { offsetMs: number }): number => Math.round(offsetMs / 100);
   for (const pair of pairs.flat()) votes.set(bucketOf(pair), (votes.get(bucketOf(pair)) ?? 0) + 1);
-  const support = (pair: { offsetMs: number }): number => votes.get(bucketOf(pair)) ?? 0;
+  const votesFor = (pair: { offsetMs: number }): number => votes.get(bucketOf(pair)) ?? 0;
   const earlier = lines
     .map((line) => ({ node: line.node, atMs: line.atMs, offsetMs: (timeBeforeRun(line) ?? NaN) - line.atMs }))
     .filter(({ offsetMs }) => !Number.isNaN(offsetMs))
     .sort((a, b) => a.atMs - b.atMs);
   const atStart = [...new Map(earlier.map((each) => [each.node, each])).values()];
-  // A single match is only trusted if the clocks were not read. The run is at the end of the log, so the latest match is the likeliest.
+  // On a tie, prefer the latest line, because the run is at the end of the log. Drop offsets that no second match confirms, but
+  // keep the best one if there are no clock readings from before the run.
   const matched = pairs
-    .flatMap((each) => each.sort((a, b) => support(b) - support(a) || b.atMs - a.atMs).slice(0, 1))
-    .sort((a, b) => support(b) - support(a))
-    .filter((pair, n) => support(pair) > 1 || (n === 0 && atStart.length === 0));
+    .flatMap((each) => each.sort((a, b) => votesFor(b) - votesFor(a) || b.atMs - a.atMs).slice(0, 1))
+    .sort((a, b) => votesFor(b) - votesFor(a))
+    .filter((pair, n) => votesFor(pair) > 1 || (n === 0 && atStart.length === 0));
   const anchors = [...matched, ...atStart];
   return ({ node, atMs }) => {
     const nodeAnchors = anchors.filter((each) => each.node === node);

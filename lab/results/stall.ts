@@ -16,14 +16,14 @@ export const Samples = z.strictObject({
 export type Samples = z.infer<typeof Samples>;
 
 /**
- * One operation of a writer. Times are milliseconds on the clock of the run. A writer is open-loop: `dueMs` lies on a fixed
- * schedule, whatever happened to the operations before.
+ * One operation of a writer. Times are milliseconds on the run's clock. `dueMs` follows a fixed schedule, which does not shift
+ * when earlier operations are slow.
  */
 export interface Sample {
   dueMs: number;
   startMs: number;
   endMs: number;
-  /** errno name, as EIO, or HTTP and the status, as HTTP503; null when the write was acknowledged as durable. */
+  /** An errno name such as EIO, or an HTTP status such as HTTP503; null if the write was acknowledged as durable. */
   error: string | null;
 }
 

@@ -7,12 +7,13 @@ import type { PhaseSummary, RunSummary } from './run-summary.ts';
 import { sumByName } from '../util/statistics.ts';
 import { sum } from './figures.ts';
 
-/** Messages from guests can have any length. This many characters are enough to recognise one. */
-const longestText = 600;
+/** Messages are truncated to this length, because guest output can be arbitrarily long. */
+const maxTextLength = 600;
 
-/** The summary of a run. @param night id of the night that it was run for; null for a run by hand */
+/** @param night id of the night that the run belongs to; null for a manual run */
 export function summaryOf(record: RunRecord, night: string | null): RunSummary {
   const [first, ...others] = record.windows;
+  const faultDelay = record.blow;
   const band = first?.prediction?.band ?? null;
   return {
     id: record.id,
@@ -42,13 +43,14 @@ export function summaryOf(record: RunRecord, night: string | null): RunSummary {
     lost: sumOfKnown(record.clients.map(({ lost }) => lost)),
     damaged: sumOfKnown(record.clients.map(({ damaged }) => damaged)),
     unseenLoss: (record.unseenLoss ?? 0) * record.clients.length,
+    // `tenures` are the periods in which each node held the service.
     overlapMs: Math.max(0, ...overlapsOf(record.tenures).map(({ fromMs, toMs }) => toMs - fromMs)),
     unseenOverlapMs: record.tenures.some(({ uncertaintyMs }) => uncertaintyMs) ? 0 : overlapToleranceMs,
     lossExpected: record.checks.some(({ name }) => name === 'expected-loss-stated'),
     lock: record.locks?.outcome ?? null,
     predicted: band === null ? null : { fromSeconds: band.fromSeconds, toSeconds: band.toSeconds },
-    seed: record.blow?.seed ?? null,
-    repeat: record.blow?.run ?? null,
+    seed: faultDelay?.seed ?? null,
+    repeat: faultDelay?.run ?? null,
     versionsDigest: versionsDigest(versionsBehind(record)),
   };
 }
@@ -108,5 +110,5 @@ function sumOfKnown(counts: readonly (number | null)[]): number | null {
 }
 
 function shortened(text: string): string {
-  return text.length <= longestText ? text : `${text.slice(0, longestText - 1)}…`;
+  return text.length <= maxTextLength ? text : `${text.slice(0, maxTextLength - 1)}…`;
 }

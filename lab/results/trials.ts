@@ -1,8 +1,8 @@
-/** Runs in virtual time that test a piece of advice: a fault is injected at the same five moments before and after the change. */
+/** The measured effect of a piece of advice: five runs in virtual time without the change, and the same five with it. */
 export interface Trial {
   /** The advised setting. */
   setting: string;
-  /** As for `--set`. */
+  /** The change, as arguments of `--set`. */
   set: readonly string[];
   stack: string;
   /** A built-in scenario, or a file in bench/advice. */

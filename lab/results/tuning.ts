@@ -2,14 +2,14 @@ import type { Advice, RunRecord } from './record.ts';
 
 type Settings = RunRecord['settings'];
 
-/** A better value of a setting, and what it puts at risk. */
+/** A suggested value for a setting, and the risk of using it. */
 export interface Tuning extends Pick<Advice, 'risk' | 'source'> {
   setting: string;
   from: string;
   to: string;
   /** Why clients waited with the present value. */
   reason: string;
-  /** For `lab scenario`: the setting, and others that have to change with it, as `deadtime=5`. */
+  /** The `--set` arguments for this setting and any that must change with it, e.g. `deadtime=5`. */
   set: readonly string[];
 }
 
@@ -23,11 +23,11 @@ export interface Detection extends Tuning {
 }
 
 /** Below this, heartbeat often declares a busy server dead. */
-const leastDeadtime = 4;
+const minDeadtime = 4;
 /** In our runs, heartbeat declared a server dead up to this long after deadtime. */
-const noticedSeconds = 1;
+const detectionLagSeconds = 1;
 /** The default of Corosync before release 3.1. */
-const leastTokenMs = 1000;
+const minTokenMs = 1000;
 /** After the token timeout, Corosync waits for `consensus`, which defaults to this multiple of `token` (corosync.conf(5)). */
 const consensusPerToken = 1.2;
 const detectionPerToken = 1 + consensusPerToken;
@@ -37,29 +37,29 @@ const sendsPerToken = 4.2;
 export const consensusMs = (tokenMs: number): number => Math.round(consensusPerToken * tokenMs);
 export const tokenRetransmitMs = (tokenMs: number): number => Math.floor(tokenMs / sendsPerToken);
 
-const undetected = 'nobody took over until the lost server was declared dead';
+const detectionReason = 'nobody took over until the lost server was declared dead';
 
 /** Returns the shorter detection times that the settings allow, least risky first; empty if detection is already fast. */
 export function shorterDetections(settings: Settings): Detection[] {
   const { deadtime, token } = settings;
-  // The settings of a twin do not show whether its fencing works.
+  // For a twin, hedge the warning: its settings do not show whether fencing works.
   const mayFence = Object.keys(settings).some((name) => /^(?:fence|sbd)\./.test(name));
-  const guard =
+  const consequence =
     settings['fencing'] === 'host'
       ? 'it is then switched off and on'
       : mayFence
         ? 'it is then fenced, if your cluster fences, or else both servers can be active'
         : 'without fencing, both servers are then active';
   const risk = (seconds: number): string =>
-    `a server that is too busy to send a heartbeat for ${seconds} s is declared dead; ${guard}`;
+    `a server that is too busy to send a heartbeat for ${seconds} s is declared dead; ${consequence}`;
   if (typeof deadtime === 'number') {
     const keepalive = numberOf(settings['keepalive']);
     const warntime = numberOf(settings['warntime']);
     return [
       { to: Math.ceil(deadtime / 2), every: keepalive },
-      { to: leastDeadtime, every: Math.min(keepalive, 1) },
+      { to: minDeadtime, every: Math.min(keepalive, 1) },
     ]
-      .filter(({ to, every }) => to >= leastDeadtime && to < deadtime && to > 2 * every)
+      .filter(({ to, every }) => to >= minDeadtime && to < deadtime && to > 2 * every)
       .map(({ to, every }) => ({
         setting: 'deadtime',
         from: String(deadtime),
@@ -67,20 +67,20 @@ export function shorterDetections(settings: Settings): Detection[] {
         set: [
           `deadtime=${to}`,
           ...(every === keepalive ? [] : [`keepalive=${every}`]),
-          // 0 means half of deadtime.
+          // Keep warntime below the new deadtime. lab reads 0 as half of deadtime.
           ...(warntime >= to ? ['warntime=0'] : []),
         ],
-        leastSeconds: to - every + noticedSeconds,
-        mostSeconds: to + noticedSeconds,
-        presentSeconds: deadtime + noticedSeconds,
+        leastSeconds: to - every + detectionLagSeconds,
+        mostSeconds: to + detectionLagSeconds,
+        presentSeconds: deadtime + detectionLagSeconds,
         risk: risk(to),
-        reason: undetected,
+        reason: detectionReason,
         source: 'the sample ha.cf of heartbeat, deadtime',
       }));
   }
   if (typeof token !== 'number') return [];
-  return [Math.round(token / 2), leastTokenMs]
-    .filter((to) => to >= leastTokenMs && to < token)
+  return [Math.round(token / 2), minTokenMs]
+    .filter((to) => to >= minTokenMs && to < token)
     .map((to) => ({
       setting: 'token',
       from: String(token),
@@ -90,12 +90,12 @@ export function shorterDetections(settings: Settings): Detection[] {
       mostSeconds: (detectionPerToken * to) / 1000,
       presentSeconds: Math.max(detectionPerToken * token, token + numberOf(settings['consensus'])) / 1000,
       risk: risk(to / 1000),
-      reason: undetected,
+      reason: detectionReason,
       source: 'corosync.conf(5), token and consensus',
     }));
 }
 
-/** Returns how to avoid a failback; undefined if the service stays where it is. */
+/** Advises turning off automatic failback; undefined if it is not on. */
 export function noFailback(settings: Settings): Tuning | undefined {
   if (settings['autoFailback'] !== true) return undefined;
   return {
@@ -109,14 +109,14 @@ export function noFailback(settings: Settings): Tuning | undefined {
   };
 }
 
-/** Clients need some time to return and reclaim their locks. */
+/** The suggested grace period. It still leaves clients time to reconnect and reclaim their locks. */
 const shortGraceSeconds = 30;
 
 /** Returns a shorter grace period of the NFS server; undefined if it is short already. */
 export function shorterGrace(settings: Settings): Tuning | undefined {
   const graceSeconds = settings['nfs.graceTime'];
   if (typeof graceSeconds !== 'number' || graceSeconds <= shortGraceSeconds) return undefined;
-  // The grace period may not be shorter than the lease.
+  // Shorten the lease too if necessary, because it must not exceed the grace period.
   const lease = numberOf(settings['nfs.leaseTime']) > shortGraceSeconds;
   return {
     setting: 'nfs.graceTime',
@@ -129,7 +129,7 @@ export function shorterGrace(settings: Settings): Tuning | undefined {
   };
 }
 
-/** Returns the version of NFS whose grace period ends early; undefined if the clients use NFSv4 or the stack has no such choice. */
+/** Advises NFS 4.2, whose grace period can end early; undefined unless `nfs.version` is 3. */
 export function newerNfs(settings: Settings): Tuning | undefined {
   if (settings['nfs.version'] !== '3') return undefined;
   return {
@@ -167,7 +167,7 @@ export function timeoOf(settings: Settings): number | undefined {
 const shortTimeoSeconds = 10;
 
 /** Advises a shorter `timeo`, and lists the times at which an NFS client would then retransmit a request. */
-export function soonerRepeated(
+export function timeoTuning(
   settings: Settings,
 ): (Tuning & { timeoSeconds: number; repeatedAfterSeconds: number[] }) | undefined {
   const timeo = timeoOf(settings) ?? 0;
@@ -181,7 +181,7 @@ export function soonerRepeated(
     to,
     set: [`nfs.mountOptions=${[...others, `timeo=${to}`].join(',')}`],
     timeoSeconds: timeo / 10,
-    repeatedAfterSeconds: repetitions(others, timeo / 10 / shortTimeoSeconds).map(
+    repeatedAfterSeconds: retransmissionTimes(others, timeo / 10 / shortTimeoSeconds).map(
       (times) => times * shortTimeoSeconds,
     ),
     reason: 'the client did not repeat its request sooner',
@@ -194,7 +194,7 @@ export function soonerRepeated(
  * Returns the times at which a client retransmits a request, in multiples of timeo, up to `most`. Each pause is one timeo longer than the
  * last, until (retrans + 1) × timeo has passed. Then a hard mount starts over and a soft mount gives up (net/sunrpc/xprt.c).
  */
-function repetitions(options: readonly string[], most: number): number[] {
+function retransmissionTimes(options: readonly string[], most: number): number[] {
   const retrans = Number(options.findLast((option) => option.startsWith('retrans='))?.split('=')[1] ?? 2);
   const isSoft = options.findLast((option) => /^(?:hard|soft|softerr)$/.test(option))?.startsWith('soft');
   const times: number[] = [];

@@ -64,7 +64,7 @@ export function changedLines(twin: TwinFacts | undefined, change: string): strin
   const values = new Map(
     [...change.matchAll(/([\w.-]+)=([^\s:]+)/g)].map(([, name = '', value = '']) => [name, value]),
   );
-  // As a setting, 0 means half of deadtime.
+  // `warntime=0` is lab's shorthand for half of deadtime, so write the actual value for ha.cf.
   if (values.get('warntime') === '0') values.set('warntime', String(Number(values.get('deadtime')) / 2));
   return Object.entries(twin?.lines ?? {}).flatMap(([name, { file, line, before, after }]) => {
     const value = values.get(name);

@@ -8,7 +8,7 @@ import { shellQuote } from '../util/shell-quote.ts';
 import type { Secrets } from '../stack.ts';
 import { together } from '../util/concurrent.ts';
 import { InfrastructureError, StartError, TimeoutError, messageOf } from '../util/errors.ts';
-import { waitFor, type Seen } from '../util/wait.ts';
+import { waitFor, type PollResult } from '../util/wait.ts';
 import type { StartWatch } from './failed-start.ts';
 
 const secretBytes = 16;
@@ -25,7 +25,7 @@ export function secretsOf(names: readonly string[]): Secrets {
 
 /**
  * Applies the steps of a plan in order. Each step runs on its nodes in parallel, and is aborted on all of them if it fails on one.
- * @param watch is told to follow the logs as soon as a wait step loses contact with its node or detects a failure
+ * @param watch its `follow` is called as soon as a wait step loses contact with its node or detects a failure
  * @throws StartError or another InfrastructureError for the first step that fails
  */
 export async function applyPlan(
@@ -101,7 +101,7 @@ async function applyWait(
     const { status, stdout } = await exec(command);
     return status === 0 ? stdout : undefined;
   };
-  const poll = async (): Promise<Seen<StartError | undefined>> => {
+  const poll = async (): Promise<PollResult<StartError | undefined>> => {
     const { status, stdout, stderr } = await exec(step.until);
     if (status === 0) return { done: true, value: undefined };
     if (seen !== stdout + stderr) [seen, sinceMs] = [stdout + stderr, labClock.nowMs()];

@@ -22,7 +22,7 @@ import type { LabSpec } from './spec.ts';
 import type { OpenedWindow, StageResult } from './stage.ts';
 import { withDecidingTimer } from './analysis/deciding-timer.ts';
 import { explainByRetries } from './analysis/client-retries.ts';
-import { budgetOf, furtherBudget } from './window-budget.ts';
+import { budgetOf, additionalServiceBudget } from './window-budget.ts';
 import type { EventKind } from '../results/event-kinds.ts';
 import { highest, inSeconds } from '../results/figures.ts';
 
@@ -40,7 +40,7 @@ export interface RunMaterial extends Pick<
   earlier: readonly RunRecord[];
   hostFacts: Record<string, string>;
   stage: StageResult;
-  /** The texts of the files that are kept, by path. */
+  /** The contents of the collected log files, by path. */
   logs: ReadonlyMap<string, string>;
 }
 
@@ -70,11 +70,12 @@ export function buildRecord(material: RunMaterial): RunRecord {
   const windows = measured.map(({ window }) => window);
   const events = [...seen, ...measured.flatMap(({ retries }) => retries)].sort((a, b) => a.atMs - b.atMs);
   const first = windows[0];
-  for (const fault of stage.faults) fault.proof.push(...noticed(fault, events));
-  const kept = [...material.logs].filter(([file]) => isLog(file));
+  for (const fault of stage.faults) fault.proof.push(...detectionEvidence(fault, events));
+  const syslogs = [...material.logs].filter(([file]) => isLog(file));
   return withProvenPhases({
     ...empty,
     id: runId(journal.startedAt, spec, scenario),
+    // The random delay before the first fault.
     blow: material.blow,
     startedAt: journal.startedAt.toISOString(),
     durationMs,
@@ -98,7 +99,7 @@ export function buildRecord(material: RunMaterial): RunRecord {
     ),
     final: material.final,
     events,
-    logs: runLogsOf({ events, durationMs }, [...kept, ...journal.lines], ({ node, atMs }) => {
+    logs: runLogsOf({ events, durationMs }, [...syslogs, ...journal.lines], ({ node, atMs }) => {
       const shown = lab.machines.find(({ name }) => name === node)?.wallClock.toHost(atMs, journal.zeroMs);
       return shown && shown.hostMs - journal.zeroMs;
     }),
@@ -174,7 +175,7 @@ function measureWindow(
     const stall = longestStall(writer.samples, writer.intervalMs, { fromMs: startMs, toMs: endMs });
     if (stall === undefined) return [];
     const service = additionalServices.find(({ clients }) => clients.includes(writer.client));
-    const own = service && { budget: furtherBudget(service, window, spec, inWindow) };
+    const own = service && { budget: additionalServiceBudget(service, window, spec, inWindow) };
     return [{ client: writer.client, ...stall, seconds: round(stall.seconds * 1000) / 1000, ...own }];
   });
   const firstServiceStalls = stalls.filter(({ budget }) => budget === undefined);
@@ -253,7 +254,6 @@ function writerEvents(data: readonly WriterData[]): TimelineEvent[] {
   );
 }
 
-/** Returns the events about the file lock. */
 function lockEvents(lock: RunRecord['locks']): TimelineEvent[] {
   if (lock === null) return [];
   const event = (atMs: number | null, node: string | null, kind: EventKind, text: string): TimelineEvent[] =>
@@ -268,7 +268,7 @@ function lockEvents(lock: RunRecord['locks']): TimelineEvent[] {
 }
 
 /** Returns how the other nodes noticed a fault: the first events from replication and from the cluster manager. */
-function noticed(fault: RunRecord['faults'][number], events: readonly TimelineEvent[]): string[] {
+function detectionEvidence(fault: RunRecord['faults'][number], events: readonly TimelineEvent[]): string[] {
   const { injectedMs } = fault;
   if (injectedMs === null) return [];
   return ['replication-lost', 'peer-dead'].flatMap((kind) => {

@@ -1,6 +1,6 @@
 import type { ClusterState } from '../results/state/cluster-state.ts';
 import { NotRecoveredError, TimeoutError } from '../util/errors.ts';
-import { pause, waitFor, type Seen } from '../util/wait.ts';
+import { pause, waitFor, type PollResult } from '../util/wait.ts';
 import { resetsInLoop, type ClusterWatch } from './cluster-watch.ts';
 
 export interface Waiting {
@@ -19,7 +19,7 @@ export interface Awaited<T> {
   what: string;
   timeoutMs: number;
   /** Polls the servers once for the awaited state. */
-  look: () => Promise<Seen<T>>;
+  look: () => Promise<PollResult<T>>;
   /** Returns true if the events suggest that the awaited state is reached. */
   eventsSuggestDone: (state: ClusterState) => boolean;
   /** Returns the time at which another check is due, if any. */
@@ -29,7 +29,7 @@ export interface Awaited<T> {
 /** After this long without an event, the servers are polled once, in case the events have missed something. */
 const lullMs = 5000;
 /** The longest time between two checks. */
-const longestMs = 30_000;
+const maxPollIntervalMs = 30_000;
 
 /**
  * Waits until the events show a state, and asks the servers to confirm it.
@@ -44,27 +44,27 @@ export async function waitForCluster<T>(
   const deadlineMs = beganMs + timeoutMs;
   const restMs = (): number =>
     isOnlyRunningStep() && dueMs?.() === undefined ? watch.restMs(deadlineMs) : Infinity;
-  let [askedMs, askedAbout, shown] = [0, watch.state, ''];
+  let [polledMs, stateAtLastPoll, shown] = [0, watch.state, ''];
   const between = async (found: string): Promise<void> => {
-    if (askedMs >= restMs()) throw atRest(what, found, watch);
+    if (polledMs >= restMs()) throw abandonedWaitError(what, found, watch);
     if (found !== shown && dueMs?.() === undefined && watch.nowMs() - beganMs >= lullMs)
       tell(`waiting for ${what}; now: ${(shown = found)}`);
     const answeredMs = watch.nowMs();
     while (watch.isComplete) {
-      const isNew = watch.state !== askedAbout;
+      const isNew = watch.state !== stateAtLastPoll;
       if (isNew && eventsSuggestDone(watch.state)) return;
       // If the servers contradict the events, they are polled again at growing intervals.
       const againMs = eventsSuggestDone(watch.state)
         ? answeredMs + Math.max(everyMs, answeredMs - watch.changedMs)
         : Infinity;
       const quietMs = Math.max(beganMs, watch.changedMs) + lullMs;
-      const lullEndsMs = askedMs < quietMs ? quietMs : Infinity;
+      const lullEndsMs = polledMs < quietMs ? quietMs : Infinity;
       const nextMs = Math.min(
         deadlineMs,
         restMs(),
         againMs,
         lullEndsMs,
-        answeredMs + longestMs,
+        answeredMs + maxPollIntervalMs,
         dueMs?.() ?? Infinity,
       );
       if (watch.nowMs() >= nextMs) return;
@@ -72,15 +72,15 @@ export async function waitForCluster<T>(
     }
     await pause(Math.max(0, Math.min(everyMs, deadlineMs - watch.nowMs())), signal);
   };
-  const ask = (): Promise<Seen<T>> => {
-    [askedMs, askedAbout] = [watch.nowMs(), watch.state];
+  const ask = (): Promise<PollResult<T>> => {
+    [polledMs, stateAtLastPoll] = [watch.nowMs(), watch.state];
     return look();
   };
   return await blameCluster(waitFor(what, ask, { timeoutMs, signal, between }));
 }
 
 /** Returns the error for a wait that is abandoned because the cluster has stopped changing, or is in a reset loop. */
-export function atRest(
+export function abandonedWaitError(
   what: string,
   found: string,
   watch: ClusterWatch,

@@ -126,10 +126,10 @@ function restMsOf(
 ): number {
   const all = Object.values(servers);
   const up = all.filter(({ power }) => power === 'up');
-  const isAtWork =
+  const isBusy =
     all.some(({ power, fencing }) => power === 'booting' || fencing === 'asked') ||
     up.some((server) => server.busy.length > 0 || isResyncing(server));
-  if (isAtWork) return Infinity;
+  if (isBusy) return Infinity;
   const retriesMs = [
     ...(all.some(({ failed }) => failed) ? waits.retryMs.resource : []),
     ...(all.some(({ fencing }) => fencing === 'failed') ? waits.retryMs.fencing : []),

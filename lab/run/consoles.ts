@@ -6,9 +6,7 @@ import { isKernelCrash } from '../results/log-lines.ts';
 /** A node that sends no frame for this long is considered down. */
 const silentMs = 3000;
 
-/**
- * Returns a function that records the kernel panics and halts (e.g. by a DRBD handler) since now. Only the consoles show these.
- */
+/** Returns a function that records panics and halts (e.g. by a DRBD handler) from now on. Only the consoles show these. */
 export async function watchConsoles(lab: Lab, journal: Journal): Promise<() => Promise<void>> {
   const fromBytes = new Map<string, number>();
   for (const { name } of lab.machines) fromBytes.set(name, await lab.consoleBytes(name));
@@ -18,13 +16,14 @@ export async function watchConsoles(lab: Lab, journal: Journal): Promise<() => P
       const lines = printed.map((line) => line.replace(/^.*?\[ *\d+\.\d+\] +/, '').trim());
       const crash = lines.find(isKernelCrash);
       const halt = lines.slice(-1).find((line) => /^reboot: (?:System halted|Power down)$/.test(line));
-      if (crash !== undefined || halt !== undefined) await noteEnd(lab, journal, node, { crash, halt });
+      if (crash !== undefined || halt !== undefined)
+        await recordCrashOrHalt(lab, journal, node, { crash, halt });
     }
   };
 }
 
 /** Records a crash or a halt. Console lines have no usable time, so if the node has gone silent, the time of its last frame is used. */
-async function noteEnd(
+async function recordCrashOrHalt(
   lab: Lab,
   journal: Journal,
   node: string,
@@ -83,7 +82,7 @@ export async function watchSelfResets(lab: Lab, journal: Journal): Promise<SelfR
       if (words !== undefined) await forget(node);
       return words?.startsWith('reboot') === true && isRebootInjected(node) ? undefined : words;
     },
-    // The reset is dated by the start of the new kernel. That is slightly late, so no overlap of two active servers is missed.
+    // Use the new kernel's boot time as the time of the reset. Erring late ensures that no overlap of active servers is missed.
     note: async (node, words) => {
       const { stdout } = await lab.machine(node).exec('cat /proc/uptime');
       const text = `${node} reset itself (${words})`;

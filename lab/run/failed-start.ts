@@ -15,7 +15,7 @@ import { pause } from '../util/wait.ts';
 import { resetsInLoop } from './cluster-watch.ts';
 
 const statusFile = 'last-status.txt';
-const mostLines = 4;
+const maxLines = 4;
 
 /** Observes the servers of a cluster that has trouble starting. */
 export interface StartWatch {
@@ -74,7 +74,7 @@ export function watchStart(lab: Lab): StartWatch {
   };
 }
 
-/** Returns the error in a few lines, with what the servers have logged. Long output is added to `files`, which holds their logs. */
+/** Returns the error with a few relevant log lines appended. `files` holds the servers' logs; long output is added to it. */
 export async function withLogQuotes(
   error: LabError,
   files: Map<string, string>,
@@ -83,7 +83,7 @@ export async function withLogQuotes(
   if (!(error instanceof StartError || error instanceof TimeoutError)) return error;
   const { output = '', resource } = error instanceof StartError ? error : {};
   const printed = withoutSecrets(output).split('\n').filter(Boolean);
-  if (printed.length > mostLines) files.set(statusFile, `${printed.join('\n')}\n`);
+  if (printed.length > maxLines) files.set(statusFile, `${printed.join('\n')}\n`);
   for (const [node, { log }] of watch.servers)
     if (log !== '') files.set(`nodes/${node}/syslog-across-boots`, log);
   const logged = [...watch.servers.keys()].flatMap((node) => {
@@ -95,10 +95,10 @@ export async function withLogQuotes(
     logged.filter(({ atMs }) => atMs >= sinceMs).sort((a, b) => a.atMs - b.atMs),
     resource,
   );
-  // Lines of a log are quoted below.
+  // Leave out syslog lines, because the relevant ones are in `quotes`.
   const own = printed.filter((text) => syslogLine(text) === undefined);
   const complaints = quotes.length > 0 ? [] : own.filter((text) => reportsTrouble({ text }));
-  const shown = printed.length > mostLines ? complaints.slice(0, mostLines) : own;
+  const shown = printed.length > maxLines ? complaints.slice(0, maxLines) : own;
   const lines = [
     ...shown,
     ...[...watch.servers].flatMap(([node, { resets }]) =>
@@ -117,10 +117,10 @@ const harmless =
 function quotesOf(lines: readonly LogLine[], resource: string | undefined): string[] {
   const hasQuorum = lines.some(({ text }) => text.includes('Quorum acquired'));
   // If the failed resource is known, ignore everything that was logged before its first start or probe.
-  const tried = (pattern: RegExp): number =>
+  const firstAttemptIndex = (pattern: RegExp): number =>
     lines.findIndex(({ text }) => pattern.exec(text)?.[1] === resource);
-  const started = tried(/(?:execution of start operation for |Running \S*\/)(\S+) /);
-  const from = started >= 0 ? started : tried(/execution of probe operation for (\S+) /);
+  const started = firstAttemptIndex(/(?:execution of start operation for |Running \S*\/)(\S+) /);
+  const from = started >= 0 ? started : firstAttemptIndex(/execution of probe operation for (\S+) /);
   const relevant = lines.filter((line, n) => {
     if (n < from || !reportsTrouble(line) || harmless.test(line.text)) return false;
     if (/No quorum|Waiting for all cluster members/.test(line.text)) return !hasQuorum;
@@ -137,11 +137,11 @@ function quotesOf(lines: readonly LogLine[], resource: string | undefined): stri
   // A cluster manager repeats an agent's error in several forms, so prefer the original message.
   const last = resource === undefined ? lastLinesOfUnit(relevant, lines) : [];
   const reasons = last.length > 0 ? last.map(reasonOf) : reasonsIn(relevant, Infinity, resource);
-  const hasOwnWords = reasons.some(({ program }) => program.endsWith(`(${resource ?? ''})`));
+  const hasAgentMessage = reasons.some(({ program }) => program.endsWith(`(${resource ?? ''})`));
   return reasons
-    .filter(({ program }) => !hasOwnWords || !/^(?:pacemaker|corosync)/.test(program))
+    .filter(({ program }) => !hasAgentMessage || !/^(?:pacemaker|corosync)/.test(program))
     .filter(({ text }, n, all) => !all.slice(0, n).some((earlier) => text.includes(earlier.text)))
-    .slice(0, mostLines)
+    .slice(0, maxLines)
     .map(({ node, program, text }) => `${node} logged: ${program === '' ? '' : `${program}: `}${text}`);
 }
 

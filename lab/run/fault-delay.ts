@@ -8,7 +8,7 @@ import type { LabSpec } from './spec.ts';
 /** Identifies a run among its repeats. */
 export interface Repeat {
   seed: number;
-  /** From 1. */
+  /** This is repeat number `run` (starting at 1) out of `of`. */
   run: number;
   of: number;
 }
@@ -24,7 +24,7 @@ export function drawFaultDelay({ stack, settings }: LabSpec, scenario: string, r
   return { ...repeat, heartbeatIntervalMs, waitMs: Math.floor(share * heartbeatIntervalMs) };
 }
 
-/** Returns a stage that waits before its first window or its first fault, whichever comes first. */
+/** Wraps the scenario's API (`Stage`) so that it waits before the first window or fault, whichever comes first. */
 export function delayFirstFault(
   stage: Stage,
   { waitMs }: FaultDelay,

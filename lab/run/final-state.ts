@@ -4,7 +4,7 @@ import { lacksReplicas } from '../results/twin-facts.ts';
 import { problemsOf } from '../results/health.ts';
 import type { FinalState, RunRecord } from '../results/record.ts';
 import { shellQuote } from '../util/shell-quote.ts';
-import type { Seen } from '../util/wait.ts';
+import type { PollResult } from '../util/wait.ts';
 import type { ReadBackResult } from '../stack.ts';
 import { waitForCluster, type Waiting } from './cluster-waits.ts';
 import { isRedundant } from './stage-cluster.ts';
@@ -28,7 +28,7 @@ const healthyWithinMs = 120_000;
 
 type FinalParts = Pick<FinalState, 'expectedActive' | 'replicas'> & { journal: Journal; waiting: Waiting };
 
-/** Reads the state of the cluster after the scenario. If the replicas could be compared, or a twin has none, waits a while for health. */
+/** Reads the cluster's final state. First gives it time to become healthy, unless it has replicas that could not be compared. */
 export async function gatherFinalState(
   { stack, settings }: Pick<LabSpec, 'stack' | 'settings'>,
   lab: Lab,
@@ -39,7 +39,7 @@ export async function gatherFinalState(
   const first = await check();
   const firstProblems = problemsOf(first);
   let [health, polls] = [first, 0];
-  const look = async (): Promise<Seen<undefined>> => {
+  const look = async (): Promise<PollResult<undefined>> => {
     if (polls++ > 0) health = await check();
     const problems = problemsOf(health);
     return problems.length === 0

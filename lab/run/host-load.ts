@@ -51,7 +51,7 @@ export async function startHostLoad(
     if (found !== undefined) others.push({ ...stretch, ...found });
     before = now;
   };
-  // One measurement at a time. A run does not depend on them, so errors are ignored.
+  // Chain the samples so that they never overlap. Ignore errors, because the run does not depend on them.
   let sampling: Promise<void> = Promise.resolve();
   const queueSample = (): Promise<void> => (sampling = sampling.then(takeSample).catch(() => undefined));
   const timer = setInterval(() => void queueSample(), everyMs);

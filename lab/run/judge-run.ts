@@ -12,7 +12,6 @@ import type { Scenario } from '../scenario.ts';
 import { replicasIdentical } from '../checks/replicas-identical.ts';
 import { cameToRest } from '../checks/came-to-rest.ts';
 
-/** The checks that apply to every run, whatever its scenario. */
 const commonChecks = [noAcknowledgedWriteLost, noFailedOperation, locksKept];
 
 /**
@@ -25,7 +24,7 @@ export function judgeRun(
   checks: Scenario['checks'] | undefined,
   extraResults: readonly CheckResult[] = [],
 ): RunRecord {
-  const always = [
+  const standardChecks = [
     ...commonChecks,
     ...('client.command' in record.settings ? [ownClientWorks] : []),
     ...('load' in record.settings ? [loadWorks] : []),
@@ -35,15 +34,15 @@ export function judgeRun(
   const own =
     checks === undefined
       ? record.checks
-          .filter((each) => !isNamedIn(always, each) && each.service === undefined)
+          .filter((each) => !isNamedIn(standardChecks, each) && each.service === undefined)
           .flatMap((each) =>
             each.name === stallWithinBudget.name ? judge(record, [stallWithinBudget]) : each,
           )
       : judge(record, checks);
   const judgeAlso = (more: readonly Check[]): CheckResult[] =>
     judge(record, more).filter((each) => !isNamedIn(own, each));
-  const others = judgeAlso(always);
-  // Older records could not show a panic or a cluster that keeps changing, so these two are listed only if they find something.
+  const others = judgeAlso(standardChecks);
+  // List these two checks only if they find something. Older records lack the events they need, so a pass would mislead.
   const crash = judgeAlso([noKernelCrash]).filter(({ verdict }) => verdict === 'fail');
   const unrest = judgeAlso([cameToRest]).filter(({ verdict }) => verdict !== 'pass');
   const inapplicable = [

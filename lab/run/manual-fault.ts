@@ -40,7 +40,7 @@ export async function injectManually(
       await fault.healed(uninterrupted);
     });
   };
-  await untilHeard(lab, node, signal);
+  await waitForFirstFrame(lab, node, signal);
   let proof: string[];
   try {
     proof = await progress.step(`inject ${what}`, async () => {
@@ -58,10 +58,10 @@ export async function injectManually(
 }
 
 /**
- * Waits until the guests have seen a frame of the node; they only start capturing when first asked. Several faults are proven by the
- * silence of a node, which means nothing unless it was heard before. A timeout is ignored, because the node may already be down.
+ * Waits until the guests have captured a frame from the node; capturing starts on first use. Several faults are proven by a node
+ * going silent, so it must be seen sending first. A timeout is ignored, because the node may already be down.
  */
-async function untilHeard({ network }: Lab, node: string, signal: AbortSignal): Promise<void> {
+async function waitForFirstFrame({ network }: Lab, node: string, signal: AbortSignal): Promise<void> {
   if (network.observer !== 'guests') return;
   await waitFor(
     `a frame of ${node}`,

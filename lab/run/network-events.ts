@@ -23,11 +23,11 @@ export function networkEventNotes(
   observer: () => Observer,
 ): (seen: NetworkEvent) => void {
   const nodeAt = nodesByAddress(lab);
-  const isRepeated = repetitions();
+  const isRepeated = repeatDetector();
   return (seen) => {
     if (seen.kind === 'tcp' && seen.again !== true && seen.silentMs === undefined && isRepeated(seen)) return;
     const { source, uncertaintyMs } = observer();
-    const meaning = meaningOf(seen, addresses, nodeAt);
+    const meaning = eventOfFrame(seen, addresses, nodeAt);
     if (meaning !== undefined) journal.note({ source, ...meaning }, seen.atMs, uncertaintyMs);
   };
 }
@@ -46,7 +46,7 @@ function nodesByAddress({ topology }: Lab): ReadonlyMap<string, string> {
  * Returns a function that recognises repeated segments. Clients of a web server open a connection for every request, so only the
  * first of a series of identical segments is recorded; a pause starts a new series.
  */
-function repetitions(): (seen: Extract<NetworkEvent, { kind: 'tcp' }>) => boolean {
+function repeatDetector(): (seen: Extract<NetworkEvent, { kind: 'tcp' }>) => boolean {
   const seenMs = new Map<string, number>();
   return ({ node, from, to, flags, payloadBytes, atMs }) => {
     const key = [node, hostOf(from), hostOf(to), ...flags, String(payloadBytes > 0)].join(' ');
@@ -62,7 +62,7 @@ function hostOf(end: string): string {
 }
 
 /** Returns the event for a frame, or undefined if the frame is of no interest. */
-function meaningOf(
+function eventOfFrame(
   seen: NetworkEvent,
   addresses: readonly string[],
   nodeAt: ReadonlyMap<string, string>,

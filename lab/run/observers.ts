@@ -23,9 +23,9 @@ export interface Observers {
   stop(options?: { hurry: boolean }): Promise<void>;
 }
 
-const mostLines = 100_000;
+const maxLines = 100_000;
 const calibrateEveryMs = 2000;
-/** Uncertainty of an event without a time of its own, which is dated by its arrival. */
+/** The time uncertainty of an event that has no timestamp, so that its arrival time is used. */
 const arrivalUncertaintyMs = 50;
 
 export async function startObservers(
@@ -36,14 +36,14 @@ export async function startObservers(
 ): Promise<Observers> {
   const running = new Map<Monitor, { command: RunningCommand; ended: boolean }>();
   let monitors: Monitor[] | undefined;
-  const away = new Set<string>();
+  const ignoredNodes = new Set<string>();
   const fenced = new Set<string>();
   const booting: Promise<void>[] = [];
   const rejoining = new Map<string, Promise<unknown>>();
   let stopped = false;
   const stopper = new AbortController();
   const source = lab.network.observer === 'fabric' ? 'fabric' : 'capture';
-  // Captures have the time of their guest, so its clock must be known before the first frame.
+  // Captured frames carry guest timestamps, so calibrate the guests' clocks before the first frame arrives.
   if (source === 'capture') await Promise.all(lab.machines.map((machine) => machine.calibrate(8)));
   const resets = await watchSelfResets(lab, journal);
   const addresses = [service.address, ...(service.furtherAddresses ?? [])];
@@ -69,16 +69,16 @@ export async function startObservers(
   const watch = async (node: string): Promise<void> => {
     await lab.machine(node).calibrate(8);
     if (stopped) return;
-    // Monitors that survived the fault still run; starting them again would duplicate every event.
+    // Start only the monitors that are not running. A second copy of one that survived the fault would duplicate every event.
     monitors ??= [
       ...stack.monitors(lab, settings),
       ...serversOf(lab.topology).map(({ name }) => addressWatch(name, addresses)),
     ];
-    const lacking = monitors.filter((each) => each.node === node && running.get(each)?.ended !== false);
+    const notRunning = monitors.filter((each) => each.node === node && running.get(each)?.ended !== false);
     // The reset or fault that ended the node's monitors is over, so discard the console output from that time.
-    if (lacking.some((each) => running.has(each))) await resets.forget(node);
+    if (notRunning.some((each) => running.has(each))) await resets.forget(node);
     await Promise.all(
-      lacking.map(async (monitor) => {
+      notRunning.map(async (monitor) => {
         const machine = lab.machine(node);
         const command = await machine.stream(monitor.command, (line, hostMs) => {
           noteLine(journal, machine, monitor, line, hostMs);
@@ -87,7 +87,7 @@ export async function startObservers(
         running.set(monitor, started);
         void command.ended.then(() => {
           started.ended = true;
-          if (!stopped) booting.push(noteEnd(monitor, !away.has(node)));
+          if (!stopped) booting.push(onMonitorEnded(monitor, !ignoredNodes.has(node)));
         });
       }),
     );
@@ -95,18 +95,18 @@ export async function startObservers(
   /** The console check in progress for each node. All monitors of a node end together, so they share one check. */
   const resetChecks = new Map<string, Promise<boolean>>();
   const hasReset = async (node: string): Promise<boolean> => {
-    const words = await resets.seen(node);
-    if (words === undefined) return false;
-    away.add(node);
+    const resetMessage = await resets.seen(node);
+    if (resetMessage === undefined) return false;
+    ignoredNodes.add(node);
     await lab.reachable(node, bootTimeoutMs, stopper.signal);
-    await resets.note(node, words);
+    await resets.note(node, resetMessage);
     await observers.rejoin(node);
     return true;
   };
   const noteUnwatched = (node: string, text: string): void => {
     journal.note({ source: 'lab', node, kind: 'monitor-ended', text });
   };
-  const noteEnd = async ({ node, command }: Monitor, isUnexpected: boolean): Promise<void> => {
+  const onMonitorEnded = async ({ node, command }: Monitor, isUnexpected: boolean): Promise<void> => {
     const resetCheck = resetChecks.get(node) ?? hasReset(node).finally(() => resetChecks.delete(node));
     resetChecks.set(node, resetCheck);
     const isWatched = await resetCheck.then(
@@ -120,39 +120,39 @@ export async function startObservers(
   const watchAfterBoot = async (node: string): Promise<void> => {
     fenced.add(node);
     lab.machine(node).disconnect();
-    const isFaulty = away.has(node);
-    away.add(node);
+    const isFaulty = ignoredNodes.has(node);
+    ignoredNodes.add(node);
     try {
       if (!isFaulty || (await lab.powerState(node)) === 'running') await observers.rejoin(node);
     } catch {
       if (!stopper.signal.aborted) noteUnwatched(node, 'it did not come back after it was fenced');
     }
   };
-  let busy: Promise<void> | undefined;
+  let calibration: Promise<void> | undefined;
   const calibrate = async (): Promise<void> => {
     await Promise.all(
       lab.machines
-        .filter((machine) => !away.has(machine.name))
+        .filter((machine) => !ignoredNodes.has(machine.name))
         .map((machine) => machine.calibrate(3).catch(() => undefined)),
     );
   };
   let cancelTimer = (): void => undefined;
   const calibrateAgain = (): void => {
-    busy ??= calibrate().finally(() => {
-      busy = undefined;
+    calibration ??= calibrate().finally(() => {
+      calibration = undefined;
     });
     cancelTimer = labClock.after(calibrateEveryMs, calibrateAgain);
   };
   cancelTimer = labClock.after(calibrateEveryMs, calibrateAgain);
   const observers: Observers = {
     leave: (node) => {
-      away.add(node);
+      ignoredNodes.add(node);
     },
-    // One at a time, so that no monitor is started twice.
+    // Queue the rejoins of each node, so that no monitor is started twice.
     rejoin: (node) => {
       const rejoined = (rejoining.get(node) ?? Promise.resolve()).then(async () => {
         if (fenced.delete(node)) await lab.reachable(node, bootTimeoutMs, stopper.signal);
-        away.delete(node);
+        ignoredNodes.delete(node);
         await watch(node);
       });
       rejoining.set(
@@ -168,7 +168,7 @@ export async function startObservers(
       stopper.abort();
       await Promise.all(booting);
       if (!hurry) {
-        await busy;
+        await calibration;
         await calibrate();
       }
       await observation.stop().catch(() => undefined);
@@ -194,7 +194,7 @@ function noteLine(journal: Journal, machine: Machine, monitor: Monitor, line: st
     return;
   }
   if (meaning === undefined) {
-    if (journal.lines.length < mostLines) journal.lines.push([`nodes/${machine.name}`, line]);
+    if (journal.lines.length < maxLines) journal.lines.push([`nodes/${machine.name}`, line]);
     return;
   }
   const { guestMs, ...event } = { ...meaning, kind: meaning.kind as EventKind };
@@ -204,7 +204,7 @@ function noteLine(journal: Journal, machine: Machine, monitor: Monitor, line: st
   );
 }
 
-/** Returns 0 for the fabric, which uses the clock of the host. For captures, the least accurate clock of a client counts. */
+/** Returns 0 for the fabric, which uses the host's clock. For captures, returns the largest clock uncertainty of any client. */
 function networkEventUncertaintyMs(lab: Lab): number {
   if (lab.network.observer === 'fabric') return 0;
   const known = clientsOf(lab.topology).map(

@@ -26,7 +26,7 @@ export function predictWindow(
   const usable = earlier.filter(
     (other) =>
       isOfTheSameKind(other, record) &&
-      differIn(other.settings, settings).every((name) => timing.settings.includes(name)),
+      differingSettings(other.settings, settings).every((name) => timing.settings.includes(name)),
   );
   const stalls = usable.flatMap((other) =>
     other.windows.flatMap((measured) =>
@@ -45,8 +45,8 @@ export function predictWindow(
 export function timingOf(window: OpenedWindow, stack: Stack, settings: Settings): Timing {
   if (window.cause !== 'none') {
     const timing = stack.timing(window.takeover, settings);
-    const idle = timing.timers.map((timer) => ({ ...timer, leastSeconds: 0, likelySeconds: 0 }));
-    return window.servesOn === true ? { ...timing, timers: idle } : timing;
+    const timersFromZero = timing.timers.map((timer) => ({ ...timer, leastSeconds: 0, likelySeconds: 0 }));
+    return window.servesOn === true ? { ...timing, timers: timersFromZero } : timing;
   }
   const { outageMs = 0, eachOutageMs = outageMs, outageEnds } = window;
   // No timer governs the length of a boot or a restart.
@@ -75,16 +75,16 @@ function isOfTheSameKind(other: RunRecord, record: PredictedRun['record']): bool
   return other.broken === null && other.verdict !== 'unknown' && kind(other) === kind(record);
 }
 
-/** Lists the faults injected before `endMs`. Name and title do not identify a scenario, because two files can use the same ones. */
+/** Lists the faults injected before `endMs`, to tell apart scenario files that have the same name and title. */
 function faultsUntil({ faults }: PredictedRun['record'], { endMs }: { endMs: number }): string {
   return faults.flatMap(({ name, injectedMs }) => ((injectedMs ?? Infinity) < endMs ? name : [])).join();
 }
 
-function differIn(a: Settings, b: Settings): string[] {
+function differingSettings(a: Settings, b: Settings): string[] {
   return [...new Set([...Object.keys(a), ...Object.keys(b)])].filter((name) => a[name] !== b[name]);
 }
 
-/** Returns a stall to learn from; none if it was open, or if its phases were not observed. */
+/** Returns an earlier stall as input for a prediction; none if it never ended, or if its phases were not observed. */
 function stallOf({ stalls, worst, stallSeconds, phases }: Window, timing: Timing): EarlierStall[] {
   const last = phases.at(-1);
   const open = stalls.some((stall) => stall.client === worst && stall.open);

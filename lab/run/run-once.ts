@@ -6,14 +6,13 @@ import { startLockWatch } from './writers/lock-watch.ts';
 import { startWriter } from './writers/start-writer.ts';
 import { emptyRecord } from './build-record.ts';
 import { labDirectory, withLock } from './lab-folder.ts';
-import { keepRecord, runOnLab, type ScenarioOptions } from './scenario-run.ts';
+import { saveRecord, runOnLab, type ScenarioOptions } from './scenario-run.ts';
 import type { LabSpec } from './spec.ts';
 
 export type RunOptions = Omit<ScenarioOptions, 'startWriter' | 'startLockWatch' | 'breakpoint'>;
 
 export interface FinishedRun {
   record: RunRecord;
-  /** Folder of the record. */
   directory: string;
 }
 
@@ -55,7 +54,7 @@ export interface RunHost {
   ready(spec: LabSpec, progress: Progress): Promise<void>;
   /** Runs a scenario, e.g. in a worker process. If unset, scenarios run in this process. */
   run?: typeof runOnce | undefined;
-  /** Writes the page of a run beside its record. */
+  /** Writes the HTML report of a run next to its record. */
   writePage(record: RunRecord, directory: string): Promise<unknown>;
 }
 
@@ -79,7 +78,7 @@ export async function runUnattended(
     if (signal.aborted || error instanceof InterruptedError) throw new InterruptedError();
     if (!(error instanceof LabError) || error instanceof UsageError) throw error;
     progress.note(`failed: ${error.message}`);
-    return await keepRecord(emptyRecord(spec, scenario, error.message), options);
+    return await saveRecord(emptyRecord(spec, scenario, error.message), options);
   });
   await host.writePage(finished.record, finished.directory).catch((error: unknown) => {
     progress.note(`its report could not be written: ${messageOf(error)}`);

@@ -97,7 +97,7 @@ export async function down(
   if (!existsSync(directory)) await provider.destroy(name, options);
   else
     await withLock(directory, 'taking it down', async () => {
-      // lab.json is written once a lab is healthy. If it is missing, nothing of the lab can be used again.
+      // Always purge a lab without lab.json: it never became healthy, so nothing in it can be reused.
       const purge = options.purge || (await readLabJson(directory)) === undefined;
       await provider.destroy(name, { purge });
     });

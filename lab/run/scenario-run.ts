@@ -28,7 +28,7 @@ import { labDirectory, markDirty, readLabJson } from './lab-folder.ts';
 import { newSession } from './session.ts';
 import type { LabSpec } from './spec.ts';
 import { openStage, type OpenStage } from './stage.ts';
-import { holdings, isMoving } from './stage-rest.ts';
+import { placementFingerprint, isMoving } from './stage-rest.ts';
 import { whyUnsupported } from '../stack/provider-support.ts';
 import { bringUp } from './up.ts';
 
@@ -54,9 +54,9 @@ export interface ScenarioOptions {
   signal: AbortSignal;
 }
 
-/** After its start, a server refuses new locks for up to 90 s. */
+/** The timeout of the file lock check. It must exceed the NFS grace period of up to 90 s. */
 const lockAnswerMs = 120_000;
-/** If the cluster has not recovered, there is no server to wait for. */
+/** A shorter timeout for a cluster that has not recovered, where no server is likely to answer. */
 const lockAnswerWithoutServerMs = 10_000;
 
 /**
@@ -73,7 +73,7 @@ export async function runOnLab(
   const { outDirectory, progress, signal } = options;
   await openStore(outDirectory).makeReady();
   const reason = whyUnsupported(spec.provider, scenario.needs);
-  if (reason !== undefined) return await keepRecord(emptyRecord(spec, scenario, reason), options);
+  if (reason !== undefined) return await saveRecord(emptyRecord(spec, scenario, reason), options);
   let lab: Lab;
   let failedLogs: ReadonlyMap<string, string> = new Map();
   const onFailedLogs = (files: ReadonlyMap<string, string>): Promise<void> => {
@@ -86,7 +86,7 @@ export async function runOnLab(
     if (!(error instanceof InfrastructureError) || signal.aborted) throw error;
     const broken = `the lab did not come up: ${error.message}`;
     const record = { ...emptyRecord(spec, scenario, broken), files: [...failedLogs.keys()] };
-    return await keepRecord(record, options, failedLogs);
+    return await saveRecord(record, options, failedLogs);
   }
   const captureFolder =
     options.capture === true ? await mkdtemp(join(outDirectory, '.capturing-')) : undefined;
@@ -97,7 +97,7 @@ export async function runOnLab(
     const { record, files, pcaps } = await measure(spec, scenario, lab, options, captureFolder);
     const known = await readLabJson(directory);
     const identity = known === undefined ? null : { name: known.name, createdAt: known.createdAt };
-    const kept = await keepRecord({ ...record, lab: identity }, options, files);
+    const kept = await saveRecord({ ...record, lab: identity }, options, files);
     for (const pcap of pcaps) await rename(join(captureFolder ?? '', pcap), join(kept.directory, pcap));
     return kept;
   } finally {
@@ -107,7 +107,7 @@ export async function runOnLab(
 }
 
 /** What is read from the cluster after the scenario. */
-interface Aftermath extends Pick<RunRecord, 'final' | 'versions'> {
+interface FinalReadings extends Pick<RunRecord, 'final' | 'versions'> {
   readBacks: ReadBackResult | null;
 }
 
@@ -128,7 +128,7 @@ async function measure(
   const facts = hostFacts(lab);
   const noteCrashes = await watchConsoles(lab, journal);
   const session = newSession({ spec, lab, journal, startWriter, startLockWatch, captureFolder });
-  const found: Aftermath = { readBacks: null, final: null, versions: {} };
+  const found: FinalReadings = { readBacks: null, final: null, versions: {} };
   let opened: OpenStage | undefined;
 
   const run = async (inner: AbortSignal): Promise<void> => {
@@ -136,19 +136,19 @@ async function measure(
     const { applications } = running;
     opened = openStage({ spec, lab, journal, ...running, noteCrashes, progress, signal: inner });
     if (delay !== null) opened.stage = delayFirstFault(opened.stage, delay, journal, inner);
-    const recovered = await perform(scenario, opened, journal, progress);
+    const recovered = await runScenario(scenario, opened, journal, progress);
     const { waiting, stage, finishMove } = opened;
     const { expectedActive } = opened.result;
     const wasMoving = isMoving(waiting);
     let isAtRest = !wasMoving || (await finishMove());
-    if (wasMoving && isAtRest) await clientsReturn(stage, progress);
+    if (wasMoving && isAtRest) await waitForClients(stage, progress);
     if (applications.writers.length > 0)
       await progress.step('wait for the last calls of the applications', () =>
         applications.conclude(recovered && isAtRest, inner),
       );
     const data = await session.stopWriters();
-    let held = holdings(waiting.watch.state);
-    const hasMoved = (): boolean => isMoving(waiting) || holdings(waiting.watch.state) !== held;
+    let held = placementFingerprint(waiting.watch.state);
+    const hasMoved = (): boolean => isMoving(waiting) || placementFingerprint(waiting.watch.state) !== held;
     await progress.step('check the file lock', () =>
       session.checkLock(recovered && isAtRest ? lockAnswerMs : lockAnswerWithoutServerMs, inner),
     );
@@ -162,13 +162,13 @@ async function measure(
         }
       });
     await readBack();
-    // The last command of a scenario may only take effect now. That is handled here, because always waiting for it would delay every run.
+    // If the scenario's last command moved the service only now, read back again. Always waiting for this would slow every run.
     if (isAtRest && hasMoved()) {
       const text =
         'the service moved after the writers had stopped, so that stall was not measured; end the scenario with stage.rest()';
       journal.note({ source: 'lab', kind: 'moved-unmeasured', text });
       isAtRest = await finishMove();
-      held = holdings(waiting.watch.state);
+      held = placementFingerprint(waiting.watch.state);
       await readBack();
     }
     await progress.step('read the final state', async () => {
@@ -212,8 +212,9 @@ async function measure(
     files: [...files.keys(), ...pcaps],
   });
   const message = `${journal.dropped} events were dropped, because there were too many`;
-  const further = journal.dropped > 0 ? [{ name: 'events-kept', verdict: 'unknown', message } as const] : [];
-  return { record: judgeRun(record, scenario.checks, further), files, pcaps };
+  const extraResults =
+    journal.dropped > 0 ? [{ name: 'events-kept', verdict: 'unknown', message } as const] : [];
+  return { record: judgeRun(record, scenario.checks, extraResults), files, pcaps };
 }
 
 /**
@@ -221,7 +222,7 @@ async function measure(
  * state of the cluster.
  * @returns false if the cluster did not recover
  */
-async function perform(
+async function runScenario(
   scenario: Scenario,
   { stage, healAll, noteEnded }: OpenStage,
   journal: Journal,
@@ -237,11 +238,11 @@ async function perform(
     progress.note(`the cluster did not recover: ${error.message}`);
   }
   await healAll({ waitUntilHealed: true });
-  await clientsReturn(stage, progress);
+  await waitForClients(stage, progress);
   return false;
 }
 
-async function clientsReturn(stage: Stage, progress: Progress): Promise<void> {
+async function waitForClients(stage: Stage, progress: Progress): Promise<void> {
   try {
     await stage.clientsWrite();
   } catch (error) {
@@ -251,7 +252,7 @@ async function clientsReturn(stage: Stage, progress: Progress): Promise<void> {
 }
 
 /** Adds the run to the results folder, completely or not at all. @throws HostError if it cannot be written */
-export async function keepRecord(
+export async function saveRecord(
   record: RunRecord,
   { outDirectory, night, progress }: Pick<ScenarioOptions, 'outDirectory' | 'night' | 'progress'>,
   files: ReadonlyMap<string, string> = new Map(),

@@ -25,7 +25,7 @@ interface SessionParts {
 
 /** What runs in the background of a scenario: monitors, packet captures, a client with a file lock, and the writers. */
 interface Session {
-  /** Starts everything, and returns the parts that a stage needs. */
+  /** Starts everything, and returns what `openStage` needs to build the scenario's API. */
   start(
     signal: AbortSignal,
   ): Promise<Pick<FaultParts, 'observers' | 'writers'> & { applications: Applications }>;
@@ -38,7 +38,6 @@ interface Session {
 
 interface SessionResult extends Pick<RunRecord, 'load' | 'locks' | 'applications'> {
   data: readonly WriterData[];
-  /** Names of the packet captures. */
   pcaps: string[];
 }
 
@@ -57,7 +56,7 @@ export function newSession(parts: SessionParts): Session {
       const workload = stack.workload(settings);
       const { zeroMs } = journal;
       observers = await startObservers(lab, spec, stack.service(edition), journal);
-      // A busy host does not disturb machines in virtual time.
+      // Skip the watchdogs in virtual time, where a busy host cannot affect the machines.
       if (lab.accelerator !== 'virtual') watchdogs = await startWatchdogs(lab, journal);
       lock = await startLockWatch?.(lab, workload, { zeroMs, signal });
       if (captureFolder !== undefined) stopCaptures = await startCaptures(lab, captureFolder);

@@ -3,7 +3,7 @@ import type { LabSpec } from './spec.ts';
 import type { Progress } from '../util/progress.ts';
 import { hasVirtualTime, labClock } from '../util/lab-clock.ts';
 import { messageOf } from '../util/errors.ts';
-import { waitFor, type Seen } from '../util/wait.ts';
+import { waitFor, type PollResult } from '../util/wait.ts';
 
 /** Longer than any service's start script takes. */
 const quietMs = 20_000;
@@ -22,7 +22,7 @@ export async function letSettle(
   const stableMs = stack.detectionMs(settings) + quietMs;
   let last = '';
   let sinceMs = labClock.nowMs();
-  const look = async (): Promise<Seen<undefined>> => {
+  const look = async (): Promise<PollResult<undefined>> => {
     const [active, replicas] = await Promise.all([
       stack.active(lab).catch(messageOf),
       stack.redundant(lab).then(({ found }) => found, messageOf),

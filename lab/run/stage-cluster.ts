@@ -5,11 +5,11 @@ import type { Lab } from '../provider.ts';
 import type { Stage } from '../scenario.ts';
 import { faultTargetsOf } from '../stack/fault-targets.ts';
 import { linkOf } from '../machines/topology.ts';
-import { waitFor, type Seen } from '../util/wait.ts';
+import { waitFor, type PollResult } from '../util/wait.ts';
 import type { LabSpec } from './spec.ts';
 import type { StageLog } from './stage-log.ts';
 
-/** The part of a stage that queries and controls the cluster. */
+/** The part of the scenario's API (`Stage`) that queries and controls the cluster. */
 export type StageCluster = Pick<
   Stage,
   | 'faultTargets'
@@ -30,7 +30,7 @@ interface StageClusterParts {
   log: Pick<StageLog, 'step' | 'note'>;
   /** Sets the server that should be active at the end of the run. */
   expectActive: (node: string) => void;
-  /** Replicas that refuse to connect for this long do not recover without help. */
+  /** Stop waiting for replicas that have refused to connect for this long, because they need manual repair. */
   stuckAfterMs?: number;
 }
 
@@ -43,6 +43,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
   const { spec, lab, waiting, log, expectActive, stuckAfterMs = 5000 } = parts;
   const { watch, signal, everyMs = 1000 } = waiting;
   const { stack, edition, settings } = spec;
+  // The stack's default timeouts for the waits below.
   const { takeoverMs, redundancyMs, failbackMs } = stack.patience(settings);
   /** @param accept gets the active servers; returns a result to end the wait, or undefined to continue */
   const untilActive = <T>(
@@ -54,7 +55,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       dueMs = (): number | undefined => undefined,
     } = {},
   ): Promise<T> => {
-    const look = async (): Promise<Seen<T>> => {
+    const look = async (): Promise<PollResult<T>> => {
       const holders = await stack.active(lab);
       const value = accept(holders);
       return value === undefined ? { done: false, state: describe(holders) } : { done: true, value };
@@ -141,7 +142,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
     },
     redundant: async ({ timeoutMs = redundancyMs } = {}) => {
       let giveUpMs: number | undefined;
-      const look = async (): Promise<Seen<{ ok: boolean; found: string }>> => {
+      const look = async (): Promise<PollResult<{ ok: boolean; found: string }>> => {
         const { ok, found, stuck = false } = await stack.redundant(lab);
         giveUpMs = stuck ? (giveUpMs ?? watch.nowMs() + stuckAfterMs) : undefined;
         return ok || watch.nowMs() >= (giveUpMs ?? Infinity)
@@ -165,7 +166,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
         const options = { timeoutMs: pollTimeoutMs, signal, allowFailure: true };
         return { each, text: (await lab.machine(each).exec(command, options)).stdout.trim() };
       };
-      const pollAll = async (): Promise<Seen<{ each: string; text: string }>> => {
+      const pollAll = async (): Promise<PollResult<{ each: string; text: string }>> => {
         const seen = await Promise.all(nodes.map(look));
         const found = seen.find((one) => prints.test(one.text));
         return found === undefined
@@ -192,7 +193,7 @@ function describe(holders: readonly string[]): string {
   return holders.length === 0 ? 'no server is active' : `active: ${holders.join(' and ')}`;
 }
 
-/** Settles with the work, or throws as soon as the signal fires. The work continues, so it must not change anything. */
+/** Returns the result of `work`, or throws as soon as `signal` aborts. `work` is not cancelled, so it must be read-only. */
 async function orInterrupted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
   let interrupt: () => void = () => undefined;
   const interrupted = new Promise<never>((_, reject) => {

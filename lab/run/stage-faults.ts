@@ -34,7 +34,7 @@ export interface FaultParts {
   journal: Journal;
   observers: Pick<Observers, 'leave' | 'rejoin'>;
   writers: readonly RunningWriter[];
-  applications?: Pick<Applications, 'writers' | 'intoWrites'>;
+  applications?: Pick<Applications, 'writers' | 'untilMidWrite'>;
   /** Records the servers that have halted themselves or crashed, which no monitor reports. */
   noteCrashes?: () => Promise<void>;
   signal: AbortSignal;
@@ -50,7 +50,7 @@ export function stageFaults(
   const ended: ActiveFault[] = [];
 
   /** Starts a server that has halted itself or was fenced, unless an injected fault keeps it down. */
-  const ensureRuns = async (node: string): Promise<void> => {
+  const ensureRunning = async (node: string): Promise<void> => {
     await noteCrashes?.();
     const server = watch.state.servers[node];
     if (server?.downBy !== null || server.power === 'up' || server.power === 'frozen') return;
@@ -63,7 +63,7 @@ export function stageFaults(
 
   const heal = async (entry: ActiveFault): Promise<void> => {
     const { fault, context } = entry;
-    if (fault.healsInside) await ensureRuns(context.node);
+    if (fault.healsInside) await ensureRunning(context.node);
     const askedMs = labClock.nowMs();
     const byCluster = await healUnlessHealed(entry, signal);
     const text = byCluster ?? `${fault.title} on ${context.node} ends`;
@@ -128,7 +128,7 @@ export function stageFaults(
       log.step(`inject ${fault.title} on ${node}`, async () => {
         const { context, result } = await begin(fault, node);
         await fault.inject(context);
-        // The fault took effect before the node reported it, so it lasts for at least the time since then.
+        // Measure `elapsedMs` from here. The fault is already in effect, so it has lasted at least that long.
         const reportedMs = labClock.nowMs();
         const { proof, lostMs } = await fault.proven(context);
         [result.provenMs, result.provenAt] = timesNow(journal);
@@ -157,7 +157,7 @@ export function stageFaults(
     noteEnded: async (node) => {
       for (const entry of active.filter(({ context }) => context.node === (node ?? context.node)).reverse())
         await noteIfEnded(entry).catch((error: unknown) => {
-          // On a node that does not answer, the fault still counts as active.
+          // If the node does not answer, ignore the error and leave the fault active.
           if (signal.aborted || !(error instanceof LabError)) throw error;
         });
     },

@@ -7,16 +7,16 @@ import type { Journal } from './journal.ts';
 
 /** Records what a scenario does as events, and shows it as progress. */
 export interface StageLog {
-  /** Runs a step. @throws InterruptedError if the run has been interrupted */
-  step<T>(text: string, work: () => Promise<T>, shows?: Sign): Promise<T>;
-  /** How many steps are under way. */
+  /** Runs a step. `label` lets checks find its event. @throws InterruptedError if the run has been interrupted */
+  step<T>(text: string, work: () => Promise<T>, label?: Sign): Promise<T>;
+  /** Returns the number of steps in progress. */
   running(): number;
   note(text: string, kind?: EventKind, node?: string, subject?: string, details?: Details): void;
   /** Shows something on the terminal that does not belong in the record. */
   warn(text: string): void;
-  /** Records an event that happened between `askedMs` (on `labClock`) and now. It is dated in the middle of that time. */
+  /** Records an event that happened between `sinceMs` (on `labClock`) and now, using the midpoint as its time. */
   noteSince(
-    askedMs: number,
+    sinceMs: number,
     text: string,
     kind: EventKind,
     node: string,
@@ -41,15 +41,15 @@ export function stageLog(journal: Journal, progress: Progress, signal: AbortSign
     note,
     running: () => running,
     warn: progress.note.bind(progress),
-    step: async (text, work, shows) => {
+    step: async (text, work, label) => {
       if (signal.aborted) throw new InterruptedError();
-      note(text, 'step', undefined, undefined, shows && { shows });
+      note(text, 'step', undefined, undefined, label && { shows: label });
       running += 1;
       return await progress.step(text, work).finally(() => (running -= 1));
     },
-    noteSince: (askedMs, text, kind, node, subject, details) => {
-      const halfMs = (labClock.nowMs() - askedMs) / 2;
-      journal.note({ source: 'lab', kind, text, node, subject, ...details }, askedMs + halfMs, halfMs);
+    noteSince: (sinceMs, text, kind, node, subject, details) => {
+      const halfMs = (labClock.nowMs() - sinceMs) / 2;
+      journal.note({ source: 'lab', kind, text, node, subject, ...details }, sinceMs + halfMs, halfMs);
     },
   };
 }

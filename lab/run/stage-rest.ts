@@ -3,7 +3,7 @@ import type { Waiting } from './cluster-waits.ts';
 import { isRedundant } from './stage-cluster.ts';
 import type { StageFaults } from './stage-faults.ts';
 
-/** A healthy cluster waits for no timer, so it is at rest after this long without a change. */
+/** A healthy cluster has no pending timers, so it counts as at rest after this long without a change. */
 const healthyForMs = 15_000;
 
 function isHealthy(state: ClusterState): boolean {
@@ -16,7 +16,7 @@ function isHealthy(state: ClusterState): boolean {
 /** Returns true if the service is stopping, starting, or down but may still return. A standby starting its replica does not count. */
 export function isMoving({ watch }: Waiting): boolean {
   const active = serversThat(watch.state, isActive);
-  // `takeover` is ignored, because heartbeat does not always log its end. An unfinished takeover shows as no active server.
+  // Ignore `takeover`, because heartbeat does not always log its end. During a real takeover, no server is active anyway.
   const busy = serversThat(
     watch.state,
     (server) => isPrimary(server) && server.busy.length > 0 && !server.busy.includes('takeover'),
@@ -26,15 +26,15 @@ export function isMoving({ watch }: Waiting): boolean {
   );
 }
 
-/** Returns a text that changes whenever a replica or an address of the service moves. */
-export function holdings({ servers }: ClusterState): string {
+/** Returns a string that changes whenever the primary role or a service address moves to another server. */
+export function placementFingerprint({ servers }: ClusterState): string {
   return JSON.stringify(Object.values(servers).map((server) => [isPrimary(server), server.addresses]));
 }
 
 /**
- * Waits until the cluster stops changing. Faults that a reboot has ended are recorded as healed. A flapping link causes changes all
- * the time, so then only states that were not seen before count.
- * @returns false if it was still changing when the time was up
+ * Waits until the cluster stops changing. If a reboot has cleared a fault, records that fault as healed. While a link is
+ * flapping, the state never stops changing, so only a state that was not seen before counts as a change.
+ * @returns false if the cluster was still changing at the timeout
  */
 export async function untilRest(
   { watch, signal }: Waiting,
@@ -42,8 +42,8 @@ export async function untilRest(
   noteEnded: StageFaults['noteEnded'],
 ): Promise<boolean> {
   const deadlineMs = watch.nowMs() + timeoutMs;
-  const known = new Set<string>();
-  let repeatsSinceMs = Infinity;
+  const seenStates = new Set<string>();
+  let lastNewStateMs = Infinity;
   const checkedBoots = new Map<string, number>();
   for (;;) {
     for (const node of serversThat(watch.state, ({ joining, watched }) => watched && joining === null)) {
@@ -52,12 +52,12 @@ export async function untilRest(
       checkedBoots.set(node, boots);
     }
     const state = JSON.stringify(watch.state, (key, value: unknown) => (key === 'behindSinceMs' ? 0 : value));
-    const flaps = Object.values(watch.state.servers).some(({ faults }) => faults.includes('flap'));
-    if (flaps && !known.has(state)) repeatsSinceMs = watch.nowMs();
-    known.add(state);
+    const isFlapping = Object.values(watch.state.servers).some(({ faults }) => faults.includes('flap'));
+    if (isFlapping && !seenStates.has(state)) lastNewStateMs = watch.nowMs();
+    seenStates.add(state);
     const restMs = isHealthy(watch.state)
       ? watch.changedMs + healthyForMs
-      : watch.restMs(deadlineMs, flaps ? repeatsSinceMs : Infinity);
+      : watch.restMs(deadlineMs, isFlapping ? lastNewStateMs : Infinity);
     if (watch.nowMs() >= restMs) return true;
     // Not every cluster manager logs the end of each action, so count the cluster as at rest if nothing changed for half the timeout.
     if (watch.nowMs() >= deadlineMs) return watch.changedMs < deadlineMs - timeoutMs / 2;

@@ -3,49 +3,50 @@ import type { AwaitedEvent, AwaitedState, Stage } from '../scenario.ts';
 import { serversInWords } from '../results/state/cluster-state.ts';
 import { EventMissedError, NotRecoveredError, TimeoutError } from '../util/errors.ts';
 import { pause } from '../util/wait.ts';
-import { atRest, type Waiting } from './cluster-waits.ts';
+import { abandonedWaitError, type Waiting } from './cluster-waits.ts';
 import type { Journal } from './journal.ts';
 import type { StageLog } from './stage-log.ts';
 
 /** If the scenario resumes more than this long after the requested time, the delay is recorded. */
 const lateMs = 10;
 
-/** Makes `stage.until`. It runs nothing in the guests. `forget` drops the events so far; call it before each action. */
+/** Creates `stage.until`, which runs no commands in the guests. Call `forget` before each action to discard earlier events. */
 export function stageUntil(
   journal: Journal,
   { watch, signal, isOnlyRunningStep }: Waiting,
   log: StageLog,
-  usualTimeoutMs: number,
+  defaultTimeoutMs: number,
 ): { until: Stage['until']; forget: () => void } {
-  let unused: TimelineEvent[] = [];
-  journal.listen((event) => unused.push(event));
+  let pendingEvents: TimelineEvent[] = [];
+  journal.listen((event) => pendingEvents.push(event));
 
-  const take = ({ event: kind, node, subject }: AwaitedEvent): number | undefined => {
-    const found = unused.findIndex(
+  const takeEvent = ({ event: kind, node, subject }: AwaitedEvent): number | undefined => {
+    const found = pendingEvents.findIndex(
       (each) =>
         each.kind === kind && each.node === (node ?? each.node) && each.subject === (subject ?? each.subject),
     );
-    const atMs = unused[found]?.atMs;
-    if (atMs !== undefined) unused = unused.slice(found + 1);
+    const atMs = pendingEvents[found]?.atMs;
+    if (atMs !== undefined) pendingEvents = pendingEvents.slice(found + 1);
     return atMs;
   };
-  const reached = ({ state }: AwaitedState): number | undefined =>
+  const reachedAt = ({ state }: AwaitedState): number | undefined =>
     state(structuredClone(watch.state)) ? watch.nowMs() : undefined;
 
-  const until: Stage['until'] = (awaited, { timeoutMs = usualTimeoutMs, afterMs = 0 } = {}) => {
+  const until: Stage['until'] = (awaited, { timeoutMs = defaultTimeoutMs, afterMs = 0 } = {}) => {
     const what = 'what' in awaited ? awaited.what : eventInWords(awaited);
     const Failure = 'what' in awaited ? NotRecoveredError : EventMissedError;
     return log.step(
       `wait for ${what}`,
       async () => {
         const deadlineMs = watch.nowMs() + timeoutMs;
-        const find = (): number | undefined => ('what' in awaited ? reached(awaited) : take(awaited));
+        const find = (): number | undefined => ('what' in awaited ? reachedAt(awaited) : takeEvent(awaited));
         let atMs = find();
         for (; atMs === undefined; atMs = find()) {
           const restMs = isOnlyRunningStep() ? watch.restMs(deadlineMs) : Infinity;
           if (watch.nowMs() >= deadlineMs)
             throw new Failure(new TimeoutError(what, timeoutMs, serversInWords(watch.state)).message);
-          if (watch.nowMs() >= restMs) throw atRest(what, serversInWords(watch.state), watch, Failure);
+          if (watch.nowMs() >= restMs)
+            throw abandonedWaitError(what, serversInWords(watch.state), watch, Failure);
           await watch.next(Math.min(deadlineMs, restMs), signal);
         }
         const leftMs = atMs + afterMs - watch.nowMs();
@@ -59,7 +60,7 @@ export function stageUntil(
       'what' in awaited ? awaited.shows : undefined,
     );
   };
-  return { until, forget: () => (unused = []) };
+  return { until, forget: () => (pendingEvents = []) };
 }
 
 function eventInWords({ event, node, subject }: AwaitedEvent): string {

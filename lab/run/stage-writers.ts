@@ -4,9 +4,9 @@ import type { Timeouts } from '../stack.ts';
 import { isPrimary, serversInWords, serversThat } from '../results/state/cluster-state.ts';
 import { ClientsBlockedError, UsageError } from '../util/errors.ts';
 import { pause } from '../util/wait.ts';
-import { atRest, blameCluster, type Waiting } from './cluster-waits.ts';
+import { abandonedWaitError, blameCluster, type Waiting } from './cluster-waits.ts';
 import type { StageLog } from './stage-log.ts';
-import { caughtUp, keepSchedule, writing, type Bounds } from './writers.ts';
+import { caughtUp, untilOnSchedule, untilAllWrite, type WriterWaitOptions } from './writers.ts';
 import { inSeconds } from '../results/figures.ts';
 
 /** The part of a stage that waits for the clients' writers. */
@@ -25,18 +25,18 @@ export function stageWriters(
   log: StageLog,
   { watch, signal, isOnlyRunningStep, tell }: Waiting,
 ): StageWriters {
-  const boundsOf = (timeoutMs: number): Bounds => {
+  const waitOptions = (timeoutMs: number): WriterWaitOptions => {
     const deadlineMs = watch.nowMs() + timeoutMs;
-    let shown = '';
+    let lastShown = '';
     const whileBlocked = (awaited: string, found: string): void => {
       const servers = serversInWords(watch.state);
-      if (watch.isComplete && servers !== shown && watch.nowMs() - watch.changedMs > 5000)
-        tell(`clients are blocked; now: ${(shown = servers)}`);
-      // While a server is primary, a client's own timers can still end the wait. `takeoverMs` is three times the stall budget.
-      const clientsMs =
+      if (watch.isComplete && servers !== lastShown && watch.nowMs() - watch.changedMs > 5000)
+        tell(`clients are blocked; now: ${(lastShown = servers)}`);
+      // If a server is primary, a client's next retry may still succeed, so wait longer. `takeoverMs / 3` is the stall budget.
+      const clientRetryMs =
         serversThat(watch.state, isPrimary).length === 0 ? 0 : Math.max(slowestClientMs, takeoverMs / 3);
-      if (isOnlyRunningStep() && watch.nowMs() >= watch.restMs(deadlineMs) + clientsMs)
-        throw atRest(awaited, `${found}; ${servers}`, watch, ClientsBlockedError);
+      if (isOnlyRunningStep() && watch.nowMs() >= watch.restMs(deadlineMs) + clientRetryMs)
+        throw abandonedWaitError(awaited, `${found}; ${servers}`, watch, ClientsBlockedError);
     };
     return { timeoutMs, signal, whileBlocked };
   };
@@ -45,25 +45,25 @@ export function stageWriters(
 
     baseline: async (ms) => {
       const late = await log.step('wait until all writers are on schedule', () =>
-        keepSchedule(writers, intervalMs, signal),
+        untilOnSchedule(writers, intervalMs, signal),
       );
       if (late === undefined)
         log.note(`all writers are on schedule, with a write every ${intervalMs} ms`, 'schedule-kept');
       else log.note(`writers are behind schedule (${late}); increase probe.intervalMs`, 'schedule-missed');
       await log.step(`observe the healthy cluster for ${inSeconds(ms)}`, async () => {
-        await Promise.all([writing(writers, { timeoutMs: takeoverMs, signal }), pause(ms, signal)]);
+        await Promise.all([untilAllWrite(writers, { timeoutMs: takeoverMs, signal }), pause(ms, signal)]);
       });
     },
 
     clientsWrite: async ({ timeoutMs = takeoverMs } = {}) => {
       await log.step('wait until all clients write again', () =>
-        blameCluster(writing(writers, boundsOf(timeoutMs)), ClientsBlockedError),
+        blameCluster(untilAllWrite(writers, waitOptions(timeoutMs)), ClientsBlockedError),
       );
     },
 
     caughtUp: async ({ timeoutMs = takeoverMs } = {}) => {
       const slow = await log.step('wait until all writers are back on schedule', () =>
-        blameCluster(caughtUp(writers, boundsOf(timeoutMs)), ClientsBlockedError),
+        blameCluster(caughtUp(writers, waitOptions(timeoutMs)), ClientsBlockedError),
       );
       if (slow !== undefined)
         log.note(`writers are too slow to get back on schedule (${slow})`, 'schedule-not-made-up');

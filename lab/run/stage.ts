@@ -38,7 +38,7 @@ export interface OpenStage extends Pick<StageFaults, 'healAll' | 'noteEnded'> {
   stage: Stage;
   result: StageResult;
   waiting: Waiting;
-  /** Waits until a move that the scenario has left unfinished is over. Returns false if the cluster never comes to rest. */
+  /** Waits for a takeover that is still in progress after the scenario. Returns false if the cluster never comes to rest. */
   finishMove: () => Promise<boolean>;
 }
 
@@ -68,14 +68,14 @@ export function openStage(parts: StageParts): OpenStage {
       forget();
       return act(...args);
     };
-  /** Makes an action start while the load is writing. Commands outside a window only tidy up, so they start immediately. */
+  /** Delays an action until the background load is in mid-write. Commands outside a window are cleanup, and are not delayed. */
   const underLoad = <A extends unknown[], R>(
     act: (...args: A) => Promise<R>,
     isFault: boolean,
   ): typeof act =>
     'load' in settings && applications
       ? async (...args) => {
-          if (isFault || result.windows.at(-1)?.endMs === 0) await applications.intoWrites(signal);
+          if (isFault || result.windows.at(-1)?.endMs === 0) await applications.untilMidWrite(signal);
           return await act(...args);
         }
       : act;
@@ -110,12 +110,12 @@ export function openStage(parts: StageParts): OpenStage {
       },
     };
     result.windows.push(opened);
-    const boots = watch.bootsOf(from);
+    const bootsBefore = watch.bootsOf(from);
     log.note(title, 'window-opened');
     try {
       await during();
     } catch (error) {
-      // The service may still come back, so the stall is measured to its end.
+      // The service may still come back, so wait for the clients before rethrowing, to measure the whole stall.
       if (error instanceof NotRecoveredError && !(error instanceof ClientsBlockedError)) {
         const details = error instanceof EventMissedError ? ({ shows: 'event-missed' } as const) : {};
         log.note(`the cluster has not recovered: ${error.message}`, 'step', undefined, undefined, details);
@@ -125,13 +125,14 @@ export function openStage(parts: StageParts): OpenStage {
       }
       throw error;
     } finally {
-      const holders = serversThat(watch.state, isActive);
-      // A server that was fenced or has halted did not hand anything over.
-      const hasKeptRunning = serversThat(watch.state).includes(from) && watch.bootsOf(from) === boots;
-      const hasServed = ({ kind, node, atMs }: TimelineEvent): boolean =>
+      const activeServers = serversThat(watch.state, isActive);
+      // Count a move as planned only if the old server stayed up, i.e. it was not fenced, halted or rebooted.
+      const hasKeptRunning = serversThat(watch.state).includes(from) && watch.bootsOf(from) === bootsBefore;
+      const isServedByPeer = ({ kind, node, atMs }: TimelineEvent): boolean =>
         kind === 'service-holder' && node !== from && atMs >= opened.startMs;
       const hasMoved =
-        hasKeptRunning && ((holders.length > 0 && !holders.includes(from)) || journal.events.some(hasServed));
+        hasKeptRunning &&
+        ((activeServers.length > 0 && !activeServers.includes(from)) || journal.events.some(isServedByPeer));
       if (request.cause === 'none' && request.mayMove && hasMoved)
         Object.assign(opened, { cause: 'planned' });
       opened.endMs = round(journal.nowMs());
@@ -165,6 +166,7 @@ export function openStage(parts: StageParts): OpenStage {
         'rest',
       ),
     window,
+    // Old names, kept for users' own scenarios.
     patience: timeouts,
     anatomy: clusterMethods.faultTargets,
     order: (command) => stage.runCommand(command),

@@ -34,7 +34,7 @@ interface UpOptions {
   fresh?: boolean;
   /** Restores the lab from its snapshot, even if it runs and is healthy. */
   pristine?: boolean;
-  /** Gets console output and log files of a lab that did not become healthy. */
+  /** Called with the console output and log files of a lab that did not become healthy. */
   onFailedLogs?: (files: ReadonlyMap<string, string>) => Promise<void>;
 }
 
@@ -92,7 +92,7 @@ export async function bringUp(
       }
     }
     if (stored.snapshot !== null) {
-      const lab = await restored(startup, stored.snapshot);
+      const lab = await tryRestore(startup, stored.snapshot);
       if (lab !== undefined) {
         await markClean(directory);
         try {
@@ -110,9 +110,9 @@ export async function bringUp(
   if (!pristine || lab.accelerator !== 'virtual') return outcome(lab, 'provisioned', health);
   // In virtual time, the first run must start from the snapshot, as later runs do, so that they all give the same result.
   lab.close();
-  const again = await restored(startup, healthySnapshot);
-  if (again === undefined) throw new InfrastructureError('the new lab cannot be restored');
-  return outcome(again, 'provisioned', await untilHealthy(startup, again, { thorough: false }));
+  const restored = await tryRestore(startup, healthySnapshot);
+  if (restored === undefined) throw new InfrastructureError('the new lab cannot be restored');
+  return outcome(restored, 'provisioned', await untilHealthy(startup, restored, { thorough: false }));
 }
 
 async function provision(startup: Startup, directory: string): Promise<{ lab: Lab; health: Health }> {
@@ -134,7 +134,7 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
       steps.some((step) => step.kind === 'file' && step.path === fenceAgentPath),
     );
     const lab = (opened = await spec.provider.up({ ...labRequestOf(spec), fences }, progress, signal));
-    // Make the plan again: its passwords are not random in virtual time, and only now is it known whether the lab has virtual time.
+    // Rebuild the plan: virtual time uses fixed passwords, and we only know after `up` whether the lab runs in virtual time.
     const plan = planOf();
     const startWatch = (watch = watchStart(lab));
     await progress.step(
@@ -200,16 +200,16 @@ async function withLogs(
 }
 
 /** Restores the lab from its snapshot. If a machine fails to start, tries once more. Returns undefined if that fails too. */
-async function restored(startup: Startup, snapshot: string, retriesLeft = 1): Promise<Lab | undefined> {
+async function tryRestore(startup: Startup, snapshot: string, retriesLeft = 1): Promise<Lab | undefined> {
   const { spec, progress, signal } = startup;
   try {
     const lab = await spec.provider.restore(labRequestOf(spec), snapshot, progress, signal);
-    if (lab === undefined) progress.note('its snapshot is missing or does not fit this host');
+    if (lab === undefined) progress.note('its snapshot is missing or is not compatible with this host');
     return lab;
   } catch (error) {
     if (!(error instanceof InfrastructureError) || signal.aborted) throw error;
     progress.note(`cannot restore its snapshot: ${error.message}`);
-    return retriesLeft > 0 ? await restored(startup, snapshot, retriesLeft - 1) : undefined;
+    return retriesLeft > 0 ? await tryRestore(startup, snapshot, retriesLeft - 1) : undefined;
   }
 }
 

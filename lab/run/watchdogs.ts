@@ -5,7 +5,7 @@ import type { Load } from '../results/record.ts';
 import { startHostLoad } from './host-load.ts';
 import { round, type Journal } from './journal.ts';
 
-/** Measures whether the nodes, the fabric and this host get their CPU time. */
+/** Detects CPU starvation of the nodes, the fabric and this host. A watchdog sleeps repeatedly, and reports late wake-ups. */
 export interface Watchdogs {
   /** Ignores a node until it rejoins. Call it before a fault on the node. */
   leave(node: string): void;
@@ -17,8 +17,7 @@ export interface Watchdogs {
 const guestEveryMs = 200;
 /** A wake-up that is later than this is recorded individually. A healthy emulated machine rarely exceeds this delay. */
 const lateMs = 250;
-/** The maximum number of late wake-ups that are recorded individually. */
-const mostLate = 500;
+const maxLateEntries = 500;
 
 const program = guestProgram(new URL('watchdog.pl', import.meta.url));
 const watch = perlCommand(program, guestEveryMs / 1000, lateMs / 1000);
@@ -33,28 +32,29 @@ export function parsePace(line: string): { guestMs: number; wakes: number; worst
 }
 
 export async function startWatchdogs(lab: Lab, journal: Journal): Promise<Watchdogs> {
-  const watched = new Map<string, Load['watchdogs'][number]>();
+  const totals = new Map<string, Load['watchdogs'][number]>();
   const late: Load['late'] = [];
-  const awaySince = new Map<string, number>();
-  const away: { of: string; fromMs: number; toMs: number }[] = [];
+  const ignoredSince = new Map<string, number>();
+  const ignoredPeriods: { of: string; fromMs: number; toMs: number }[] = [];
   const running = new Map<string, RunningCommand>();
   const hostLoad = await startHostLoad(lab, journal);
   let stopped: Promise<Load> | undefined;
 
   const note = (of: string, everyMs: number, hostMs: number, wakes: number, worstLateMs: number): void => {
     const atMs = round(hostMs - journal.zeroMs);
-    const wasAway = away.some(
+    const wasIgnored = ignoredPeriods.some(
       (each) => each.of === of && atMs >= each.fromMs && atMs - worstLateMs <= each.toMs,
     );
-    if (wasAway || atMs >= (awaySince.get(of) ?? Infinity)) return;
-    const soFar = watched.get(of) ?? { wakes: 0, worstLateMs: 0 };
-    watched.set(of, {
+    if (wasIgnored || atMs >= (ignoredSince.get(of) ?? Infinity)) return;
+    const soFar = totals.get(of) ?? { wakes: 0, worstLateMs: 0 };
+    totals.set(of, {
       of,
       everyMs,
       wakes: soFar.wakes + wakes,
       worstLateMs: round(Math.max(soFar.worstLateMs, worstLateMs)),
     });
-    if (worstLateMs > lateMs && late.length < mostLate) late.push({ of, atMs, lateMs: round(worstLateMs) });
+    if (worstLateMs > lateMs && late.length < maxLateEntries)
+      late.push({ of, atMs, lateMs: round(worstLateMs) });
   };
   const start = async (machine: Machine): Promise<void> => {
     if (running.has(machine.name)) return;
@@ -68,7 +68,7 @@ export async function startWatchdogs(lab: Lab, journal: Journal): Promise<Watchd
     void command.ended.then(() => running.delete(machine.name));
   };
 
-  // A run does not depend on its watchdogs: one that cannot be started is missing in the record.
+  // If a watchdog cannot be started, continue without it. It is then left out of the record.
   await Promise.allSettled(lab.machines.map(start));
   const fabric = await lab.fabric
     ?.observe({ pace: true }, (networkEvent) => {
@@ -80,19 +80,19 @@ export async function startWatchdogs(lab: Lab, journal: Journal): Promise<Watchd
   const end = async (): Promise<Load> => {
     await Promise.allSettled([fabric?.stop(), ...[...running.values()].map((command) => command.stop(2000))]);
     return {
-      watchdogs: [...watched.values()],
+      watchdogs: [...totals.values()],
       late: late.sort((a, b) => a.atMs - b.atMs),
       ...(await hostLoad.stop()),
     };
   };
   return {
     leave: (node) => {
-      awaySince.set(node, journal.nowMs());
+      ignoredSince.set(node, journal.nowMs());
     },
     rejoin: async (node) => {
-      const fromMs = awaySince.get(node);
-      awaySince.delete(node);
-      if (fromMs !== undefined) away.push({ of: node, fromMs, toMs: journal.nowMs() });
+      const fromMs = ignoredSince.get(node);
+      ignoredSince.delete(node);
+      if (fromMs !== undefined) ignoredPeriods.push({ of: node, fromMs, toMs: journal.nowMs() });
       await start(lab.machine(node)).catch(() => undefined);
     },
     stop: () => (stopped ??= end()),

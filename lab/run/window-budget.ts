@@ -21,7 +21,7 @@ export function budgetOf(
   const budget =
     window.cause === 'none'
       ? undisturbedBudget(window)
-      : withDelay(stack.budget(window.takeover, settings), window.heldUpMs);
+      : withTakeoverDelay(stack.budget(window.takeover, settings), window.heldUpMs);
   if (phases === undefined) return budget;
   // Even if no takeover is expected, the service may restart, and its clients then wait as they would after a crash.
   const restartTimings =
@@ -34,22 +34,22 @@ export function budgetOf(
  * own takeover budget or the first service's budget, whichever is larger; otherwise it gets the first service's budget.
  * @param events the events of the window
  */
-export function furtherBudget(
+export function additionalServiceBudget(
   service: MeasuredService,
   window: OpenedWindow,
   spec: LabSpec,
   events: readonly TimelineEvent[],
 ): Budget {
   const firstServiceBudget = budgetOf(window, spec);
-  const has = (wanted: string, about?: string): boolean =>
+  const hasEvent = (wanted: string, about?: string): boolean =>
     events.some(({ kind, subject }) => kind === wanted && subject === (about ?? subject));
-  if (!has('address-added', service.address) || firstServiceBudget.terms[0]?.name === 'max-stall')
+  if (!hasEvent('address-added', service.address) || firstServiceBudget.terms[0]?.name === 'max-stall')
     return firstServiceBudget;
-  const own = service.budget({ ...window.takeover, cause: has('peer-dead') ? 'node-lost' : 'planned' });
+  const own = service.budget({ ...window.takeover, cause: hasEvent('peer-dead') ? 'node-lost' : 'planned' });
   return own.seconds > firstServiceBudget.seconds ? own : firstServiceBudget;
 }
 
-function withDelay(budget: Budget, heldUpMs: number | undefined): Budget {
+function withTakeoverDelay(budget: Budget, heldUpMs: number | undefined): Budget {
   if (heldUpMs === undefined) return budget;
   const seconds = Math.ceil(heldUpMs / 1000);
   const from = 'the scenario keeps the cluster from taking over for this long';

@@ -7,7 +7,7 @@ import type { EventKind } from '../results/event-kinds.ts';
  * first version whose `ip monitor` prints the time.
  */
 export function addressWatch(node: string, addresses: readonly string[]): Monitor {
-  const now = addresses
+  const printCurrent = addresses
     .map(
       (address) =>
         `ip -o address show to ${shellQuote(address)} | grep . || echo ${shellQuote(`lacks ${address}`)}`,
@@ -17,14 +17,12 @@ export function addressWatch(node: string, addresses: readonly string[]): Monito
     node,
     command:
       'TZ=UTC0 stdbuf -oL ip -o -ts monitor address </dev/null & ' +
-      `monitor=$!; ${now}; cat >/dev/null; kill $monitor 2>/dev/null; exit 0`,
+      `monitor=$!; ${printCurrent}; cat >/dev/null; kill $monitor 2>/dev/null; exit 0`,
     parse: (line) => parseAddressLine(line, addresses),
   };
 }
 
-/**
- * A monitor for a service that stores no data. It reports the service address as if it were a replica: the server that has it is primary.
- */
+/** For a service without data: reports the server that has the service address as primary, as if the address were a replica. */
 export function addressAsReplica(node: string, address: string): Monitor {
   return {
     ...addressWatch(node, [address]),

@@ -3,12 +3,12 @@ import type { Edition } from './plans/plan.ts';
 import type { Platform } from '../machines/platforms/platform.ts';
 import type { Setting, Settings, Stack, Workload } from '../stack.ts';
 
-const command = z.string('must be text for a shell').trim().min(1).max(10_000);
-const wholeNumber = (least: number, most: number): z.ZodType<number> => {
-  const rule = `must be a whole number from ${least} to ${most}`;
-  return z.coerce.number(rule).int(rule).min(least, rule).max(most, rule);
+const command = z.string('must be a shell command').trim().min(1).max(10_000);
+const wholeNumber = (min: number, max: number): z.ZodType<number> => {
+  const rule = `must be a whole number from ${min} to ${max}`;
+  return z.coerce.number(rule).int(rule).min(min, rule).max(max, rule);
 };
-/** Accepts a YAML list or a text with separators, and returns a comma-separated text. */
+/** Accepts a YAML list or a delimited string, and returns a comma-separated string. */
 const listOf = (separator: RegExp, entry: z.ZodType<string, string>): z.ZodType<string> =>
   z
     .union([z.array(z.string()), z.string().transform((text) => text.trim().split(separator))])
@@ -17,7 +17,7 @@ const listOf = (separator: RegExp, entry: z.ZodType<string, string>): z.ZodType<
 
 export const applicationDefaults = { intervalMs: 500, timeoutSeconds: 120 };
 
-const described: [name: string, description: string, schema: Setting['schema']][] = [
+const definitions: [name: string, description: string, schema: Setting['schema']][] = [
   ['client.command', 'Your own client: a command that lab repeats on each client.', command],
   [
     'client.files',
@@ -58,7 +58,7 @@ const described: [name: string, description: string, schema: Setting['schema']][
 ];
 
 /** Settings that every stack accepts. They choose what runs beside the built-in writers: the user's own client, and load. */
-export const applicationSettings: readonly Setting[] = described.map(([name, description, schema]) => ({
+export const applicationSettings: readonly Setting[] = definitions.map(([name, description, schema]) => ({
   ...{ name, description, schema },
   defaults: { period: '', current: '' },
   isOptional: true,
@@ -74,7 +74,7 @@ export function isPerRun(name: string): boolean {
   return name !== 'client.packages' && applicationSettings.some((each) => each.name === name);
 }
 
-/** Returns only the settings that affect how the cluster is built. */
+/** Returns the settings that affect how the cluster is built, i.e. without the per-run settings. */
 export function buildSettingsOf(settings: Settings): Settings {
   return Object.fromEntries(Object.entries(settings).filter(([name]) => !isPerRun(name)));
 }
@@ -91,8 +91,8 @@ export function unusedSettingMessages(settings: Settings): string[] {
 export function platformOf(stack: Stack, edition: Edition, settings: Settings): Platform {
   const platform = stack.platform(edition, settings);
   const { image, addsTo: basePlatform = platform } = platform;
-  const asked = String(settings['client.packages'] ?? '').split(',');
-  const added = asked.filter((name) => name !== '' && image?.packages.includes(name) !== true).sort();
+  const requested = String(settings['client.packages'] ?? '').split(',');
+  const added = requested.filter((name) => name !== '' && image?.packages.includes(name) !== true).sort();
   return image === undefined || added.length === 0
     ? platform
     : { ...platform, addsTo: basePlatform, image: { ...image, packages: [...image.packages, ...added] } };

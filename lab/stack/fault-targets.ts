@@ -9,7 +9,7 @@ export interface FaultTargets {
     service: string;
     replication: string;
     heartbeat: readonly string[];
-    /** The network that leads to the quorum device. */
+    /** The network on which the servers reach the quorum device, if any. */
     quorum?: string;
     /** True if heartbeats also use a serial line, which a network cut does not affect. */
     serialLine?: boolean;
@@ -18,7 +18,7 @@ export interface FaultTargets {
   clusterService: string;
   /** Returns a command that starts the cluster manager on a node, unless it is already running. */
   revive: (node: string) => OperatorCommand;
-  /** Returns a command that clears the failures of a node, so that the manager retries. Absent if the manager keeps none. */
+  /** Returns a command that clears the failures of a node, so that the manager retries. Absent if it tracks no failures. */
   clearFailures?: (node: string) => OperatorCommand;
   /** The daemons that scenarios may kill. The first one sends the heartbeats. */
   daemons: readonly Daemon[];

@@ -14,11 +14,11 @@ interface MarkerOptions extends Pick<PhaseMarker, 'shorten' | 'setting' | 'timer
   governedBy?: string | undefined;
 }
 
-/** Returns the marker for a phase from the table in lab/results/phases.ts. */
+/** Returns a marker that recognises the event that ends a phase. Defaults come from the table in lab/results/phases.ts. */
 export function phase(name: PhaseName, options: MarkerOptions = {}): PhaseMarker {
   const { on, about, ends = phases[name].ends ?? [], settings = {}, shorten, timer } = options;
-  const usual = options.governedBy === undefined ? phases[name].settings : undefined;
-  const { setting = usual?.find((each) => Object.hasOwn(settings, each)) } = options;
+  const candidateSettings = options.governedBy === undefined ? phases[name].settings : undefined;
+  const { setting = candidateSettings?.find((each) => Object.hasOwn(settings, each)) } = options;
   const value = settings[setting ?? ''];
   const text = typeof value === 'boolean' ? (value ? 'on' : 'off') : value;
   const { governedBy = setting && `${setting}=${text ?? ''}` } = options;

@@ -4,7 +4,7 @@ import { sum } from '../results/figures.ts';
 
 /** What the settings predict about a stall. */
 export interface Timing {
-  /** The parts of the stall that timers cause on any host. Each part has a range, and the timing of the fault decides its actual length. */
+  /** The timers that add to the stall on any host. Each has a range, because its length depends on when the fault happens. */
   timers: readonly {
     name: string;
     leastSeconds: number;
@@ -15,10 +15,10 @@ export interface Timing {
   }[];
   /** The longest time that clients need to return once the service is back. */
   clients: {
-    mostSeconds: (awaySeconds: number) => number;
+    mostSeconds: (outageSeconds: number) => number;
     /** Like `mostSeconds`, but without the timers that the cluster is set up to cut short, such as a grace period that ends early. */
-    expectedSeconds?: (awaySeconds: number) => number;
-    /** True if the clients' delay grows with the length of the outage (`awaySeconds`). */
+    expectedSeconds?: (outageSeconds: number) => number;
+    /** True if the clients' delay grows with the length of the outage. */
     grows: boolean;
     from: string;
   };
@@ -26,7 +26,7 @@ export interface Timing {
   settings: readonly string[];
 }
 
-/** A stall of an earlier run, split at the moment when the service was back. */
+/** A stall of an earlier run: how long the service was down (`awaySeconds`), and how long the clients then took to resume. */
 export interface EarlierStall {
   timing: Timing;
   awaySeconds: number;
@@ -63,30 +63,30 @@ export function predict(
       basis,
     };
   const work = earlier.map(({ awaySeconds, timing: own }) => awaySeconds - totalOf(own, 'likelySeconds'));
-  const usual = median(work);
+  const medianWork = median(work);
   const [leastWork, mostWork] = [Math.min(...work), Math.max(...work)];
-  const widening = Math.abs(usual) / (earlier.length + 1);
-  const away = Math.max(0, totalOf(timing, 'likelySeconds') + usual);
-  const longestAway = Math.max(0, most + mostWork + widening);
-  const client = Math.min(clients.mostSeconds(away), clientSecondsOf(timing, earlier, away));
-  const fromSeconds = least + leastWork - widening - intervalMs / 1000;
-  // If an earlier stall was shorter than the floor, the timers did not block its clients, and the floor does not limit the band.
+  const margin = Math.abs(medianWork) / (earlier.length + 1);
+  const outage = Math.max(0, totalOf(timing, 'likelySeconds') + medianWork);
+  const longestOutage = Math.max(0, most + mostWork + margin);
+  const client = Math.min(clients.mostSeconds(outage), clientSecondsOf(timing, earlier, outage));
+  const fromSeconds = least + leastWork - margin - intervalMs / 1000;
+  // An earlier stall below its floor shows that the timers need not block the clients. The band may then go below the floor.
   const doesFloorApply = earlier.every(
     (each) =>
       each.awaySeconds + each.clientSeconds >= totalOf(each.timing, 'leastSeconds') - intervalMs / 1000,
   );
   return {
     floorSeconds,
-    expectedSeconds: thousandths(away + client),
+    expectedSeconds: thousandths(outage + client),
     band: {
       fromSeconds: thousandths(Math.max(doesFloorApply ? floorSeconds : 0, fromSeconds)),
-      toSeconds: thousandths(longestAway + clients.mostSeconds(longestAway)),
+      toSeconds: thousandths(longestOutage + clients.mostSeconds(longestOutage)),
     },
     terms: [
       ...timers.map(({ name, likelySeconds, from }) => ({ name, seconds: thousandths(likelySeconds), from })),
       {
         name: 'beside the timers',
-        seconds: thousandths(usual),
+        seconds: thousandths(medianWork),
         from: `the median outage of earlier runs, minus their timers (${leastWork.toFixed(1)} to ${mostWork.toFixed(1)} s)`,
       },
       { name: 'clients', seconds: thousandths(client), from: clients.from },
@@ -96,9 +96,9 @@ export function predict(
   };
 }
 
-function clientSecondsOf({ clients }: Timing, earlier: readonly EarlierStall[], away: number): number {
+function clientSecondsOf({ clients }: Timing, earlier: readonly EarlierStall[], outage: number): number {
   if (!clients.grows) return median(earlier.map((each) => each.clientSeconds));
-  return away * median(earlier.map((each) => each.clientSeconds / Math.max(0.001, each.awaySeconds)));
+  return outage * median(earlier.map((each) => each.clientSeconds / Math.max(0.001, each.awaySeconds)));
 }
 
 function totalOf({ timers }: Timing, bound: 'leastSeconds' | 'likelySeconds' | 'mostSeconds'): number {

@@ -13,7 +13,7 @@ const names: Readonly<Record<Capability, string>> = {
   fence: 'fencing',
 };
 
-/** Returns a sentence about the needs that a provider does not meet, or undefined if it meets them all. */
+/** Returns a message that lists the required capabilities that the provider lacks, or undefined if it has them all. */
 export function whyUnsupported(
   { name, capabilities }: Pick<Provider, 'name' | 'capabilities'>,
   needs: readonly Capability[],

@@ -3,7 +3,7 @@ import { shellQuote } from '../util/shell-quote.ts';
 /** The files of users' own stacks, by name of the stack. These names never clash with built-in stacks. */
 const files = new Map<string, string>();
 
-export function rememberFile(stack: string, file: string): void {
+export function rememberStackFile(stack: string, file: string): void {
   files.set(stack, file);
 }
 

@@ -2,7 +2,7 @@ import { keepsFileValues } from '../results/implied-settings.ts';
 import { UsageError, inQuotes } from '../util/errors.ts';
 import type { SettingValue, Edition } from './plans/plan.ts';
 import { allSettingsOf } from './application-settings.ts';
-import { resolveSettings, seeSettings } from './settings.ts';
+import { resolveSettings, settingsHint } from './settings.ts';
 import type { Settings, Stack } from '../stack.ts';
 
 /** A setting and the values that a sweep gives it. */
@@ -18,12 +18,12 @@ export interface Cell {
   settings: Settings;
 }
 
-const mostCells = 200;
+const maxCells = 200;
 
 /**
  * Parses the `name=a,b,c` arguments of --set. A text that is valid as one value, e.g. `nfs.mountOptions=hard,proto=tcp`, is not split.
  * Repeating a name adds more values.
- * @throws UsageError for a text of another form
+ * @throws UsageError if an argument has no name or no value
  */
 export function axesOf(stack: Pick<Stack, 'settings'>, texts: readonly string[]): Axis[] {
   const axes = new Map<string, string[]>();
@@ -52,23 +52,23 @@ export function cellsOf(stack: Stack, edition: Edition, base: Settings, axes: re
   const count = axes.reduce((product, axis) => product * axis.values.length, 1);
   if (count < 2)
     throw new UsageError('a sweep needs a setting with at least two values', 'e.g. --set deadtime=5,10,30');
-  if (count > mostCells)
+  if (count > maxCells)
     throw new UsageError(
-      `${count} combinations are too many; at most ${mostCells} are allowed`,
+      `${count} combinations are too many; at most ${maxCells} are allowed`,
       'give fewer values',
     );
   const combinations = axes.reduce<Record<string, string>[]>(
     (all, { name, values }) => all.flatMap((one) => values.map((value) => ({ ...one, [name]: value }))),
     [{}],
   );
-  // Defaults are left out, because recommended=on and a twin's `asWritten` only apply to settings that were not given explicitly.
+  // Pass on only what the user set. An explicit default would override recommended=on, or the values in a twin's files.
   const isGiven = (name: string): boolean =>
     'asWritten' in base
       ? name !== 'asWritten' && !keepsFileValues(base, name)
       : stack.settings.find((setting) => setting.name === name)?.defaults[edition] !== base[name];
   const given = Object.fromEntries(Object.entries(base).filter(([name]) => isGiven(name)));
   const cells: Cell[] = [];
-  const refused: string[] = [];
+  const errors: string[] = [];
   for (const combination of combinations)
     try {
       const settings = resolveSettings(stack, edition, { ...given, ...combination });
@@ -82,12 +82,12 @@ export function cellsOf(stack: Stack, edition: Edition, base: Settings, axes: re
         allSettingsOf(stack).some((each) => each.name === name),
       );
       const hint = error.hint === undefined || isKnown ? '' : `; ${error.hint}`;
-      refused.push(`${cellName(combination)}: ${error.message}${hint}`);
+      errors.push(`${cellName(combination)}: ${error.message}${hint}`);
     }
-  if (refused.length > 0)
+  if (errors.length > 0)
     throw new UsageError(
-      `${refused.length} of ${count} combinations are not valid:\n${refused.map((line) => `  ${line}`).join('\n')}`,
-      seeSettings(stack),
+      `${errors.length} of ${count} combinations are not valid:\n${errors.map((line) => `  ${line}`).join('\n')}`,
+      settingsHint(stack),
     );
   return cells;
 }

@@ -9,7 +9,7 @@ import { allSettingsOf, unusedSettingMessages } from './application-settings.ts'
 import { settingsCommand } from './settings-command.ts';
 
 /**
- * The settings of a stack: defaults of the edition, overridden by `--set name=value` texts or by YAML values, where
+ * Returns the edition's default settings, overridden by `--set name=value` arguments or by YAML values, where
  * `nfs: {version: 4.1}` means the same as `nfs.version: 4.1`.
  * @throws UsageError for an unknown setting, an invalid value, or values that contradict each other
  */
@@ -22,17 +22,17 @@ export function resolveSettings(
   for (const name of Object.keys(given)) settingNamed(stack, name);
   const valueOf = (setting: Setting, recommendedValues: Settings = {}): Settings[string] =>
     Object.hasOwn(given, setting.name)
-      ? accept(stack, setting, given[setting.name])
+      ? parse(stack, setting, given[setting.name])
       : (recommendedValues[setting.name] ?? setting.defaults[edition]);
-  const choice = stack.settings.find(({ name }) => name === 'recommended');
-  const usesRecommended = edition === 'current' && choice !== undefined && valueOf(choice) === true;
+  const preset = stack.settings.find(({ name }) => name === 'recommended');
+  const usesRecommended = edition === 'current' && preset !== undefined && valueOf(preset) === true;
   const all = Object.fromEntries(
     allSettingsOf(stack).flatMap((setting) => {
       const value = valueOf(setting, usesRecommended ? stack.recommended : undefined);
       return setting.isOptional === true && value === '' ? [] : [[setting.name, value]];
     }),
   );
-  // A value that the user gives applies to all files of a twin, even if one of them has it already.
+  // `asWritten` lists settings for which a twin's files keep their own values. Remove those that the user has overridden.
   if (typeof all['asWritten'] === 'string' && !('asWritten' in given))
     all['asWritten'] = all['asWritten']
       .split('; ')
@@ -40,12 +40,12 @@ export function resolveSettings(
       .join('; ');
   const settings = withoutImplied(all, usesRecommended ? stack.recommended : undefined);
   const violations = [...stack.validate(settings), ...unusedSettingMessages(settings)];
-  if (violations.length > 0) throw new UsageError(violations.join('\n'), seeSettings(stack));
+  if (violations.length > 0) throw new UsageError(violations.join('\n'), settingsHint(stack));
   return settings;
 }
 
 /**
- * Checks each setting of a YAML file, and returns them by name.
+ * Validates the settings in a YAML file, and returns them by name.
  * @param at the path of the settings within the YAML file
  * @throws UsageError with the line of an unknown setting or an invalid value
  */
@@ -61,15 +61,13 @@ export function checkedSettings(
     const name = path.join('.');
     if (!isWanted(name)) continue;
     const line = `${lineOf([...at, ...path])}: `;
-    accept(stack, settingNamed(stack, name, line), value, line);
+    parse(stack, settingNamed(stack, name, line), value, line);
     values[name] = value;
   }
   return values;
 }
 
-/**
- * Flattens nested settings into their values, each with its path of keys. `nfs: {version: 3}` and `nfs.version: 3` name the same setting.
- */
+/** Flattens nested settings, e.g. `nfs: {version: 3}` becomes the path `['nfs', 'version']` with the value 3. */
 export function flattenSettings(
   value: unknown,
   path: readonly string[] = [],
@@ -81,14 +79,14 @@ export function flattenSettings(
 /** @throws TypeError if the stack has no such numeric setting */
 export function numberSetting(settings: Settings, name: string): number {
   const value = settings[name];
-  if (typeof value !== 'number') throw new TypeError(`setting ${name} is no number`);
+  if (typeof value !== 'number') throw new TypeError(`setting ${name} is not a number`);
   return value;
 }
 
 /** @throws TypeError if the stack has no such text setting */
 export function textSetting(settings: Settings, name: string): string {
   const value = settings[name];
-  if (typeof value !== 'string') throw new TypeError(`setting ${name} is no text`);
+  if (typeof value !== 'string') throw new TypeError(`setting ${name} is not a string`);
   return value;
 }
 
@@ -108,21 +106,21 @@ function settingNamed(stack: Pick<Stack, 'name' | 'settings'>, name: string, lin
 }
 
 /** @param line where the value was given, for the message */
-function accept(stack: Pick<Stack, 'name'>, setting: Setting, value: unknown, line = ''): Settings[string] {
+function parse(stack: Pick<Stack, 'name'>, setting: Setting, value: unknown, line = ''): Settings[string] {
   const parsed = setting.schema.safeParse(value);
   if (parsed.success) return parsed.data;
   const rule = parsed.error.issues.map((issue) => issue.message).join('; ');
   const given = inQuotes(`${setting.name}=${typeof value === 'string' ? value : JSON.stringify(value)}`);
-  throw new UsageError(`${line}${given} is not valid: ${rule}`, seeSettings(stack));
+  throw new UsageError(`${line}${given} is not valid: ${rule}`, settingsHint(stack));
 }
 
-export function seeSettings({ name }: Pick<Stack, 'name'>): string {
+export function settingsHint({ name }: Pick<Stack, 'name'>): string {
   return `'${settingsCommand(name)}' describes all settings`;
 }
 
 function flatten(value: unknown, prefix = ''): Record<string, unknown> {
   const mapping = z.record(z.string(), z.unknown()).safeParse(value);
-  if (!mapping.success) throw new UsageError('settings are a mapping of names to values', 'as deadtime: 10');
+  if (!mapping.success) throw new UsageError('settings must be a mapping of names to values', 'e.g. deadtime: 10');
   return Object.assign(
     {},
     ...Object.entries(mapping.data).map(([name, inner]) =>

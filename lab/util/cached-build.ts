@@ -12,7 +12,7 @@ export interface CachedBuild<T> {
   id: string;
   /** Name of the folder that the finished build gets; an older one of this name is replaced. */
   target: string;
-  /** The verb that waiting processes show before `what`. It also begins the name of the temporary folder: `building-<id>-<random>`. */
+  /** The verb in messages such as "building <what>". Also the prefix of the temporary folder: `building-<id>-<random>`. */
   activity: 'building' | 'booting' | 'packing';
   /** What is being built, e.g. `the Debian 12 image`. Other processes show this while they wait for the build. */
   what: string;
@@ -28,17 +28,17 @@ export interface CachedBuild<T> {
 
 /** Returns the cached build, or builds it while holding a lock. Its folder is renamed to `target` only when it is complete. */
 export async function cachedBuild<T>(
-  wanted: CachedBuild<T>,
+  spec: CachedBuild<T>,
   progress: Progress,
   signal: AbortSignal,
 ): Promise<T> {
-  const { folder, id, target, activity, what, title, waitMs } = wanted;
-  const cached = await wanted.find();
+  const { folder, id, target, activity, what, title, waitMs } = spec;
+  const cached = await spec.find();
   if (cached !== undefined) return cached;
   return await progress.step(title, async (inner) => {
     const lock = await holdLock(join(folder, `${id}.lock`), `${activity} ${what}`, { waitMs, signal });
     try {
-      const builtMeanwhile = await wanted.find();
+      const builtMeanwhile = await spec.find();
       if (builtMeanwhile !== undefined) return builtMeanwhile;
       const prefix = `${activity}-${id}-`;
       for (const entry of await readdir(folder))
@@ -47,13 +47,13 @@ export async function cachedBuild<T>(
       try {
         const out = join(work, 'out');
         await mkdir(out);
-        await wanted.build({ work, out }, inner);
+        await spec.build({ work, out }, inner);
         await rm(join(folder, target), { recursive: true, force: true });
         await rename(out, join(folder, target));
       } finally {
         await rm(work, { recursive: true, force: true });
       }
-      const built = await wanted.find();
+      const built = await spec.find();
       if (built === undefined)
         throw new InfrastructureError(`${what} is incomplete in ${join(folder, target)}`);
       return built;

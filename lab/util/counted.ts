@@ -8,8 +8,8 @@ export function counted(n: number, one: string, many = `${one}s`): string {
   return `${count(n)} ${n === 1 ? one : many}`;
 }
 
-/** Joins the first `most` words and counts the rest: `a, b, c and 2 more`. */
-export function listed(words: readonly string[], most = 3): string {
-  const rest = words.length - most;
-  return rest <= 0 ? words.join(', ') : `${words.slice(0, most).join(', ')} and ${rest} more`;
+/** Joins the first `max` words and counts the rest: `a, b, c and 2 more`. */
+export function listed(words: readonly string[], max = 3): string {
+  const rest = words.length - max;
+  return rest <= 0 ? words.join(', ') : `${words.slice(0, max).join(', ')} and ${rest} more`;
 }

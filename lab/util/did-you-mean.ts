@@ -3,12 +3,12 @@ import { UsageError, inQuotes } from './errors.ts';
 
 /** Returns up to three allowed names that the given one may be a typo of, best match first. */
 export function nearest(given: string, allowed: readonly string[]): string[] {
-  const wanted = given.toLowerCase();
-  const maxEdits = wanted.length < 4 ? 1 : Math.max(2, Math.floor(wanted.length / 3));
+  const typed = given.toLowerCase();
+  const maxEdits = typed.length < 4 ? 1 : Math.max(2, Math.floor(typed.length / 3));
   return allowed
-    .map((name) => ({ name, far: distance(wanted, name.toLowerCase()) }))
-    .filter(({ name, far }) => far <= maxEdits || (wanted.length >= 3 && name.toLowerCase().includes(wanted)))
-    .sort((a, b) => a.far - b.far)
+    .map((name) => ({ name, cost: distance(typed, name.toLowerCase()) }))
+    .filter(({ name, cost }) => cost <= maxEdits || (typed.length >= 3 && name.toLowerCase().includes(typed)))
+    .sort((a, b) => a.cost - b.cost)
     .slice(0, 3)
     .map(({ name }) => name);
 }

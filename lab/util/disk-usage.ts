@@ -15,7 +15,7 @@ export async function spaceOf(folder: string): Promise<number> {
   return (await fileStatsIn(folder)).reduce((sum, { blocks }) => sum + blocks * 512, 0);
 }
 
-/** `812 MiB`, `1.9 GiB`. */
+/** Formats a size, e.g. `812 MiB` or `1.9 GiB`. */
 export function sizeInWords(bytes: number): string {
   const mib = bytes / 1_048_576;
   return mib < 1024 ? `${mib.toFixed(0)} MiB` : `${(mib / 1024).toFixed(1)} GiB`;

@@ -13,10 +13,9 @@ export interface Durations {
   save(): void;
 }
 
-const Remembered = z.record(z.string(), z.number().nonnegative());
+const DurationsFile = z.record(z.string(), z.number().nonnegative());
 
-/** The file keeps the durations of this many steps; the oldest are dropped first. */
-const limit = 500;
+const maxEntries = 500;
 
 export function durationsIn(file: string): Durations {
   const known = read(file);
@@ -34,14 +33,14 @@ export function durationsIn(file: string): Durations {
         merged.delete(path);
         merged.set(path, ms);
       }
-      write(file, Object.fromEntries([...merged].slice(-limit)));
+      write(file, Object.fromEntries([...merged].slice(-maxEntries)));
     },
   };
 }
 
 /** A damaged file counts as an empty one. */
 function read(file: string): Map<string, number> {
-  return new Map(Object.entries(validJson(Remembered, readOrEmpty(file)) ?? {}));
+  return new Map(Object.entries(validJson(DurationsFile, readOrEmpty(file)) ?? {}));
 }
 
 function write(file: string, content: Record<string, number>): void {
@@ -51,6 +50,6 @@ function write(file: string, content: Record<string, number>): void {
     writeFileSync(temporary, `${JSON.stringify(content, null, 1)}\n`);
     renameSync(temporary, file);
   } catch {
-    // Without the file the next run shows no expected times; nothing else depends on it.
+    // Ignore the error: without the file, the next run merely shows no time estimates.
   }
 }

@@ -71,7 +71,6 @@ export class TimeoutError extends InfrastructureError {
   }
 }
 
-/** The cluster did not start. */
 export class StartError extends InfrastructureError {
   /** What the last command printed, which may be a long status. */
   readonly output: string;
@@ -87,17 +86,15 @@ export class StartError extends InfrastructureError {
 
 /**
  * The cluster did not recover in time: its clients stay blocked, or the service does not come back. When a scenario throws this,
- * the run goes on and the checks judge it. Any other `InfrastructureError` marks the run as broken.
+ * the run continues and the checks judge it. Any other `InfrastructureError` marks the run as broken.
  */
 export class NotRecoveredError extends InfrastructureError {}
 
 /** The clients did not write again in time. */
 export class ClientsBlockedError extends NotRecoveredError {}
 
-/** An event that the scenario waited for never came. */
 export class EventMissedError extends NotRecoveredError {}
 
-/** The user interrupted the command. */
 export class InterruptedError extends LabError {
   constructor(message = 'interrupted') {
     super(message, { exitCode: exitCode.interrupted });
@@ -109,7 +106,6 @@ export function inQuotes(text: string): string {
   return `'${text.replaceAll(/\p{Cc}/gu, (each) => `\\x${each.charCodeAt(0).toString(16).padStart(2, '0')}`)}'`;
 }
 
-/** The message of anything that was thrown. */
 export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

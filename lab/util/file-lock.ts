@@ -5,7 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { HostError, LabError, hostFailure } from './errors.ts';
 import { placeInWords, samePlace, thisPlace, type ProcessPlace } from './process-place.ts';
-import { seeLife, showLife, type SignOfLife } from './sign-of-life.ts';
+import { checkLiveness, openLivenessSocket, type LivenessSocket } from './sign-of-life.ts';
 import { hostClock } from './lab-clock.ts';
 import { pause } from './wait.ts';
 
@@ -25,7 +25,7 @@ interface Claim {
   file: string;
   pid: number;
   startTime: string;
-  /** The host, boot and PID namespace of the process. Undefined on systems without PID namespaces, and in claims of earlier releases. */
+  /** Its host, boot and PID namespace. Undefined on systems without PID namespaces, and in claims by older lab versions. */
   place: ProcessPlace | undefined;
   /** The socket on which the process listens while it is alive. Checked instead of the pid across containers and on Windows. */
   socket: string;
@@ -76,14 +76,14 @@ async function newClaim(file: string, here: ProcessPlace | undefined): Promise<C
   };
 }
 
-/** @returns the lock, or who holds it */
+/** Makes one attempt. Returns the lock, or the process that holds it. */
 async function tryToHold(
   file: string,
   mine: Claim,
   purpose: string,
   here: ProcessPlace | undefined,
 ): Promise<Lock | Holder> {
-  let livenessSocket: SignOfLife | undefined;
+  let livenessSocket: LivenessSocket | undefined;
   const release = async (): Promise<void> => {
     await rm(mine.file, { force: true });
     await livenessSocket?.end();
@@ -92,7 +92,8 @@ async function tryToHold(
     const holder = await livingHolder(file, mine, here);
     if (holder !== undefined) return holder;
     // Create the socket before the claim: other containers cannot tell whether the owner of a claim without a socket has ended.
-    if (here !== undefined || process.platform === 'win32') livenessSocket = await showLife(mine.socket);
+    if (here !== undefined || process.platform === 'win32')
+      livenessSocket = await openLivenessSocket(mine.socket);
     await writeClaim(mine.file, purpose);
     const rival = await livingHolder(file, mine, here);
     if (rival === undefined) return { release };
@@ -122,21 +123,21 @@ async function livingHolder(
   here: ProcessPlace | undefined,
 ): Promise<Holder | undefined> {
   const entries = await readdir(dirname(file));
-  const claims = entries.flatMap((entry) => claimOf(file, entry) ?? []);
+  const claims = entries.flatMap((entry) => parseClaim(file, entry) ?? []);
   for (const socket of socketsOf(file, entries))
-    if (!claims.some((claim) => claim.socket === socket) && (await seeLife(socket)) === 'ended')
+    if (!claims.some((claim) => claim.socket === socket) && (await checkLiveness(socket)) === 'ended')
       await rm(socket, { force: true });
   for (const claim of claims) {
     if (claim.file === mine?.file) continue;
     const state = await stateOf(claim, here);
-    if (state !== 'ended') return await holderOf(claim, here, state);
+    if (state !== 'ended') return await describeHolder(claim, here, state);
     await rm(claim.file, { force: true });
     await rm(claim.socket, { force: true });
   }
   return undefined;
 }
 
-function claimOf(file: string, entry: string): Claim | undefined {
+function parseClaim(file: string, entry: string): Claim | undefined {
   const prefix = `${basename(file)}.`;
   if (!entry.startsWith(prefix)) return undefined;
   const [, pid, startTime = '', id = '', host, boot, pids] =
@@ -163,21 +164,21 @@ function socketsOf(file: string, entries: readonly string[]): string[] {
     .map((entry) => join(dirname(file), entry));
 }
 
-/** Whether the process of a claim has ended; unknown if that cannot be seen from here. */
+/** Checks whether the process that made a claim is still running. Returns `unknown` if, e.g., it is on another host. */
 async function stateOf(
   { pid, startTime, place, socket }: Claim,
   here: ProcessPlace | undefined,
 ): Promise<'alive' | 'ended' | 'unknown'> {
   // Use the socket on Windows, which reuses pids quickly and takes seconds to report when a process started.
-  if (process.platform === 'win32' && place === undefined) return await seeLife(socket);
+  if (process.platform === 'win32' && place === undefined) return await checkLiveness(socket);
   if (place === undefined || here === undefined || samePlace(place, here))
     return (await isAlive(pid, startTime)) ? 'alive' : 'ended';
-  if (place.boot === here.boot) return await seeLife(socket);
+  if (place.boot === here.boot) return await checkLiveness(socket);
   // The boot id differs. On the same host that means a reboot, so the process has ended. Another host cannot be checked.
   return place.host === here.host ? 'ended' : 'unknown';
 }
 
-async function holderOf(
+async function describeHolder(
   { file, pid, place }: Claim,
   here: ProcessPlace | undefined,
   state: 'alive' | 'unknown',
@@ -210,14 +211,14 @@ async function isAlive(pid: number, startTime: string): Promise<boolean> {
 
 /** Reads state and start time (in clock ticks since boot) from /proc/PID/stat, see proc(5). Both are empty if unknown. */
 async function readProcess(pid: number | 'self'): Promise<{ state: string; startTime: string }> {
-  if (process.platform === 'darwin') return await askPs(pid === 'self' ? process.pid : pid);
+  if (process.platform === 'darwin') return await readProcessWithPs(pid === 'self' ? process.pid : pid);
   const text = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => '');
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
   return { state: fields[0] ?? '', startTime: fields[19] ?? '' };
 }
 
 /** Reads state and start time on systems without /proc. The start time consists of the digits of the date that ps(1) prints. */
-async function askPs(pid: number): ReturnType<typeof readProcess> {
+async function readProcessWithPs(pid: number): ReturnType<typeof readProcess> {
   const options = { env: { LC_ALL: 'C', TZ: 'UTC' }, timeout: 5000 };
   const asking = promisify(execFile)('/bin/ps', ['-o', 'stat=', '-o', 'lstart=', '-p', String(pid)], options);
   const { stdout } = await asking.catch(() => ({ stdout: '' }));

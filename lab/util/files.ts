@@ -12,7 +12,6 @@ export function ifExists<T>(operation: Promise<T>): Promise<T | undefined> {
   });
 }
 
-/** Returns the text of a file, or undefined if there is no such file. */
 export function readIfExists(file: string): Promise<string | undefined> {
   return ifExists(readFile(file, 'utf8'));
 }
@@ -67,8 +66,8 @@ export async function replaceOwnFile(
   options: { flush?: boolean } = {},
 ): Promise<void> {
   const isLink = (await lstat(file).catch(() => undefined))?.isSymbolicLink() === true;
-  const present = isLink ? '' : ((await readIfExists(file)) ?? '');
-  if (present !== '' && !isOwn(present))
+  const existing = isLink ? '' : ((await readIfExists(file)) ?? '');
+  if (existing !== '' && !isOwn(existing))
     throw new Error(`${file} was not written by lab; move it, or name another folder`);
   await replaceFile(file, text, options);
 }

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { hostFailure } from './errors.ts';
 import { shellQuote } from './shell-quote.ts';
 
-const texts = new Map<string, string>();
+const cache = new Map<string, string>();
 
 /**
  * Returns the text of a program that runs in the guests. The program's file is next to the module that uses it.
@@ -11,8 +11,8 @@ const texts = new Map<string, string>();
  * @throws HostError when the file cannot be read
  */
 export function guestProgram(file: URL, values: Readonly<Record<string, string | number>> = {}): string {
-  const text = texts.get(file.href) ?? read(file);
-  texts.set(file.href, text);
+  const text = cache.get(file.href) ?? read(file);
+  cache.set(file.href, text);
   // Placeholders start with a lower-case letter, so that Perl's own tokens, such as `__DATA__`, are left alone.
   return text.replaceAll(/__([a-z][A-Za-z]*)__/g, (_, name: string) => {
     const value = values[name];
@@ -28,8 +28,8 @@ export function guestCommands(file: URL, values?: Readonly<Record<string, string
 }
 
 /** Returns the shell command that runs a Perl program with these arguments. */
-export function perlCommand(program: string, ...words: readonly (string | number)[]): string {
-  return ['perl', '-e', program, '--', ...words].map((word) => shellQuote(String(word))).join(' ');
+export function perlCommand(program: string, ...args: readonly (string | number)[]): string {
+  return ['perl', '-e', program, '--', ...args].map((word) => shellQuote(String(word))).join(' ');
 }
 
 function read(file: URL): string {

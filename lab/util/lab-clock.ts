@@ -1,8 +1,7 @@
-/** The clock by which things happen in a lab: the host's, unless the lab runs in virtual time. */
 export interface LabClock {
   /** Monotonic, in milliseconds. */
   nowMs(): number;
-  /** Calls back once, after this time. @returns a function that cancels it */
+  /** Like `setTimeout`. @returns a function that cancels the timer */
   after(ms: number, callback: () => void): () => void;
 }
 
@@ -13,7 +12,7 @@ const longestDelayMs = 2000;
  * Wraps a clock so that a timer that fires more than `longestDelayMs` late is restarted once, for at most `longestDelayMs`. Otherwise a
  * timeout would expire before this process could read a reply that arrived while it was stopped.
  */
-export function patientClock(clock: LabClock): LabClock {
+export function suspendTolerantClock(clock: LabClock): LabClock {
   return {
     nowMs: () => clock.nowMs(),
     after: (ms, callback) => {
@@ -30,7 +29,7 @@ export function patientClock(clock: LabClock): LabClock {
 }
 
 /** The host's monotonic clock, which is the same for every process of this host (CLOCK_MONOTONIC). It stops while the host sleeps. */
-export const hostClock: LabClock = patientClock({
+export const hostClock: LabClock = suspendTolerantClock({
   nowMs: () => Number(process.hrtime.bigint() / 1000n) / 1000,
   after: (ms, callback) => {
     const timer = setTimeout(callback, Math.ceil(ms));
@@ -42,7 +41,7 @@ export const hostClock: LabClock = patientClock({
 
 let current = hostClock;
 
-/** The lab's clock, for everything that happens in a lab or waits for it. */
+/** The clock for timing and awaiting anything in a cluster. It is the host's clock, unless the lab runs in virtual time. */
 export const labClock: LabClock = {
   nowMs: () => current.nowMs(),
   after: (ms, callback) => current.after(ms, callback),

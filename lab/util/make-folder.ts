@@ -18,7 +18,7 @@ export function makeFolderSync(path: string, mode = 0o777): void {
   try {
     mkdirSync(path, { mode });
   } catch (error) {
-    // Another process may have been quicker.
+    // Ignore the error if another process has just created the folder.
     if (!isFolder(path)) throw error;
   }
 }

@@ -17,11 +17,10 @@ export interface ProgramOptions {
   graceMs?: number;
   /** True for a program that goes into the background and outlives this process. */
   detaches?: boolean;
-  /** Gets each line as it is printed, from either stream. */
+  /** Called with each line of stdout or stderr as it is printed. */
   onLine?: (line: string) => void;
 }
 
-/** How a program ended. */
 export interface ProgramEnd {
   succeeded: boolean;
   /** Undefined when a signal ended it. */
@@ -64,7 +63,7 @@ export async function runProgram(
     closeStreams = setTimeout(() => {
       for (const stream of [running.stdout, running.stderr]) stream.destroy();
     }, graceMs + 1000);
-    if (running.exitCode === null && running.signalCode === null) endChildren(String(running.pid), endWith);
+    if (running.exitCode === null && running.signalCode === null) killChildren(String(running.pid), endWith);
     running.kill();
   };
   const limit = setTimeout(stop, timeoutMs);
@@ -101,7 +100,7 @@ export async function runProgram(
 }
 
 /** Stops the children of a process. On Windows and macOS, `vagrant` is only a launcher, and its Ruby child would keep running. */
-function endChildren(pid: string, signal = 'TERM'): void {
+function killChildren(pid: string, signal = 'TERM'): void {
   const options = { reject: false, timeout: 10_000 };
   if (process.platform === 'win32') execaSync('taskkill', ['/T', '/F', '/PID', pid], options);
   if (process.platform === 'darwin') execaSync('pkill', [`-${signal}`, '-P', pid], options);
@@ -112,7 +111,6 @@ function isAborted(signal: AbortSignal | undefined): boolean {
   return signal?.aborted === true;
 }
 
-/** The end of what a program printed, for an error message. */
 export function lastLines(text: string, count: number): string {
   return text.trim().split('\n').slice(-count).join('\n');
 }

@@ -48,7 +48,7 @@ export function withoutSecrets(text: string): string {
   let clean = text
     .replace(/(shared-secret\s*)(?:"(?:[^"\\\n]|\\.)*"|[^\s;]+)(?=\s*;)/g, `$1"${secretStandIn}"`)
     .replace(/<nvpair\b(?:"[^"]*"|'[^']*'|[^>"'])*>/g, (pair) =>
-      isSecretPair.test(pair) ? replaced(pair, String.raw`\bvalue\s*=\s*`, `"[^"]*"|'[^']*'`) : pair,
+      isSecretPair.test(pair) ? redact(pair, String.raw`\bvalue\s*=\s*`, `"[^"]*"|'[^']*'`) : pair,
     )
     .replace(/(?<=-BEGIN [A-Z ]{0,20}PRIVATE KEY-----)[^]*?(?=-----END)/g, (key) =>
       key.replace(/.+/g, secretStandIn),
@@ -57,9 +57,9 @@ export function withoutSecrets(text: string): string {
     .replace(/^([ \t#]*(?:incoming|outgoing)user[ \t]+\S+)[ \t].*/gim, `$1 ${secretStandIn}`)
     // The arguments of heartbeat's fence devices are positional, so any of them could be a password. Replace them all.
     .replace(/^([ \t#]*stonith_host[ \t]+\S+[ \t]+\S+)[ \t].*/gim, `$1 ${secretStandIn}`);
-  for (const [before, secret] of generalPatterns) clean = replaced(clean, before, secret);
+  for (const [before, secret] of generalPatterns) clean = redact(clean, before, secret);
   for (const [part, before] of commandPatterns)
-    clean = clean.replace(new RegExp(part, 'gim'), (found) => replaced(found, before, value, 'g'));
+    clean = clean.replace(new RegExp(part, 'gim'), (found) => redact(found, before, value, 'g'));
   return clean.replace(/^.*\bhttps?:\/\/.*/gm, withoutWebhookSecrets);
 }
 
@@ -69,8 +69,8 @@ export const withoutTokens = (text: string): string =>
 
 const isSecretPair = new RegExp(String.raw`\bname\s*=\s*["']${name}["']`, 'i');
 
-/** Keeps the quotes around a secret, which XML and JSON need. */
-function replaced(text: string, before: string, secret: string, flags = 'gim'): string {
+/** Replaces each match of `secret` that follows `before`. Keeps line breaks, and the quotes that XML and JSON need. */
+function redact(text: string, before: string, secret: string, flags = 'gim'): string {
   return text.replace(new RegExp(`(${before})(${secret})`, flags), (_, kept: string, found: string) => {
     const [quote = ''] = /^(?:\\?"|'|&quot;|&apos;)/.exec(found) ?? [];
     return kept + quote + secretStandIn + quote + found.replace(/.+/g, '');

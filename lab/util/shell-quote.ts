@@ -1,5 +1,5 @@
 /**
- * Quotes an argument for a POSIX shell (POSIX.1-2017, Shell Command Language 2.2.2). Not for the first word of a command, where
+ * Quotes an argument for a POSIX shell (POSIX.1-2017, Shell Command Language 2.2.2). Do not use it for the command name, where
  * an equals sign makes an assignment. A leading hyphen is kept: the command may read it as an option.
  * @throws TypeError for a value with a NUL byte, which no argument can contain
  */

@@ -4,7 +4,7 @@ import { createConnection, createServer } from 'node:net';
 import { basename, dirname } from 'node:path';
 
 /** A listening socket that shows other processes that this process is alive. */
-export interface SignOfLife {
+export interface LivenessSocket {
   end(): Promise<void>;
 }
 
@@ -13,10 +13,10 @@ export interface SignOfLife {
  * container on this host that mounts the folder.
  * @returns undefined if the file system does not support sockets
  */
-export async function showLife(path: string): Promise<SignOfLife | undefined> {
+export async function openLivenessSocket(path: string): Promise<LivenessSocket | undefined> {
   const server = createServer((connection) => connection.destroy());
   try {
-    // Other users may connect too; they learn only that this process lives.
+    // Let other users connect too. All they can learn is that this process is running.
     const writableAll = process.platform !== 'win32';
     await withAddress(path, (short) => once(server.listen({ path: short, writableAll }), 'listening'));
   } catch {
@@ -33,7 +33,7 @@ export async function showLife(path: string): Promise<SignOfLife | undefined> {
 }
 
 /** Checks whether the process that created the socket is alive. The result is valid only on the same host, and in the same boot. */
-export async function seeLife(path: string): Promise<'alive' | 'ended' | 'unknown'> {
+export async function checkLiveness(path: string): Promise<'alive' | 'ended' | 'unknown'> {
   const nobodyListens = process.platform === 'win32' ? 'ENOENT' : 'ECONNREFUSED';
   try {
     await withAddress(path, async (short) => {

@@ -17,8 +17,7 @@ export function sumByName(tables: readonly Readonly<Record<string, number>>[]): 
 export interface Distribution {
   count: number;
   least: number;
-  /** Lower and upper quartile. */
-  quartiles: [number, number];
+  quartiles: [lower: number, upper: number];
   median: number;
   worst: number;
   /** The interquartile range: the upper quartile minus the lower quartile. */
@@ -34,18 +33,18 @@ export function distributionOf(values: readonly number[]): Distribution | null {
   const least = sorted[0];
   const worst = sorted.at(-1);
   if (least === undefined || worst === undefined) return null;
-  const at = (share: number): number => {
-    const place = share * (sorted.length - 1);
-    const low = sorted[Math.floor(place)] ?? least;
-    const high = sorted[Math.ceil(place)] ?? worst;
-    return thousandths(low + (high - low) * (place - Math.floor(place)));
+  const quantile = (fraction: number): number => {
+    const index = fraction * (sorted.length - 1);
+    const low = sorted[Math.floor(index)] ?? least;
+    const high = sorted[Math.ceil(index)] ?? worst;
+    return thousandths(low + (high - low) * (index - Math.floor(index)));
   };
-  const quartiles: [number, number] = [at(0.25), at(0.75)];
+  const quartiles: [number, number] = [quantile(0.25), quantile(0.75)];
   return {
     count: sorted.length,
     least,
     quartiles,
-    median: at(0.5),
+    median: quantile(0.5),
     worst,
     spread: thousandths(quartiles[1] - quartiles[0]),
   };

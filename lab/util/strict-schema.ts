@@ -28,17 +28,17 @@ export function oneOf<const Values extends readonly [string, ...string[]]>(value
 }
 
 /** The problems that zod found, each with its path: `nodes[1].role: missing`. */
-export function complaints(error: z.ZodError): string[] {
+export function schemaProblems(error: z.ZodError): string[] {
   return error.issues.map((issue) => {
     const path = z.core.toDotPath(issue.path);
     return path === '' ? plainMessage(issue) : `${path}: ${plainMessage(issue)}`;
   });
 }
 
-/** Says in one line why a value was refused: up to three problems of a schema, or the first line of another error. */
+/** Summarises an error in one line: the first three problems of a ZodError, or the first line of any other error. */
 export function reasonOf(error: unknown): string {
   if (!(error instanceof z.ZodError)) return messageOf(error).split('\n')[0] ?? '';
-  const all = complaints(error);
+  const all = schemaProblems(error);
   const more = all.length > 3 ? `; and ${all.length - 3} more` : '';
   return `${all.slice(0, 3).join('; ')}${more}`;
 }

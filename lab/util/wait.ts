@@ -2,7 +2,7 @@ import { InterruptedError, TimeoutError, UsageError, messageOf } from './errors.
 import { hostClock, hostWork, labClock, type LabClock } from './lab-clock.ts';
 
 /** The result of one check: done, or the current state. */
-export type Seen<T> = { done: true; value: T } | { done: false; state: string };
+export type PollResult<T> = { done: true; value: T } | { done: false; state: string };
 
 export interface WaitOptions {
   timeoutMs: number;
@@ -24,7 +24,7 @@ export interface WaitOptions {
  */
 export async function waitFor<T>(
   awaited: string,
-  check: () => Seen<T> | Promise<Seen<T>>,
+  check: () => PollResult<T> | Promise<PollResult<T>>,
   options: WaitOptions,
 ): Promise<T> {
   const waiting = pollUntilDone(awaited, check, options);
@@ -33,7 +33,7 @@ export async function waitFor<T>(
 
 async function pollUntilDone<T>(
   awaited: string,
-  check: () => Seen<T> | Promise<Seen<T>>,
+  check: () => PollResult<T> | Promise<PollResult<T>>,
   { timeoutMs, everyMs = 250, between, signal, clock = labClock }: WaitOptions,
 ): Promise<T> {
   const deadline = clock.nowMs() + timeoutMs;
@@ -56,7 +56,7 @@ async function pollUntilDone<T>(
   }
 }
 
-/** A check takes CPU time from the machine being waited for. So the pause lasts this many times as long as the check, up to a limit. */
+/** Checks use the guest's CPU, so after each check, pause for this multiple of its duration (at most `maxBackoffMs`). */
 const backoffFactor = 20;
 const maxBackoffMs = 2000;
 
@@ -64,22 +64,22 @@ const maxBackoffMs = 2000;
 const lastCheckMs = 100;
 
 async function checkOnce<T>(
-  check: () => Seen<T> | Promise<Seen<T>>,
-  boundMs: number,
+  check: () => PollResult<T> | Promise<PollResult<T>>,
+  timeoutMs: number,
   signal: AbortSignal | undefined,
   clock: LabClock,
-): Promise<Seen<T> | 'no answer'> {
+): Promise<PollResult<T> | 'no answer'> {
   const controller = new AbortController();
   const combinedSignal =
     signal === undefined ? controller.signal : AbortSignal.any([controller.signal, signal]);
-  const bound = pause(boundMs, combinedSignal, clock).then(() => 'no answer' as const);
+  const timeout = pause(timeoutMs, combinedSignal, clock).then(() => 'no answer' as const);
   try {
-    return await Promise.race([check(), bound]);
+    return await Promise.race([check(), timeout]);
   } catch (error) {
     if (error instanceof InterruptedError || error instanceof UsageError) throw error;
     return { done: false, state: messageOf(error) };
   } finally {
-    bound.catch(() => undefined);
+    timeout.catch(() => undefined);
     controller.abort();
   }
 }

@@ -16,13 +16,13 @@ export type LineOf = (path: YamlPath) => string;
  * @throws UsageError with the line of the syntax error
  */
 export function readYaml(text: string, file: string): { value: unknown; lineOf: LineOf } {
-  refuseOddSpaces(text, file);
+  rejectUnicodeSpaces(text, file);
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
-  const broken = document.errors[0];
-  if (broken !== undefined)
+  const syntaxError = document.errors[0];
+  if (syntaxError !== undefined)
     throw new UsageError(
-      `${file}, line ${lines.linePos(broken.pos[0]).line}: ${broken.message.split('\n')[0] ?? ''}`,
+      `${file}, line ${lines.linePos(syntaxError.pos[0]).line}: ${syntaxError.message.split('\n')[0] ?? ''}`,
       'check the indentation, brackets and quotes there and in the line before',
     );
   const lineOf: LineOf = (path) => {
@@ -38,7 +38,7 @@ export function readYaml(text: string, file: string): { value: unknown; lineOf: 
 }
 
 /** @throws UsageError for Unicode spaces, often pasted from web pages, which look like normal spaces but are not whitespace in YAML */
-function refuseOddSpaces(text: string, file: string): void {
+function rejectUnicodeSpaces(text: string, file: string): void {
   for (const [i, line] of text.split('\n').entries()) {
     const odd = /[\u00a0\u00ad\u2000-\u200b\u202f\u2060\u3000\ufeff]/.exec(
       line.replace(/"[^"]*"|'[^']*'|(?:^|\s)#.*/g, ''),

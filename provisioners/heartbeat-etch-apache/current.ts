@@ -20,7 +20,7 @@ import { layout, serviceAddresses, topology } from './layout.ts';
 const machines = topology();
 const { device, documentRoot, mailbox, mailHost, mailUser, mountPoint, nic, resource, uploads } = layout;
 
-/** The article's architecture on a current system. */
+/** Returns the plan that builds the cluster from the how-to article (see article.ts) on today's Debian. */
 export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
   return {
     title: `A highly available Apache with DRBD and heartbeat, on ${systemTitle(settings)}`,
@@ -78,20 +78,20 @@ function setup(settings: Settings): PlanSection {
 
 function mail(): PlanSection {
   const address = addressOn(machines, mailHost, 'cluster');
-  const mailing = [mailHost, ...servers];
+  const mailNodes = [mailHost, ...servers];
   return {
     title: 'Mail for the alerts',
     text: `heartbeat sends an alert by mail when the service moves. The servers forward all mail to ${mailHost}, where ${mailUser} has a mailbox.`,
     steps: [
       // OpenSMTPD 7 does not relay without ca-certificates, although its package only recommends them.
-      packages(mailing, ['opensmtpd', 'ca-certificates', 'bsd-mailx']),
-      ...mailing.map((name) => file([name], '/etc/mailname', `${name}.${machines.domain}\n`)),
+      packages(mailNodes, ['opensmtpd', 'ca-certificates', 'bsd-mailx']),
+      ...mailNodes.map((name) => file([name], '/etc/mailname', `${name}.${machines.domain}\n`)),
       file([mailHost], '/etc/smtpd.conf', mailHostConf(address)),
       file(servers, '/etc/smtpd.conf', mailRelayConf(address)),
       run([mailHost], `Create the user ${mailUser}`, [
         `id ${mailUser} >/dev/null 2>&1 || useradd --create-home ${mailUser}`,
       ]),
-      startService(mailing, 'the mail server', 'opensmtpd.service'),
+      startService(mailNodes, 'the mail server', 'opensmtpd.service'),
     ],
   };
 }

@@ -2,13 +2,13 @@ import type { Topology } from '../../lab/machines/topology.ts';
 import { common, fourMachines } from '../parts/cluster/machines.ts';
 import type { WebService } from '../parts/web/web-clients.ts';
 
-const plain = fourMachines('the clients of Apache, and mail', {
+const base = fourMachines('the clients of Apache, and mail', {
   cidr: '10.0.0.0/30',
   addresses: ['10.0.0.1/30', '10.0.0.2/30'],
 });
 const current: Topology = {
-  ...plain,
-  serviceAddresses: [...plain.serviceAddresses, { address: '192.168.33.100/24', network: 'cluster' }],
+  ...base,
+  serviceAddresses: [...base.serviceAddresses, { address: '192.168.33.100/24', network: 'cluster' }],
   serialLines: [{ between: ['nfs01', 'nfs02'] }],
 };
 
@@ -28,7 +28,7 @@ export const layout = {
   secondService: '192.168.33.100',
   port: 80,
   crossoverNic: 'eth2',
-  /** The speed of the serial line, as in the article. */
+  /** The baud rate that the article uses for the serial line. */
   baud: 9600,
   haLog: '/var/log/ha.log',
   mailLog: '/var/log/mail.log',

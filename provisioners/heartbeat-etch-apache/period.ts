@@ -70,7 +70,7 @@ function drbdSetup(settings: Settings): PlanSection {
   };
 }
 
-/** The article's file, character by character where no setting changes it. */
+/** Returns the article's drbd.conf verbatim, except for the protocol and the sync rate. */
 const drbdConf = (protocol: string, rateMib: number): string => `resource repl {
   protocol ${protocol};
 

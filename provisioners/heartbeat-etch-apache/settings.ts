@@ -5,7 +5,7 @@ import { systemSetting } from '../parts/guest/system.ts';
 import { mediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
 import { safeguardSettings } from '../parts/heartbeat/safeguards.ts';
 import { autoFailbackSetting, heartbeatProblems, timeSettings } from '../parts/heartbeat/settings.ts';
-import { brokenHttpTimeout, httpTimeoutSetting } from '../parts/web/web-clients.ts';
+import { httpTimeoutProblems, httpTimeoutSetting } from '../parts/web/web-clients.ts';
 import { layout } from './layout.ts';
 
 export const settings: readonly Setting[] = [
@@ -39,5 +39,5 @@ export const settings: readonly Setting[] = [
 ];
 
 export function validate(values: Settings): string[] {
-  return [...heartbeatProblems(values, layout.baud), ...brokenHttpTimeout(values)];
+  return [...heartbeatProblems(values, layout.baud), ...httpTimeoutProblems(values)];
 }

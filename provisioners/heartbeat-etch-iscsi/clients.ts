@@ -33,11 +33,11 @@ const noFailoverTerm = {
   phases: ['reconnect'],
 };
 
-/** Each client has a file system on a LUN of its own. */
+/** Describes the iSCSI clients. Each writes to a file system on its own LUN. */
 export function lunClients(settings: Settings): Clients {
   const ha = flagSetting(settings, 'iscsi.ha');
   const at = portal(ha);
-  // How iSCSI clients reconnect after a failure. Without `ha`, the advice is to switch it on, instead of the default advice on timeouts.
+  // With iscsi.ha=off, reports advise switching it on, instead of giving the default advice on timeouts.
   const reconnection = initiatorBehaviour(initiatorTimes(settings), ha ? undefined : [enableHa]);
   return {
     ...reconnection,
@@ -126,7 +126,7 @@ async function sessionHealth(
   ];
 }
 
-/** The clients share files over NFS. Each also writes to its LUN, and reads the data back from the disk. */
+/** Checks that the clients can read each other's files over NFS, and that each can write to its LUN and read the data back. */
 async function writeHealth(lab: Reachable, signal?: AbortSignal): Promise<Health> {
   const [token, path] = [hexToken('health', 16), `${mountPoint}/.health`];
   const command = `echo ${token} > ${path} && sync ${path} && echo 3 > /proc/sys/vm/drop_caches && cat ${path}`;
@@ -153,10 +153,10 @@ const records = `records() (
   if [ -r "$folder/$2" ]; then base64 -w0 "$folder/$2"; echo; else echo -; fi
 )`;
 
-function printRecords(writers: readonly WriterData[], placeOf: (client: string) => string): string {
+function printRecords(writers: readonly WriterData[], diskOrFileOf: (client: string) => string): string {
   const calls = writers.map(
     ({ client, path }) =>
-      `records ${shellQuote(placeOf(client))} ${shellQuote(path.slice(mountPoint.length + 1))}`,
+      `records ${shellQuote(diskOrFileOf(client))} ${shellQuote(path.slice(mountPoint.length + 1))}`,
   );
   return [records, ...calls].join('\n');
 }

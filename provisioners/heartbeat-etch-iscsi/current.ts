@@ -31,7 +31,7 @@ import { bondOptions, mysqlOptions, targetOf } from './settings.ts';
 const machines = topology();
 const { clientMountPoint, nfsMountPoint, nic, resource } = layout;
 
-/** The article's architecture on a current system. */
+/** Returns the plan that builds the cluster from the how-to article (see article.ts) on today's Debian. */
 export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
   const extraResources = flagSetting(settings, 'iscsi.ha') ? ['iscsi-target'] : [];
   return {
@@ -144,7 +144,7 @@ function createLuns(settings: Settings): string[] {
 
 function target(settings: Settings): PlanSection {
   const ha = flagSetting(settings, 'iscsi.ha');
-  const where = ha ? servers : [first];
+  const targetNodes = ha ? servers : [first];
   return {
     title: 'iSCSI target',
     articleSection: section.target,
@@ -154,8 +154,8 @@ function target(settings: Settings): PlanSection {
         : `As in the article, the target runs on ${first} only, with files on its own disk, and does not fail over.`) +
       ' tgt reserves LUN 0, so LUNs 0 to 2 of the article are LUNs 1 to 3.',
     steps: [
-      packages(where, ['tgt']),
-      file(where, '/etc/tgt/conf.d/lab.conf', targetConf(targetOf(settings)), {
+      packages(targetNodes, ['tgt']),
+      file(targetNodes, '/etc/tgt/conf.d/lab.conf', targetConf(targetOf(settings)), {
         why: 'By default, this stack switches the write cache off, because a failover could otherwise lose acknowledged writes.',
       }),
       ...(ha
@@ -181,7 +181,7 @@ function target(settings: Settings): PlanSection {
   };
 }
 
-/** The initiators, each with a file system on a LUN of its own. */
+/** Sets up the iSCSI clients. Each gets a file system on its own LUN. */
 function initiator(settings: Settings): PlanSection {
   const ha = flagSetting(settings, 'iscsi.ha');
   const at = portal(ha);

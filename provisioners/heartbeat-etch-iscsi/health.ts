@@ -1,9 +1,9 @@
 import type { Health, Settings } from '../../lab/stack.ts';
 import { flagSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { Reachable } from '../model/cluster-model.ts';
-import { ask, serverNames } from '../model/server-state.ts';
+import { queryServers, serverNames } from '../model/server-state.ts';
 import { bondProblems } from '../parts/guest/bonding.ts';
-import { condition, unlessWrong } from '../parts/guest/conditions.ts';
+import { condition, conditionFromProblems } from '../parts/guest/conditions.ts';
 import { mysqlProblems, mysqlQuery } from '../parts/guest/mysql.ts';
 import { showTarget, targetProblems } from '../parts/iscsi/iscsi-target.ts';
 import { layout } from './layout.ts';
@@ -16,25 +16,27 @@ export async function serverHealth(
   signal?: AbortSignal,
 ): Promise<Health> {
   const commands = { bond: `cat /proc/net/bonding/${layout.nic}`, target: showTarget, mysql: mysqlQuery };
-  const answers = await ask(lab, serverNames(lab), () => [{ commands }], signal);
+  const answers = await queryServers(lab, serverNames(lab), () => [{ commands }], signal);
   const mysql = mysqlOptions(settings);
   const conditions = answers.flatMap((answer): Health => {
     const { server } = answer;
     if ('error' in answer)
       return [
-        unlessWrong(`${server} reports on its bond, target and MySQL`, `${server} does not respond`, [
-          answer.error,
-        ]),
+        conditionFromProblems(
+          `${server} reports on its bond, target and MySQL`,
+          `${server} does not respond`,
+          [answer.error],
+        ),
       ];
     return [
       ...(lab.topology.nodes.find(({ name }) => name === server)?.bonds ?? []).map((bond) =>
-        unlessWrong(
+        conditionFromProblems(
           `${server}: ${bond.name} is up with ${bond.slaves.join(', ')}`,
           `${bond.name} of ${server} is degraded`,
           bondProblems(answer.output('bond'), bond, textSetting(settings, 'bond.mode')),
         ),
       ),
-      unlessWrong(
+      conditionFromProblems(
         `${server}: MySQL runs with ${mysql.isolation}, reachable at ${mysql.bindAddress} only`,
         `MySQL on ${server} does not run as configured`,
         mysqlProblems(answer.output('mysql'), mysql),

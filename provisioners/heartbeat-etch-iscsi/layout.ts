@@ -9,11 +9,11 @@ import { firstLun } from '../parts/iscsi/iscsi-target.ts';
 
 const slaves = ['eth1', 'eth2', 'eth3'];
 
-const plain = fourMachines('heartbeat, replication, NFS and iSCSI');
+const base = fourMachines('heartbeat, replication, NFS and iSCSI');
 /** The servers have a bond of three network cards. */
 const current = Topology.parse({
-  ...plain,
-  nodes: plain.nodes.map((each) =>
+  ...base,
+  nodes: base.nodes.map((each) =>
     each.role === 'client' ? each : bondedServer(each.name, 'cluster', each.nics[0]?.address ?? ''),
   ),
 });
@@ -59,8 +59,8 @@ export function lunFiles(ha: boolean): string[] {
 
 /** Returns where the clients reach the target: at the service address with iscsi.ha=on, otherwise at the first server. */
 export function portal(ha: boolean): Portal {
-  const own = current.nodes.find(({ name }) => name === layout.preferred)?.bonds?.[0]?.address ?? '';
-  return { iqn: layout.iqn, address: ha ? layout.service : (own.split('/')[0] ?? '') };
+  const serverCidr = current.nodes.find(({ name }) => name === layout.preferred)?.bonds?.[0]?.address ?? '';
+  return { iqn: layout.iqn, address: ha ? layout.service : (serverCidr.split('/')[0] ?? '') };
 }
 
 /** Returns the index of a client's own LUN file. Only one machine may mount each file system. */

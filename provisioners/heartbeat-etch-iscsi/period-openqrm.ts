@@ -112,7 +112,7 @@ export function targetSection(settings: Settings): PlanSection {
       run(['master'], 'Create the files', creation, {
         why: 'Corrected: the article creates neither the folder nor the second and third file.',
       }),
-      // The article has a space after the name of the target.
+      // The trailing space after the target name is copied from the article.
       file(ha ? servers : ['master'], '/etc/ietd.conf', `Target ${layout.iqn} \n${luns.join('')}`),
       ha
         ? run(servers, 'Do not start the target at boot', ['update-rc.d -f iscsi-target remove'])

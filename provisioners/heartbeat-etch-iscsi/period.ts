@@ -118,7 +118,7 @@ const drbdSources = run(
   { why: 'Corrected: the article installs kernel-headers, which Etch calls linux-headers.' },
 );
 
-/** This article prints the file without its first empty line, without indentation, and with single spaces. */
+/** Returns the shared how-to's drbd.conf as this article formats it: no first blank line, no indentation, single spaces. */
 function drbdConf(protocol: string, rateMib: number): string {
   const text = howtoDrbdConf(protocol, rateMib, '/dev/dm-0', [
     { name: 'MASTER', label: 'MASTER', address: '192.168.2.1' },

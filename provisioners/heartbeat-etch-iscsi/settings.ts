@@ -97,28 +97,28 @@ function milliseconds(name: string, description: string, value: number, min: num
 
 export function validate(values: Settings): string[] {
   const value = (name: string): number => numberSetting(values, name);
-  const broken = heartbeatProblems(values);
+  const problems = heartbeatProblems(values);
   const miimon = value('bond.miimon');
   for (const delay of ['bond.updelay', 'bond.downdelay'])
     if (value(delay) % miimon !== 0)
-      broken.push(contradiction(values, delay, 'bond.miimon') + 'the delay must be a multiple of miimon');
+      problems.push(contradiction(values, delay, 'bond.miimon') + 'the delay must be a multiple of miimon');
   const luns = layout.lunNames.length;
   if (flagSetting(values, 'iscsi.ha') && luns * value('iscsi.lunSize') + fileSystemMib > value('drbd.size'))
-    broken.push(
+    problems.push(
       contradiction(values, 'iscsi.lunSize', 'drbd.size') +
         `the replicated device must have room for ${luns} LUNs and ${fileSystemMib} MiB more`,
     );
   if (flagSetting(values, 'iscsi.ha') && value('iscsi.replacementTimeout') <= value('deadtime'))
-    broken.push(
+    problems.push(
       contradiction(values, 'iscsi.replacementTimeout', 'deadtime') +
         'the clients would give up their disk before the other server takes over',
     );
   if ((value('iscsi.noopInterval') === 0) !== (value('iscsi.noopTimeout') === 0))
-    broken.push(
+    problems.push(
       contradiction(values, 'iscsi.noopInterval', 'iscsi.noopTimeout') +
         'set both to 0 or neither: open-iscsi replaces a single 0 by its default',
     );
-  return broken;
+  return problems;
 }
 
 export function bondOptions(values: Settings): BondOptions {

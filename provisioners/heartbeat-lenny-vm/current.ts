@@ -32,7 +32,7 @@ import { guest, layout, topology } from './layout.ts';
 const machines = topology();
 const { crossoverNic, device, mountPoint, resource, vm } = layout;
 
-/** The article's architecture on a current system. */
+/** Returns the plan that builds the cluster from the how-to article (see article.ts) on today's Debian. */
 export function currentPlan(settings: Settings): PlanContent {
   return {
     title: `Redundant virtual machines with DRBD and heartbeat, on ${systemTitle(settings)}`,
@@ -80,7 +80,7 @@ function setup(settings: Settings): PlanSection {
 }
 
 function heartbeat(settings: Settings): PlanSection {
-  const started = flagSetting(settings, 'vm.autostart') ? [['vm', vm]] : [];
+  const vmResources = flagSetting(settings, 'vm.autostart') ? [['vm', vm]] : [];
   return {
     title: 'heartbeat',
     articleSection: section.heartbeat,
@@ -100,7 +100,7 @@ function heartbeat(settings: Settings): PlanSection {
         ),
       ),
       haResourcesStep(
-        [['drbddisk', resource], ['Filesystem', device, mountPoint, 'ext4'], ...started],
+        [['drbddisk', resource], ['Filesystem', device, mountPoint, 'ext4'], ...vmResources],
         'ext4 replaces ext3, which the kernel no longer has. The resource vm, which starts and stops the virtual machine, is missing in the article.',
       ),
       ...dopdSteps(servers, settings),
@@ -113,7 +113,7 @@ function heartbeat(settings: Settings): PlanSection {
   };
 }
 
-/** Time limit for the start of the virtual machine. After that heartbeat gives up all resources. */
+/** Time limit for the start of the virtual machine. If it expires, the start fails and heartbeat stops all resources. */
 const startSeconds = 180;
 
 function vmSection(settings: Settings): PlanSection {

@@ -129,9 +129,9 @@ resource r0 {
 `;
 
 function heartbeat(settings: Settings): PlanSection {
-  // The article sets no times, so a time is written to ha.cf only if it differs from the default.
-  const times = Object.entries(heartbeatDefaults).flatMap(([name, usual]) =>
-    settings[name] === usual ? [] : timeLine(settings, name),
+  // The article sets no timers, so write one to ha.cf only if it differs from heartbeat's default.
+  const times = Object.entries(heartbeatDefaults).flatMap(([name, defaultValue]) =>
+    settings[name] === defaultValue ? [] : timeLine(settings, name),
   );
   const haCf = (peer: string): string =>
     [

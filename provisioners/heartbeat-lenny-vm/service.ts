@@ -23,7 +23,7 @@ const diskImage = relativeToMount(guest.image, layout);
  */
 const bootSeconds = { emulated: 45, accelerated: 10 };
 
-const skipCleanCheck: Advice = {
+const skipFsckAdvice: Advice = {
   change: 'run e2fsck without -f, so that it skips a clean file system; lab has no setting for this',
   risk: 'damage that the journal does not record stays undetected',
   source: 'e2fsck(8), -f',
@@ -57,7 +57,7 @@ export function vmService(settings: Settings): ServiceModel {
       // An event of either of these two kinds ends the phase.
       phase('address', { on, ends: [['address-announced'], ['address-holder']] }),
       phase('boot', { on, governedBy: 'the kernel of the virtual machine' }),
-      phase('fsck', { on, governedBy: 'e2fsck -f in the virtual machine', shorten: [skipCleanCheck] }),
+      phase('fsck', { on, governedBy: 'e2fsck -f in the virtual machine', shorten: [skipFsckAdvice] }),
       phase('serve', { on }),
     ],
     terms: (takeover) => vmTerms(takeover, settings),
@@ -92,7 +92,7 @@ function vmTerms({ cause, emulated }: Takeover, settings: Settings): Budget['ter
   ];
 }
 
-/** The file system of the virtual machine must have been clean at its boot, and be clean on both replicas. */
+/** Checks that the virtual machine's file system was clean at boot. With `thorough`, also runs fsck on a copy of each replica. */
 export const vmHealth: HealthCheck = async (
   lab,
   { thorough, active, signal = new AbortController().signal },

@@ -12,7 +12,7 @@ import { systemSetting } from '../parts/guest/system.ts';
 import { addedMediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
 import { safeguardSettings } from '../parts/heartbeat/safeguards.ts';
 import { autoFailbackSetting, heartbeatProblems, timeSettings } from '../parts/heartbeat/settings.ts';
-import { brokenHttpTimeout, httpTimeoutSetting } from '../parts/web/web-clients.ts';
+import { httpTimeoutProblems, httpTimeoutSetting } from '../parts/web/web-clients.ts';
 
 /** The space for the disk image of the virtual machine, plus the overhead of the file system that holds the image. */
 const smallestDeviceMib = 48;
@@ -72,7 +72,7 @@ export function validate(values: Settings): string[] {
   const size = numberSetting(values, 'drbd.size');
   return [
     ...heartbeatProblems(values),
-    ...brokenHttpTimeout(values),
+    ...httpTimeoutProblems(values),
     ...(size < smallestDeviceMib
       ? [`drbd.size=${size} is too small: the disk of the virtual machine needs ${smallestDeviceMib} MiB`]
       : []),

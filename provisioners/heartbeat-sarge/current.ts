@@ -24,7 +24,7 @@ import { layout, topology } from './layout.ts';
 
 const machines = topology();
 
-/** The article's architecture on a current system. */
+/** Returns the plan that builds the cluster from the how-to article (see article.ts) on today's Debian. */
 export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
   const serial = hasSerialLine(settings);
   return {

@@ -125,9 +125,9 @@ const tests: PlanSection = {
 };
 
 function client(settings: Settings): PlanSection {
-  const words = textSetting(settings, 'nfs.mountOptions');
-  const options = words === '' ? '' : `-o ${words} `;
-  const fstabLine = `192.168.0.174:/data/export  /data    nfs          ${words === '' ? 'rw' : `rw,${words}`}            0    0`;
+  const mountOptions = textSetting(settings, 'nfs.mountOptions');
+  const options = mountOptions === '' ? '' : `-o ${mountOptions} `;
+  const fstabLine = `192.168.0.174:/data/export  /data    nfs          ${mountOptions === '' ? 'rw' : `rw,${mountOptions}`}            0    0`;
   return {
     title: 'Configuring the NFS client',
     articleSection: section.client,

@@ -10,14 +10,14 @@ export function termsOf(delays: readonly Delay[]): Budget['terms'] {
   });
 }
 
-/** Rounds each term up to a tenth of a second, because a budget is an upper bound and should be easy to read. */
+/** Adds up the terms. Each is first rounded up to 0.1 s, because a budget is an upper bound and should be easy to read. */
 export function budgetOf(terms: Budget['terms']): Budget {
-  const rounded = terms.map((term) => ({ ...term, seconds: inTenths(term.seconds, Math.ceil) }));
-  return { seconds: inTenths(sum(rounded), Math.round), terms: rounded };
+  const rounded = terms.map((term) => ({ ...term, seconds: roundToTenths(term.seconds, Math.ceil) }));
+  return { seconds: roundToTenths(sum(rounded), Math.round), terms: rounded };
 }
 
 /** Rounds to tenths of a second, ignoring floating-point error. */
-function inTenths(seconds: number, round: (tenths: number) => number): number {
+function roundToTenths(seconds: number, round: (tenths: number) => number): number {
   return round(Number((seconds * 10).toFixed(6))) / 10;
 }
 

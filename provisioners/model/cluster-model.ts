@@ -15,7 +15,7 @@ import type {
 import type { FaultTargets, Daemon } from '../../lab/stack/fault-targets.ts';
 import type { Timing } from '../../lab/stack/prediction.ts';
 
-/** What a cluster consists of, with given settings. `stackOf` derives everything that a run needs from it. */
+/** Describes a cluster for one set of settings. `stackOf` derives health checks, phases, budgets and fault targets from it. */
 export interface ClusterModel {
   manager: Manager;
   /** Disk and replication faults target the first volume. */
@@ -33,7 +33,7 @@ export interface ClusterModel {
   files?: readonly string[];
 }
 
-/** The program that decides where services run. */
+/** The cluster manager: heartbeat, Pacemaker or keepalived. */
 export interface Manager {
   packages: readonly string[];
   /** Logs that `parse` reads. */
@@ -69,9 +69,9 @@ export interface Manager {
   phases(takeover: Takeover): PhaseMarker[];
   /**
    * Returns the delays of a takeover, for both the budget and the prediction.
-   * @param starts the phases in which the service starts
+   * @param startPhases the names of the phases in which the service starts
    */
-  delays(takeover: Takeover, starts: readonly string[]): Delay[];
+  delays(takeover: Takeover, startPhases: readonly string[]): Delay[];
   /** The settings that affect a stall through the timers in `delays`. */
   timerSettings: Timing['settings'];
 }
@@ -100,7 +100,7 @@ export interface Volume {
   drbdPort: number;
   /** The device-mapper device below the DRBD device. */
   dataDisk: string;
-  /** How long a primary waits for a silent peer (default: as in DRBD). */
+  /** How long a primary waits for a silent peer (default: DRBD's own default). */
   silenceMs?: number;
   /** How long a full resync takes. */
   resyncSeconds: number;
@@ -167,8 +167,8 @@ export interface Clients {
   workload: Workload;
   /** The phases from the start of the service on a server to the next write. */
   phases(server: string): PhaseMarker[];
-  /** Returns the longest time that the clients add to a stall after the service was unavailable for `awaySeconds`. */
-  terms(awaySeconds: number, takeover: Takeover): Budget['terms'];
+  /** Returns the longest time that the clients add to a stall after the service was unavailable for `outageSeconds`. */
+  terms(outageSeconds: number, takeover: Takeover): Budget['terms'];
   /** Returns what the prediction of a stall needs in addition to `terms`. */
   timing(takeover: Takeover): Omit<Timing['clients'], 'mostSeconds'>;
   monitors?: (client: string) => Monitor[];
@@ -180,13 +180,13 @@ export interface Clients {
    * the index of that client.
    */
   read?: ((writers: readonly WriterData[], reader: number) => string) | undefined;
-  /** Prepares the clients for `read`, and undoes that afterwards. */
+  /** Prepares the clients for `read`, e.g. by unmounting their disks, runs `work`, and then restores them. */
   whileReading?: <T>(lab: Reachable, signal: AbortSignal, work: () => Promise<T>) => Promise<T>;
 }
 
 /** Commands for a server, and what their output means. All readings of a server are combined into one script, to save time. */
 export interface Reading<T> {
-  /** Commands by name. A name stands for the same command in all readings. */
+  /** Commands by name. Readings that use the same name must use the same command, because only one of them is run. */
   commands: Readonly<Record<string, string>>;
   read(output: (name: string) => string): T;
 }
@@ -200,10 +200,10 @@ export interface Part extends Reading<{ here: boolean; found: string } | undefin
   shared?: boolean;
 }
 
-/** `thorough` adds checks that write. A health check does not throw if a node fails to respond. */
+/** `thorough` adds slow checks, such as test writes. A health check does not throw if a node fails to respond. */
 export type HealthCheck = (
   lab: Reachable,
-  asked: { thorough: boolean; active: readonly string[]; signal?: AbortSignal },
+  options: { thorough: boolean; active: readonly string[]; signal?: AbortSignal },
 ) => Promise<Health>;
 
 /** The part of a lab that is needed to read its state. */

@@ -1,7 +1,7 @@
 import type { ReadBackResult } from '../../lab/stack.ts';
 import { drbdProblems, parseProcDrbd } from '../parts/cluster/drbd.ts';
 import type { Reachable, Volume } from './cluster-model.ts';
-import { complaintOf } from './replicas.ts';
+import { errorOutputOf } from './replicas.ts';
 import { othersThan, serverNames } from './server-state.ts';
 
 const method = 'DRBD online verify (crc32c of every block)';
@@ -10,7 +10,7 @@ const timeoutMs = 660_000;
 
 const nameOf = ({ resource, number }: Volume): string =>
   number === undefined ? resource : `${resource}/${number}`;
-const isRedundant = ({ minor }: Volume): string =>
+const inSyncCommand = ({ minor }: Volume): string =>
   `grep -q '^ *${minor}: cs:Connected .* ds:UpToDate/UpToDate ' /proc/drbd`;
 
 /**
@@ -24,7 +24,7 @@ export async function compareReplicas(
   signal: AbortSignal,
 ): Promise<ReadBackResult['replicas']> {
   const command = [
-    `set -e; ${isRedundant(volume)}`,
+    `set -e; ${inSyncCommand(volume)}`,
     `read -r sectors </sys/block/drbd${volume.minor}/size; echo "size $((512 * sectors))"`,
     `dd if="$(drbdadm sh-ll-dev ${nameOf(volume)})" bs=1M count=$((512 * sectors)) iflag=direct,count_bytes status=none | cksum`,
     'cat /proc/drbd',
@@ -35,13 +35,13 @@ export async function compareReplicas(
     ),
   );
   const printed = results.map((end) => (end.status === 'fulfilled' ? end.value : ''));
-  return haveOneChecksum(printed, volume.minor)
+  return checksumsMatch(printed, volume.minor)
     ? { method: 'a checksum of each whole disk', identical: true, found: '0 KiB out of sync' }
     : await verify(lab, server, volume, signal);
 }
 
 /** Returns whether all replicas were read completely, are equal, and are still in sync. */
-export function haveOneChecksum(printed: readonly string[], minor: number): boolean {
+export function checksumsMatch(printed: readonly string[], minor: number): boolean {
   const sums = printed.map((text) => {
     const state = parseProcDrbd(text, minor);
     const isInSync = state?.outOfSyncKib === 0 && drbdProblems(state, '', '').length === 0;
@@ -64,7 +64,7 @@ async function verify(
   const name = nameOf(volume);
   const command = [
     'set -e',
-    `redundant() { ${isRedundant(volume)}; }`,
+    `redundant() { ${inSyncCommand(volume)}; }`,
     'state=$(cat /proc/drbd); redundant || { echo "$state"; echo skipped; exit; }',
     `trap 'drbdadm adjust ${resource}' EXIT`,
     ...(lacksVerifyAlg === true ? [`drbdadm net-options --verify-alg=crc32c ${resource} || :`] : []),
@@ -82,7 +82,7 @@ async function verify(
     return judgeVerify(stdout, minor, [server, othersThan(server, serverNames(lab, volume)).join(', ')]);
   } catch (error) {
     if (signal.aborted) throw error;
-    return { notCompared: complaintOf(error) };
+    return { notCompared: errorOutputOf(error) };
   }
 }
 

@@ -13,7 +13,7 @@ export function targetsOf({ manager, volumes, sharedDisk, services }: ClusterMod
   const silenceMs = volume === undefined ? 0 : (volume.silenceMs ?? drbdSilenceMs);
   const [{ network, mountPoint, clients }] = services;
   const { attach } = clients;
-  const others = services
+  const otherDisks = services
     .slice(1)
     .flatMap((each) =>
       volumes
@@ -29,11 +29,11 @@ export function targetsOf({ manager, volumes, sharedDisk, services }: ClusterMod
       tcpPort: drbdPort,
       mountPoint,
       backingDisk: dataDisk,
-      ...(others.length > 0 && { otherDisks: Object.fromEntries(others) }),
+      ...(otherDisks.length > 0 && { otherDisks: Object.fromEntries(otherDisks) }),
       stateCommand: 'cat /proc/drbd',
       silenceMs,
       reattach: (node) => commandOn(node, `${node} reattaches its disk`, `drbdadm attach ${resource}`),
-      // DRBD 8.4 User's Guide, "Manual split brain recovery". A survivor that still waits for its peer needs no connect.
+      // DRBD 8.4 User's Guide, "Manual split brain recovery". The survivor is reconnected only if it is StandAlone.
       discard: (victim, survivor) => [
         commandOn(
           victim,

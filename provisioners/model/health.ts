@@ -1,14 +1,14 @@
 import type { Health } from '../../lab/stack.ts';
-import { condition, unlessWrong } from '../parts/guest/conditions.ts';
+import { condition, conditionFromProblems } from '../parts/guest/conditions.ts';
 import type { ClusterModel, Reachable, Reading, ServiceModel } from './cluster-model.ts';
 import {
   activeAmong,
-  ask,
-  holding,
+  queryServers,
+  serviceStateOf,
   othersThan,
   replicasOn,
   serverNames,
-  usedBy,
+  withOnlyClientsOf,
   type Answer,
 } from './server-state.ts';
 
@@ -16,7 +16,7 @@ import {
 export async function healthOf(
   { manager, volumes, services, health }: ClusterModel,
   lab: Reachable,
-  asked: { thorough: boolean; signal?: AbortSignal },
+  options: { thorough: boolean; signal?: AbortSignal },
 ): Promise<Health> {
   const servers = serverNames(lab);
   const status = (server: string): Reading<Health> => manager.status(server, othersThan(server, servers));
@@ -27,11 +27,11 @@ export async function healthOf(
       ...(whileActive ? [whileActive(server)] : []),
     ]),
   ];
-  const answers = await ask(lab, servers, readings, asked.signal);
+  const answers = await queryServers(lab, servers, readings, options.signal);
   const conditions = answers.flatMap((answer): Health => {
     const { server } = answer;
     if ('error' in answer)
-      return [unlessWrong(`${server} responds`, `${server} does not respond`, [answer.error])];
+      return [conditionFromProblems(`${server} responds`, `${server} does not respond`, [answer.error])];
     const { found, problems } = replicasOn(lab, volumes, server, answer.output);
     return [
       ...status(server).read(answer.output),
@@ -46,15 +46,15 @@ export async function healthOf(
     // If the service is known to be down, skip the thorough client checks, which would only hang.
     const isDown = active.length === 0 && answers.some((answer) => 'output' in answer);
     conditions.push(
-      ...(await service.clients.health(usedBy(service, lab), {
-        ...asked,
+      ...(await service.clients.health(withOnlyClientsOf(service, lab), {
+        ...options,
         active,
-        thorough: asked.thorough && !isDown,
+        thorough: options.thorough && !isDown,
       })),
     );
   }
-  const further = await health?.(lab, { ...asked, active: activeAmong(answers, services[0]) });
-  return [...conditions, ...(further ?? [])];
+  const extraConditions = await health?.(lab, { ...options, active: activeAmong(answers, services[0]) });
+  return [...conditions, ...(extraConditions ?? [])];
 }
 
 /** Checks the role of a server: one server must be active, and the others must hold no part of the service. */
@@ -62,20 +62,20 @@ function roleConditions(
   service: ServiceModel,
   { server, output }: Extract<Answer, { output: unknown }>,
   answers: readonly Answer[],
-  namesService: boolean,
+  hasSeveralServices: boolean,
 ): Health {
   const { title, preferred, needsPreferred, servers, whileActive } = service;
   const candidates = activeAmong(answers, service).filter((each) => servers?.includes(each) ?? true);
   const expected = needsPreferred === true ? preferred : (candidates[0] ?? preferred);
-  const { active, idle, found } = holding(service, output);
-  const [role, holds] = server === expected ? ['active', active] : ['on standby', idle];
-  const what = namesService ? `${role} for ${title}` : role;
-  const isOnOther = server !== expected && candidates.join() === server;
-  const problem = isOnOther
+  const { active, idle, found } = serviceStateOf(service, output);
+  const [role, hasRole] = server === expected ? ['active', active] : ['on standby', idle];
+  const what = hasSeveralServices ? `${role} for ${title}` : role;
+  const isActiveButNotPreferred = server !== expected && candidates.join() === server;
+  const problem = isActiveButNotPreferred
     ? `${server} is active, although ${preferred} is preferred`
     : `${server} is not ${what}: ${found}`;
   return [
-    condition(`${server} is ${what}`, found, !holds && problem),
+    condition(`${server} is ${what}`, found, !hasRole && problem),
     ...(active && whileActive ? whileActive(server).read(output) : []),
   ];
 }

@@ -18,12 +18,12 @@ export function partCheckedBy(
 }
 
 export function addressPart(address: string): Part {
-  const words = [`has ${address}`, `lacks ${address}`] as const;
+  const messages = [`has ${address}`, `lacks ${address}`] as const;
   return partCheckedBy(
     'addresses',
     'ip -4 -o addr show',
     { test: (output) => output.includes(` ${address}/`) },
-    words,
+    messages,
   );
 }
 
@@ -47,6 +47,6 @@ export function listensCommand(port: number, flags = '-s'): string {
 
 /** Returns a part that is present while a TCP port is open. It is `shared`, because the daemon may run on all servers. */
 export function portPart(port: number): Part {
-  const words = [`port ${port} open`, `port ${port} closed`] as const;
-  return { ...partCheckedBy(`port${port}`, listensCommand(port), / 0A /, words), shared: true };
+  const messages = [`port ${port} open`, `port ${port} closed`] as const;
+  return { ...partCheckedBy(`port${port}`, listensCommand(port), / 0A /, messages), shared: true };
 }

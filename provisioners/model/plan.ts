@@ -5,7 +5,7 @@ import { run } from '../parts/guest/steps.ts';
 /** The parts of a plan that a stack writes itself. */
 export type PlanContent = Pick<Plan, 'title' | 'introduction' | 'sections'>;
 
-/** Adds the rest of a plan, which follows from the stack and its machines. */
+/** Turns a stack's `PlanContent` into a full plan by adding the stack's name, edition, settings and nodes. */
 export function completePlan(
   { title, introduction, sections }: PlanContent,
   machines: Topology,

@@ -5,7 +5,7 @@ import type { ReadBackResult } from '../../lab/stack.ts';
 import type { Clients, ClusterModel, Reachable, ServiceModel, Volume } from './cluster-model.ts';
 import { compareReplicas } from './compare-replicas.ts';
 import { parseEncoded } from './replicas.ts';
-import { activeServers, serverNames, usedBy } from './server-state.ts';
+import { activeServers, serverNames, withOnlyClientsOf } from './server-state.ts';
 
 /**
  * Reads the records of each writer on the other clients and from every replica. Then DRBD compares the replicas block by block. The
@@ -21,11 +21,13 @@ export async function readBack(
   const all: ReadBackResult[] = [];
   for (const service of services) {
     // Volumes that no service uses are compared together with the volumes of the first service.
-    const own = volumes.filter(
+    const serviceVolumes = volumes.filter(
       ({ minor }) => (services.find(({ minors }) => minors.includes(minor)) ?? services[0]) === service,
     );
     const serviceWriters = writers.filter(({ client }) => service.clientNames?.includes(client) ?? true);
-    all.push(await readService(service, own, usedBy(service, lab), serviceWriters, signal));
+    all.push(
+      await readService(service, serviceVolumes, withOnlyClientsOf(service, lab), serviceWriters, signal),
+    );
   }
   const unread = all.flatMap((each) => each.unread ?? []);
   const compared = all.map(({ replicas }) => replicas);
@@ -57,7 +59,7 @@ async function readService(
   if (server === undefined) return unread([], 'no server is');
   const read = async (): Promise<ReadBackResult> => {
     const texts = await readByClients(service.clients, lab, writers, signal);
-    // With two active servers, the clients' reads prove nothing, because one side of a split brain will be discarded.
+    // With two active servers, report the replicas as unread: the clients may have read the side that will be discarded.
     if (more.length > 0) return unread(texts, 'both servers are');
     const stored = await service.stored?.(lab, server, writers, signal);
     return {
@@ -86,7 +88,7 @@ async function readByClients(
   return texts.flat();
 }
 
-/** Returns the result for the first volume that is not identical, or for the last one. */
+/** Compares the replicas of each volume, stopping at the first that differs or cannot be compared. Returns the last result. */
 async function compareAll(
   volumes: readonly Volume[],
   lab: Reachable,

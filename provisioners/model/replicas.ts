@@ -89,7 +89,7 @@ export function replicaReader(replica: Replica, script: (writers: readonly Write
         return parseEncoded(printed, `replica ${node}`, writers).map((text) => ({ ...text, cutOff }));
       } catch (error) {
         if (signal.aborted || !(error instanceof LabError)) throw error;
-        return cutOff ? [] : `the replica of ${node} could not be read: ${complaintOf(error)}`;
+        return cutOff ? [] : `the replica of ${node} could not be read: ${errorOutputOf(error)}`;
       }
     };
     const servers = serverNames(lab, replica).toSorted((a, b) => Number(b === active) - Number(a === active));
@@ -102,7 +102,7 @@ export function replicaReader(replica: Replica, script: (writers: readonly Write
 }
 
 /** Returns the output of a failed command, without the command itself. */
-export function complaintOf(error: unknown): string {
+export function errorOutputOf(error: unknown): string {
   const [command = '', ...printed] = messageOf(error).split('\n');
   return printed.length === 0 ? command : printed.join(' ');
 }
@@ -112,8 +112,8 @@ const untilReplicated =
   "for _ in $(seq 100); do grep -A1 ' cs:Connected ' /proc/drbd | grep -q ' pe:[1-9]' || break; sleep 0.1; done";
 
 /**
- * Runs `work` while the active server's file system is frozen, which leaves nothing in its journal. The freeze ends by itself
- * after a minute, whatever happens to this process.
+ * Runs `work` while the active server's file system is frozen, which leaves nothing in its journal. A timer on the server
+ * thaws it after a minute, even if this process is killed.
  */
 export async function withFsfreeze<T>(
   lab: Reachable,
@@ -127,7 +127,7 @@ export async function withFsfreeze<T>(
     mountPoint === undefined
       ? 'sync'
       : `fsfreeze -f ${mountPoint} && { (sleep 60; ${thaw}) </dev/null >/dev/null 2>&1 & }`;
-  // If the freeze fails, the replicas are read as a crash would leave them.
+  // If the freeze fails, continue anyway. The replicas are then read as a crash would leave them.
   await lab.machine(server).exec(`${freeze}; ${untilReplicated}`, { timeoutMs: 60_000, signal });
   try {
     return await work();
@@ -137,7 +137,7 @@ export async function withFsfreeze<T>(
 }
 
 /** Room for the changes that mounting a snapshot makes, mainly by replaying the journal. */
-const changesMib = 64;
+const copyOnWriteMib = 64;
 
 /**
  * Runs a script on a snapshot (dm-snapshot) of a server's replica, and returns what it prints. The script starts in the root of the file
@@ -163,7 +163,7 @@ export async function runOnReplicaCopy(
         `trap 'cd /; umount "$folder" 2>/dev/null || :; dmsetup remove --retry $name 2>/dev/null || :; for loop in $original $changes; do losetup -d $loop; done; rm -f "$file"; rmdir "$folder"' EXIT`,
         `original=$(losetup -f --show -r${offset} ${dataImage})`,
         'file=$(mktemp)',
-        `truncate -s ${changesMib}M "$file"`,
+        `truncate -s ${copyOnWriteMib}M "$file"`,
         'changes=$(losetup -f --show "$file")',
         'rm "$file"',
         'dmsetup create $name --table "0 $(blockdev --getsz $original) snapshot $original $changes N 8"',

@@ -16,7 +16,7 @@ export function serverNames(
 }
 
 /** Returns the lab without the clients of other services. */
-export function usedBy({ clientNames }: ServiceModel, lab: Reachable): Reachable {
+export function withOnlyClientsOf({ clientNames }: ServiceModel, lab: Reachable): Reachable {
   const nodes = lab.topology.nodes.filter(
     ({ name, role }) => role !== 'client' || (clientNames?.includes(name) ?? true),
   );
@@ -27,8 +27,8 @@ export function othersThan(server: string, servers: readonly string[]): string[]
   return servers.filter((each) => each !== server);
 }
 
-/** Runs the commands of some readings on each server, and reads the state of DRBD. If a server does not respond, its answer has `error`. */
-export async function ask(
+/** Runs the given commands and `cat /proc/drbd` on each server, as one script. If that fails, the server's answer has `error`. */
+export async function queryServers(
   lab: Reachable,
   servers: readonly string[],
   readingsOf: (server: string) => readonly Pick<Reading<unknown>, 'commands'>[],
@@ -51,15 +51,15 @@ export async function ask(
   );
 }
 
-/** Returns what a named command printed, from the output of the script of `ask`. */
+/** Extracts the output of one named command from the output of the combined script. */
 function sectionOf(text: string, name: string): string {
   const header = `=== ${name}\n`;
   const section = text.split(/^(?==== \S+$)/m).findLast((each) => each.startsWith(header));
   return section?.slice(header.length).trim() ?? '';
 }
 
-/** Returns which parts of a service a server has. An idle server may still be primary, because DRBD can allow two primaries. */
-export function holding(
+/** Returns whether a server runs all of a service (`active`) or none of it (`idle`). An idle server may be a second Primary. */
+export function serviceStateOf(
   { parts, minors }: ServiceModel,
   output: Output,
 ): { active: boolean; idle: boolean; found: string } {
@@ -77,13 +77,13 @@ export function holding(
 
 export function activeAmong(answers: readonly Answer[], service: ServiceModel): string[] {
   return answers.flatMap((each) =>
-    'output' in each && holding(service, each.output).active ? [each.server] : [],
+    'output' in each && serviceStateOf(service, each.output).active ? [each.server] : [],
   );
 }
 
-/** Returns the servers that have the whole service. */
+/** Returns the servers that run every part of the service. */
 export async function activeServers(lab: Reachable, service: ServiceModel): Promise<string[]> {
-  return activeAmong(await ask(lab, serverNames(lab, service), () => service.parts), service);
+  return activeAmong(await queryServers(lab, serverNames(lab, service), () => service.parts), service);
 }
 
 /** Returns the state of a server's replicas. `stuck` means StandAlone, which lasts until an operator resolves the split brain. */
@@ -109,7 +109,7 @@ export function replicasOn(
 /** Checks that all replicas are connected and up to date. */
 export async function redundant(lab: Reachable, volumes: readonly Volume[]): ReturnType<Stack['redundant']> {
   const servers = [...new Set(volumes.flatMap((volume) => serverNames(lab, volume)))];
-  const views = (await ask(lab, servers, () => [])).map((answer) => ({
+  const views = (await queryServers(lab, servers, () => [])).map((answer) => ({
     server: answer.server,
     ...('output' in answer
       ? replicasOn(lab, volumes, answer.server, answer.output)
@@ -126,7 +126,7 @@ export async function redundant(lab: Reachable, volumes: readonly Volume[]): Ret
 export async function allMembers(lab: Reachable, manager: Manager): ReturnType<Stack['redundant']> {
   const servers = serverNames(lab);
   const status = (server: string): Reading<Health> => manager.status(server, othersThan(server, servers));
-  const problems = (await ask(lab, servers, (server) => [status(server)])).flatMap((answer) =>
+  const problems = (await queryServers(lab, servers, (server) => [status(server)])).flatMap((answer) =>
     'output' in answer ? problemsOf(status(answer.server).read(answer.output).slice(0, 1)) : [answer.error],
   );
   return { ok: problems.length === 0, found: problems.join('; ') || 'all servers are online' };

@@ -13,7 +13,7 @@ import { targetsOf } from './fault-targets.ts';
 import { healthOf } from './health.ts';
 import { completePlan, withReservedSpace, type PlanContent } from './plan.ts';
 import { readBack } from './read-back.ts';
-import { activeServers, allMembers, redundant, serverNames, usedBy } from './server-state.ts';
+import { activeServers, allMembers, redundant, serverNames, withOnlyClientsOf } from './server-state.ts';
 import { takeoverBudget, takeoverPhases, takeoverTiming, timeLimits, waitsOf } from './takeover.ts';
 
 export interface StackDescription extends Pick<
@@ -23,19 +23,18 @@ export interface StackDescription extends Pick<
   secretNames?: readonly string[];
   /** The machines and networks. Settings may add cables, but no machines. */
   topology: (settings?: Settings) => Topology;
-  /** Default: the system that the setting `system` names. */
+  /** The guest operating system (default: chosen by the setting `system`). */
   platform?: Platform;
-  /** The steps that build the cluster. */
   plan: (settings: Settings, secrets: Secrets) => PlanContent;
   cluster: (settings: Settings) => ClusterModel;
 }
 
 /** Builds a stack from a description. Its health, state, phases, budgets, read-back and fault targets are derived from `cluster`. */
 export function stackOf({ topology, platform, plan, cluster, ...described }: StackDescription): Stack {
-  const withDefaults = cluster(
+  const defaultModel = cluster(
     Object.fromEntries(described.settings.map(({ name, defaults }) => [name, defaults.current])),
   );
-  const { manager, volumes, services, packages = [], files = [] } = withDefaults;
+  const { manager, volumes, services, packages = [], files = [] } = defaultModel;
   const [{ addresses, network, tcpPort, path, preferred }] = services;
   const furtherAddresses = services.flatMap((each) => each.addresses).slice(1);
   const drbdFiles = new Set(volumes.map(({ resource }) => `/etc/drbd.d/${resource}.res`));
@@ -60,7 +59,7 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
       path,
     }),
     preferredActive: () => preferred,
-    health: (lab, settings, asked) => healthOf(cluster(settings), lab, asked),
+    health: (lab, settings, options) => healthOf(cluster(settings), lab, options),
     active: (lab) => activeServers(lab, services[0]),
     redundant: (lab) => (volumes.length > 0 ? redundant(lab, volumes) : allMembers(lab, manager)),
     monitors: (lab, settings) => monitorsOf(cluster(settings), lab),
@@ -119,7 +118,9 @@ function monitorsOf(
       followLogs(name, [...manager.logs, common.kernelLog], parse),
     ]),
     ...services.flatMap((service) =>
-      clientsOf(usedBy(service, lab).topology).flatMap(({ name }) => service.clients.monitors?.(name) ?? []),
+      clientsOf(withOnlyClientsOf(service, lab).topology).flatMap(
+        ({ name }) => service.clients.monitors?.(name) ?? [],
+      ),
     ),
     ...monitors,
   ];

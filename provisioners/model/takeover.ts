@@ -22,19 +22,19 @@ export function takeoverPhases(
   ];
 }
 
-/** Returns the longest stall that a healthy cluster causes, term by term. */
+/** Returns the longest stall that passes for a takeover: the allowed downtime, plus the time that clients need to resume. */
 export function takeoverBudget(
   { manager, services }: ClusterModel,
   takeover: Takeover,
   service = services[0],
 ): Budget {
-  const own = service.terms?.(takeover) ?? [];
+  const serviceTerms = service.terms?.(takeover) ?? [];
   const starts = service
     .starts(takeover.to)
     .map(({ name }) => name)
-    .filter((name) => !own.some(({ phases }) => phases?.includes(name)));
-  const away = [...termsOf(manager.delays(takeover, starts)), ...own];
-  return budgetOf([...away, ...service.clients.terms(sum(away), takeover)]);
+    .filter((name) => !serviceTerms.some(({ phases }) => phases?.includes(name)));
+  const downtimeTerms = [...termsOf(manager.delays(takeover, starts)), ...serviceTerms];
+  return budgetOf([...downtimeTerms, ...service.clients.terms(sum(downtimeTerms), takeover)]);
 }
 
 /** Returns the timers of a takeover in the order of their phases, and what the clients add. */
@@ -44,7 +44,7 @@ export function takeoverTiming(
 ): Timing {
   const delays = manager.delays(takeover, []).filter((delay) => 'phase' in delay);
   const timers = Object.keys(phases).flatMap((name) => delays.filter(({ phase }) => phase === name));
-  const mostSeconds = (awaySeconds: number): number => sum(clients.terms(awaySeconds, takeover));
+  const mostSeconds = (outageSeconds: number): number => sum(clients.terms(outageSeconds, takeover));
   return {
     timers: timers.map(({ phase, allowed, ...timer }) => timer),
     settings: manager.timerSettings,

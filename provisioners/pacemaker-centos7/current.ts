@@ -4,7 +4,7 @@ import type { Settings } from '../../lab/stack.ts';
 import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
 import { drbdResourceStep, equalReplicas, whileMounted } from '../parts/cluster/drbd-steps.ts';
-import { coverCommands, createImagesStep, dataDisk, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
+import { mapperCommands, createImagesStep, dataDisk, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
 import { clients, first, hostsStep, servers } from '../parts/cluster/machines.ts';
 import { timeSection } from '../parts/guest/clock.ts';
 import { packages, run, file, wait } from '../parts/guest/steps.ts';
@@ -31,7 +31,7 @@ import { hasNfsdcld, hasPortblock, nfsVersion } from './settings.ts';
 
 const machines = topology();
 
-/** The article's architecture on a current system. */
+/** Returns the plan that builds the cluster from the how-to article (see article.ts) on today's Debian. */
 export function currentPlan(settings: Settings): PlanContent {
   return {
     title: `A highly available NFS server with DRBD, Pacemaker and Corosync, on ${systemTitle(settings)}`,
@@ -141,7 +141,7 @@ function drbdSection(settings: Settings): PlanSection {
             run(servers, 'Attach the loop device', [
               'modprobe -a loop dm-mod',
               `losetup /dev/loop0 ${layout.dataImage}`,
-              ...coverCommands(disks),
+              ...mapperCommands(disks),
             ]),
           ]),
       drbdResourceStep(machines, settings, layout, { fencing: drbdFencing(settings) }),
@@ -234,7 +234,7 @@ function pacemaker(settings: Settings): PlanSection {
 
 export function clientMountCommand(settings: Settings): string {
   const version = nfsVersion(settings);
-  // With fsid=root, the export is the root of NFSv4.
+  // With fsid=root, NFSv4 clients see the export as `/`.
   return mountCommand(version === '3' ? layout.exported : '/', version, settings);
 }
 

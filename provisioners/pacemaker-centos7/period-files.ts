@@ -1,6 +1,6 @@
 import { pacemakerHandlers, type DrbdFencing } from '../parts/cluster/drbd.ts';
 
-/** Returns the sections that the article lacks, if the settings ask for a resync rate or for fencing. */
+/** Returns DRBD's `disk` and `handlers` sections if the settings ask for a resync rate or fencing. The article has neither. */
 function diskAndHandlers(rateMib: number, fencing: DrbdFencing): string {
   const rate = rateMib === 0 ? '' : `resync-rate ${rateMib}M; c-plan-ahead 0; `;
   if (fencing === 'dont-care') return rate === '' ? '' : `    disk { ${rate}}\n`;
@@ -10,7 +10,7 @@ function diskAndHandlers(rateMib: number, fencing: DrbdFencing): string {
   return `    disk { ${rate}fencing ${fencing}; }\n    handlers {\n${handlers.join('')}    }\n`;
 }
 
-/** The article's files, character by character where no setting changes them. */
+/** The article's files, verbatim except where a setting changes them. */
 export const periodFiles = {
   hosts: `127.0.0.1     localhost localhost.localdomain localhost4 localhost4.localdomain4
 ::1           localhost localhost.localdomain localhost6 localhost6.localdomain6

@@ -79,8 +79,8 @@ export function fenceCommands(servers: readonly string[]): string[] {
 
 /** Returns the commands of the article's last section, which runs the NFS server on both nodes; none with nfsserver=agent. */
 export function clonedCommands(settings: Settings): string[] {
-  const form = textSetting(settings, 'nfsserver');
-  if (form === 'agent') return [];
+  const mode = textSetting(settings, 'nfsserver');
+  if (mode === 'agent') return [];
   const removal = [
     'sudo pcs resource delete exportfs',
     'sudo pcs resource delete nfsserver',
@@ -94,7 +94,7 @@ export function clonedCommands(settings: Settings): string[] {
       `  clientspec="192.168.33.0/24" options="rw,no_root_squash" directory="${directory}" fsid="root" \\`,
       '  op monitor interval="30s"',
     ].join('\n');
-  if (form === 'cloned')
+  if (mode === 'cloned')
     return [
       ...removal,
       server,

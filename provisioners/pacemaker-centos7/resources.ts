@@ -57,18 +57,18 @@ function serviceResources(settings: Settings): Pick<ClusterConfiguration, 'resou
     ...Object.entries(portblockParams(layout)).map(([id, params]) => member(id, portblockAgent, 60, params)),
   ];
   const members = groupOrder(settings).flatMap((id) => all.filter((each) => attribute(each, 'id') === id));
-  const moving = group('group-nfs', members);
-  const onBoth = (id: string, resource: Element): ReturnType<typeof serviceResources> => ({
-    resources: [clone(id, resource), moving],
+  const nfsGroup = group('group-nfs', members);
+  const withClone = (id: string, resource: Element): ReturnType<typeof serviceResources> => ({
+    resources: [clone(id, resource), nfsGroup],
     constraints: follows('group-nfs', id, 'start'),
   });
   switch (textSetting(settings, 'nfsserver')) {
     case 'cloned':
-      return onBoth('group-nfsserver-clone', group('group-nfsserver', [clonedServer, exportfs(settings)]));
+      return withClone('group-nfsserver-clone', group('group-nfsserver', [clonedServer, exportfs(settings)]));
     case 'cloned-subdir':
-      return onBoth('nfsserver-clone', clonedServer);
+      return withClone('nfsserver-clone', clonedServer);
     default:
-      return { resources: [moving], constraints: [] };
+      return { resources: [nfsGroup], constraints: [] };
   }
 }
 
@@ -89,7 +89,7 @@ function drbd(settings: Settings): Element {
       },
     ],
   });
-  // The fencing delay spares the server whose resources have the higher priority.
+  // Give DRBD a priority, so that priority-fencing-delay lets the Primary win a fence race.
   const priority = fencingDelaySeconds(settings) > 0 ? { priority: '1' } : {};
   return clone('drbd-master', resource, { promotable: 'true', notify: 'true', ...priority });
 }

@@ -25,7 +25,7 @@ import { corosyncUnitSettings } from '../parts/pacemaker/corosync-unit.ts';
 import { drbdFencing, fences, fencingDelaySetting } from '../parts/pacemaker/fencing.ts';
 import { tokenSetting } from '../parts/pacemaker/nfs-cluster.ts';
 
-/** The safeguards that the article does not have. */
+/** Settings for safeguards that the how-to article behind this stack lacks. */
 const safeguards: readonly Setting[] = [
   fencingDelaySetting(0),
   ...corosyncUnitSettings(false),
@@ -192,8 +192,8 @@ export const settings: readonly Setting[] = [
 ];
 
 /**
- * These settings prevent a split brain, stale data, client errors, lost locks, and a minute after each start in which Pacemaker does not
- * react.
+ * What recommended=on sets. It prevents split brain, stale data, client errors and lost locks. It also removes the monitor
+ * delays, during which Pacemaker does not react to failures.
  */
 export const recommended: Settings = {
   fencing: 'host',
@@ -216,24 +216,24 @@ export const fencingDelaySeconds = (values: Settings): number =>
   numberSetting(withImplied(values), 'fencing.delay');
 
 export function validate(values: Settings): string[] {
-  const broken: string[] = [];
+  const problems: string[] = [];
   const version = nfsVersion(values);
   if (textSetting(values, 'nfsserver') === 'cloned' && textSetting(values, 'order') !== 'article')
-    broken.push(
+    problems.push(
       'order=export-before-address has no effect with nfsserver=cloned, where both servers always export',
     );
   if (drbdFencing(values) === 'resource-and-stonith' && !fences(values))
-    broken.push(
+    problems.push(
       'drbd.fencing=resource-and-stonith needs fencing=host: otherwise writes would wait for ever after a failure',
     );
-  broken.push(...mountOptionProblems(textSetting(values, 'nfs.mountOptions'), version));
+  problems.push(...mountOptionProblems(textSetting(values, 'nfs.mountOptions'), version));
   if (fencingDelaySeconds(values) > 0 && values['fencing'] !== 'host')
-    broken.push(`fencing.delay=${fencingDelaySeconds(values)} needs fencing=host`);
+    problems.push(`fencing.delay=${fencingDelaySeconds(values)} needs fencing=host`);
   if (hasNfsdcld(values) && version === '3')
-    broken.push('nfsdcld=on needs nfs.version=4.1 or 4.2: it knows nothing about NFSv3 clients');
+    problems.push('nfsdcld=on needs nfs.version=4.1 or 4.2: it knows nothing about NFSv3 clients');
   if (version !== '3' && values['nfsserver'] !== 'agent')
-    broken.push(
+    problems.push(
       `nfs.version=${version} needs nfsserver=agent: clients can reclaim their state only from a server that has just started`,
     );
-  return broken;
+  return problems;
 }

@@ -41,7 +41,7 @@ const drbd = primitive('drbd', 'ocf:linbit:drbd', {
   ],
 });
 
-// With a priority, the server on which DRBD is promoted is the one that priority-fencing-delay spares.
+// `priority` makes priority-fencing-delay favour the DRBD Primary in a fence race.
 const drbdMaster = clone('drbd-master', drbd, {
   promotable: 'true',
   notify: 'true',

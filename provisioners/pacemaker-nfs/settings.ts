@@ -26,7 +26,7 @@ export const settings: readonly Setting[] = [
     name: 'drbd.fencing',
     description:
       'What DRBD does when it loses its peer. resource-and-stonith: it blocks writes until the peer is fenced, or a ' +
-      'constraint forbids its promotion; this needs fencing=host. resource-only: it goes on writing meanwhile. dont-care: ' +
+      'constraint forbids its promotion; this needs fencing=host. resource-only: it keeps writing meanwhile. dont-care: ' +
       'nothing, so that the standby can later serve old data.',
     defaults: both('resource-and-stonith'),
     schema: oneOf(...fencingPolicies),

@@ -5,16 +5,16 @@ import { isPromotable, kindOf } from '../../lab/own-cluster/resources.ts';
 import { optionOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
 import { keepsFileValues } from '../../lab/results/implied-settings.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
-import { operationName, structural, tunablesOf, withDefault, word } from './tunables.ts';
+import { operationName, untunableOptions, tunablesOf, withDefault, plainValueSchema } from './tunables.ts';
 
-/** The options of corosync.conf that can be added, by section. */
+/** The options of corosync.conf that --set can add to a twin, by section. */
 export const corosyncSections = {
   totem: words(`consensus join token_coefficient hold token_retransmit token_retransmits_before_loss_const
     heartbeat_failures_allowed max_network_delay`),
   quorum: words('two_node wait_for_all auto_tie_breaker last_man_standing'),
 };
 
-/** The options of DRBD 8.4 that can be added, by section. */
+/** The options of DRBD 8.4 that --set can add to a twin, by section. */
 export const drbdSections = {
   net: words('protocol timeout ko-count ping-int ping-timeout after-sb-0pri after-sb-1pri after-sb-2pri'),
   disk: words('fencing on-io-error disk-timeout resync-rate c-min-rate c-max-rate'),
@@ -27,19 +27,21 @@ export function sectionOf(sections: Record<string, string[]>, name: string): str
 }
 
 /** Caches the result of `additionsOf`, because a large cluster has thousands of these settings. */
-const known = new WeakMap<Configuration, Setting[]>();
+const cache = new WeakMap<Configuration, Setting[]>();
 
 /** Returns a setting for each option that the cluster software supports but the user's files do not set. */
 export function additionsOf(configuration: Configuration): Setting[] {
-  if (!known.has(configuration)) known.set(configuration, unsetOptionsOf(configuration));
-  return known.get(configuration) ?? [];
+  if (!cache.has(configuration)) cache.set(configuration, unsetOptionsOf(configuration));
+  return cache.get(configuration) ?? [];
 }
 
 function unsetOptionsOf(configuration: Configuration): Setting[] {
   const { cib, corosync, drbd, keepalived } = configuration;
-  const lacking = (prefix: string, names: readonly string[], written?: readonly Option[]): string[] =>
+  const unset = (prefix: string, names: readonly string[], written?: readonly Option[]): string[] =>
     names
-      .filter((name) => optionOf(written, name) === undefined && (name === 'fsid' || !structural.test(name)))
+      .filter(
+        (name) => optionOf(written, name) === undefined && (name === 'fsid' || !untunableOptions.test(name)),
+      )
       // Settings are stored in records, so options that hold secrets are excluded.
       .filter((name) => withoutSecrets(`${name}=x`) === `${name}=x`)
       .map((name) => prefix + name);
@@ -57,21 +59,21 @@ function unsetOptionsOf(configuration: Configuration): Setting[] {
     // Agents of the kind `other` get no settings, because the twin replaces them and drops their parameters.
     const agentParams = kind === 'other' ? [] : (cib?.knownParams[agent] ?? []);
     return [
-      ...lacking(`${id}.`, kind === 'fence' ? fenceParams : agentParams, params),
-      ...[{ id, meta }, ...parents].flatMap((each) => lacking(`${each.id}.`, metaAttributes, each.meta)),
+      ...unset(`${id}.`, kind === 'fence' ? fenceParams : agentParams, params),
+      ...[{ id, meta }, ...parents].flatMap((each) => unset(`${each.id}.`, metaAttributes, each.meta)),
       ...actions.flatMap((each) =>
-        lacking(`${each}.`, ['timeout', 'on-fail', ...(each.includes('.monitor') ? ['interval'] : [])]),
+        unset(`${each}.`, ['timeout', 'on-fail', ...(each.includes('.monitor') ? ['interval'] : [])]),
       ),
     ];
   };
   const vrrp = keepalived?.instances[0];
   const names = new Set([
-    ...lacking('property.', cib?.knownProperties ?? [], cib?.properties),
-    ...(cib === undefined ? [] : [...lacking('rsc_defaults.', metaAttributes), ...corosyncSections.totem]),
+    ...unset('property.', cib?.knownProperties ?? [], cib?.properties),
+    ...(cib === undefined ? [] : [...unset('rsc_defaults.', metaAttributes), ...corosyncSections.totem]),
     ...(cib?.resources ?? []).flatMap(resourceSettingNames),
     ...(optionOf(corosync?.options, 'quorum.provider') === undefined ? [] : corosyncSections.quorum),
-    ...(drbd?.resources[0] === undefined ? [] : lacking('drbd.', Object.values(drbdSections).flat())),
-    ...(vrrp === undefined ? [] : lacking('', words('nopreempt preempt_delay advert_int'), vrrp.options)),
+    ...(drbd?.resources[0] === undefined ? [] : unset('drbd.', Object.values(drbdSections).flat())),
+    ...(vrrp === undefined ? [] : unset('', words('nopreempt preempt_delay advert_int'), vrrp.options)),
   ]);
   for (const { setting } of tunablesOf(configuration)) names.delete(setting.name);
   // The default '' means not set. Only advert_int gets a real default, because reports read its value from the settings.
@@ -91,5 +93,6 @@ export function addedOptions(configuration: Configuration, settings: Settings): 
 }
 
 /** Commas are rejected, because they separate the values of a sweep. */
-const singleValue = word.refine((value) => !String(value).includes(','), 'expected one value');
-const schemaOf = (name: string): Setting['schema'] => (name.endsWith('options') ? word : singleValue);
+const singleValue = plainValueSchema.refine((value) => !String(value).includes(','), 'expected one value');
+const schemaOf = (name: string): Setting['schema'] =>
+  name.endsWith('options') ? plainValueSchema : singleValue;

@@ -15,7 +15,7 @@ export function withAddressAndExport(
   options: TwinOptions,
   standIn: Input['standIn'],
 ): OwnCluster {
-  const completed = (configuration: Configuration): Configuration => {
+  const withAdditions = (configuration: Configuration): Configuration => {
     const copy = structuredClone(configuration);
     const [data] = resourcesOf(copy, 'filesystem', 'lun');
     if (data === undefined) return configuration;
@@ -44,8 +44,8 @@ export function withAddressAndExport(
     return { ...copy };
   };
   if (options.address === undefined && options.export === undefined) return cluster;
-  const [first, ...further] = cluster.configurations;
-  return { ...cluster, configurations: [completed(first), ...further.map(completed)] };
+  const [first, ...others] = cluster.configurations;
+  return { ...cluster, configurations: [withAdditions(first), ...others.map(withAdditions)] };
 }
 
 function addAddress(configuration: Configuration, last: Resource, ip: string): void {

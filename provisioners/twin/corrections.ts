@@ -23,42 +23,42 @@ export function correctionSteps(
   { configuration, nodes, system, start, standIn }: Layout,
   settings: Settings,
 ): PlanStep[] {
-  const withType = (type: string) =>
+  const firstOfType = (type: string) =>
     resourcesOf(configuration)
       .filter((each) => each.type === type)
       .slice(0, 1);
-  for (const { at } of withType('nfsnotify'))
+  for (const { at } of firstOfType('nfsnotify'))
     standIn(
       at,
       "Debian's nfsnotify does not notify clients, so the twin may lose NFSv3 locks that your cluster would keep.",
     );
   if (!correctsAgents(settings)) return [];
-  const undo = `If you run Debian ${system.release}, use --set agents=packaged.`;
+  const hint = `If you run Debian ${system.release}, use --set agents=packaged.`;
   if (managerOf(configuration) === 'heartbeat')
-    standIn(start, `heartbeat's unit and scripts are corrected, so that it can restart itself. ${undo}`);
+    standIn(start, `heartbeat's unit and scripts are corrected, so that it can restart itself. ${hint}`);
   return [
-    ...(system.release === 12 ? [] : withType('drbd')).map(({ at }) => {
+    ...(system.release === 12 ? [] : firstOfType('drbd')).map(({ at }) => {
       standIn(
         at,
-        `crm-fence-peer.sh is corrected, so that it does not wait 90 s for a peer that was fenced. ${undo}`,
+        `crm-fence-peer.sh is corrected, so that it does not wait 90 s for a peer that was fenced. ${hint}`,
       );
       return fencePeerStep(nodes);
     }),
-    ...withType('portblock').flatMap(({ at }) => {
-      standIn(at, `portblock is corrected, so that it finds its own rule. ${undo}`);
+    ...firstOfType('portblock').flatMap(({ at }) => {
+      standIn(at, `portblock is corrected, so that it finds its own rule. ${hint}`);
       return [
         portblockStep(nodes),
         run(nodes, 'Use it', ['cd /usr/lib/ocf/resource.d', 'cp lab/portblock heartbeat/']),
       ];
     }),
-    ...withType('iSCSITarget').map(({ at }) => {
-      standIn(at, `iSCSITarget is corrected, so that LIO listens without the parameter portals. ${undo}`);
+    ...firstOfType('iSCSITarget').map(({ at }) => {
+      standIn(at, `iSCSITarget is corrected, so that LIO listens without the parameter portals. ${hint}`);
       return run(nodes, 'Let the agent create the default portal', [
         "sed -i 's/if \\[ $portal != ${OCF_RESKEY_portals_default} \\] ;/if true;/' /usr/lib/ocf/resource.d/heartbeat/iSCSITarget",
       ]);
     }),
-    ...withType('nfsserver').map(({ at }) => {
-      standIn(at, `nfsserver is made to use systemd, because the init script does not stop nfsdcld. ${undo}`);
+    ...firstOfType('nfsserver').map(({ at }) => {
+      standIn(at, `nfsserver is made to use systemd, because the init script does not stop nfsdcld. ${hint}`);
       return run(nodes, 'Let the agent control NFS through systemd', [
         'chmod 644 /etc/init.d/nfs-kernel-server',
       ]);

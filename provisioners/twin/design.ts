@@ -32,10 +32,10 @@ export interface Design extends Layout {
   topology: Topology;
   manager: ManagerDesign;
   /** The services that clients use. Scenarios target the first service. */
-  used: [UsedService, ...UsedService[]];
+  testedServices: [UsedService, ...UsedService[]];
 }
 
-/** @throws NoTwinError with what is missing or not supported */
+/** Derives a twin from the user's files. @throws NoTwinError if they lack something, or use an unsupported feature */
 export function designOf(given: OwnCluster, options: TwinOptions, standIn: Input['standIn']): Design {
   const obstacle = audit(given).find((each) => each.id === 'placeholder' || keepsFromStarting(each));
   if (obstacle !== undefined)
@@ -62,13 +62,13 @@ export function designOf(given: OwnCluster, options: TwinOptions, standIn: Input
   const input = { configuration, options, system, start, standIn };
   reportSystem(input);
   const layout = layoutOf(cluster, input);
-  const used = usedServices(layout);
-  const clients = used.flatMap(({ usage }) => usage.clients);
+  const testedServices = usedServices(layout);
+  const clients = testedServices.flatMap(({ clientSetup }) => clientSetup.clients);
   const manager =
     cib !== undefined
       ? pacemakerManager(layout, cib)
       : (kind === 'heartbeat' ? heartbeatManager : keepalivedManager)(layout);
-  return { ...layout, used, topology: topologyOf(layout, clients), manager };
+  return { ...layout, testedServices, topology: topologyOf(layout, clients), manager };
 }
 
 /** Chooses Debian 12, unless the user's files need newer software or come from Pacemaker 3. */
@@ -80,7 +80,7 @@ function systemFor(configuration: Configuration, options: TwinOptions, standIn: 
     if (options.system === 'debian-12')
       throw new NoTwinError(
         resource.at,
-        `${need}, and that of Debian 12 says '${newer.said}'`,
+        `${need}; the older agent in Debian 12 rejects its configuration with '${newer.said}'`,
         'add the parameter, or remove twin.system from lab.yaml',
       );
     standIn(resource.at, `${need}, so the twin runs Debian 13.`);
@@ -98,20 +98,19 @@ const softwareOf = {
 function reportSystem({ configuration, options, system, start, standIn }: Input): void {
   const { release, versions } = system;
   const names = ['DRBD', ...softwareOf[managerOf(configuration) ?? 'pacemaker']] as const;
-  const own =
+  const caveat =
     options.debs === undefined && options.apt === undefined ? '' : ', unless your own packages replace them';
   standIn(
     start,
-    `The twin runs Debian ${release} with ${names.map((name) => `${name} ${versions[name]}`).join(', ')}${own}.`,
+    `The twin runs Debian ${release} with ${names.map((name) => `${name} ${versions[name]}`).join(', ')}${caveat}.`,
   );
   for (const { name, value, at } of versionsOf(configuration))
-    if (value !== versions[name])
-      standIn(at, `Your ${name} is ${value}, that of the twin ${versions[name]}.`);
+    if (value !== versions[name]) standIn(at, `Your ${name} is ${value}; the twin runs ${versions[name]}.`);
   const secret = configuration.sources.flatMap(linesOf).find(({ text }) => text.includes(secretStandIn));
   if (secret !== undefined) standIn(secret.at, 'Passwords and shared secrets are replaced.');
 }
 
-/** Refuses what twins cannot run. This comes before any complaint about missing files, because adding them would not help. */
+/** Throws if twins cannot run this kind of cluster. Called before the check for missing files, as adding them would not help. */
 function ensureSupported({ configurations: [configuration], unchecked }: OwnCluster): void {
   const reactor = unchecked.find(({ text }) => text === reactorManages);
   if (reactor !== undefined && managerOf(configuration) === undefined)
@@ -141,14 +140,14 @@ function ensureSupported({ configurations: [configuration], unchecked }: OwnClus
   if (needs9 !== undefined)
     throw new NoTwinError(
       needs9.at,
-      'only DRBD 9 can do what this line asks for, and twins have DRBD 8.4',
+      'only DRBD 9 supports this line, and twins run DRBD 8.4',
       'remove it in a copy of the files, if you want to see the cluster without it',
     );
-  const [own] = selfReplicating(configuration).filter(isPromotable);
-  if (own !== undefined && !has('drbd', 'filesystem', 'lun'))
+  const [selfReplicator] = selfReplicating(configuration).filter(isPromotable);
+  if (selfReplicator !== undefined && !has('drbd', 'filesystem', 'lun'))
     throw new NoTwinError(
-      own.at,
-      `${own.id} replicates itself`,
+      selfReplicator.at,
+      `${selfReplicator.id} replicates itself`,
       'twins keep data on DRBD or on a shared disk',
     );
   for (const { params, at } of resourcesOf(configuration, 'filesystem')) {

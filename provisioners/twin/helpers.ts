@@ -45,14 +45,14 @@ export function keepsNoData(configuration: Configuration): boolean {
   return (
     drbd === undefined &&
     resourcesOf(configuration).every(
-      (each) => withoutData.includes(kindOf(each)) && !isUnknownStorage(each),
+      (each) => disklessKinds.includes(kindOf(each)) && !isUnknownStorage(each),
     ) &&
     selfReplicating(configuration).length === 0 &&
     (keepalived?.scripts ?? []).every(({ at, source }) => source !== undefined || checks.includes(at))
   );
 }
 
-const withoutData: readonly ResourceKind[] = [
+const disklessKinds: readonly ResourceKind[] = [
   'address',
   'apache',
   'nginx',
@@ -69,7 +69,7 @@ export function hasStorageHelper(configuration: Configuration): boolean {
 /**
  * Returns the helper machines that the twin needs: a quorum device, a storage server, both or neither.
  * @param hosts the map of host names to addresses; the name of the quorum device is added to it
- * @param take returns a free address of a network
+ * @param take reserves and returns a free address in a network
  */
 export function helpersOf(
   input: Input,
@@ -93,11 +93,11 @@ export function helpersOf(
     throw new NoTwinError(
       device.at,
       'the quorum device has no host',
-      'twins have the model net; add net { host: <address> }',
+      "twins support only quorum devices with 'model: net'; add net { host: <address> } to the device section",
     );
   const address = resolved(input, device.host.value);
   if (address.includes(':'))
-    throw new NoTwinError(device.host.at, `'${address}' is no IPv4 address`, 'twins have only IPv4');
+    throw new NoTwinError(device.host.at, `'${address}' is not an IPv4 address`, 'twins have only IPv4');
   const on = isIPv4(address) ? networks.find((each) => isWithin(each, address)) : undefined;
   const quorum = {
     ...helper('quorum', on, address),

@@ -4,7 +4,6 @@ import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import { UsageError } from '../../lab/util/errors.ts';
 import type { System } from './system.ts';
 
-/** What each part of a twin is made from. */
 export interface Input {
   /** The configuration of the first server. */
   configuration: Configuration;

@@ -18,18 +18,18 @@ export function prefixOfMask(mask: string | undefined): number | undefined {
 
 /** Returns a free address of a network, and adds it to `taken`. The first ten addresses are tried last, because gateways often use them. */
 export function takeAddress(address: string, prefix: number, taken: Set<string>): string | undefined {
-  const within = Math.max(prefix, 24);
-  const hosts = 2 ** (32 - within) - 2;
+  const searchPrefix = Math.max(prefix, 24);
+  const hosts = 2 ** (32 - searchPrefix) - 2;
   const all =
     hosts < 1
       ? [address]
-      : Array.from({ length: hosts }, (_, n) => nthAddress(address, within, 1 + ((n + 10) % hosts)));
+      : Array.from({ length: hosts }, (_, n) => nthAddress(address, searchPrefix, 1 + ((n + 10) % hosts)));
   const free = all.find((each) => !taken.has(each));
   if (free !== undefined) taken.add(free);
   return free;
 }
 
-/** Returns whether an address is in the network of these addresses. */
+/** Returns whether `address` is in the subnet of the given network. */
 export function isWithin(
   { addresses, prefix }: { addresses: readonly string[]; prefix: number },
   address: string,

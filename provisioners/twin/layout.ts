@@ -5,7 +5,7 @@ import { NoTwinError, type Input } from './input.ts';
 import { isWithin } from './ipv4.ts';
 import { networksOf, type Networks } from './networks.ts';
 import { serversOf, type Servers } from './servers.ts';
-import { offerOf, type Offer } from './services/offer.ts';
+import { serviceTypeOf, type ServiceType } from './services/service-type.ts';
 import { storageOf, type Storage } from './storage.ts';
 
 /** A group of resources that moves between the servers as a unit. */
@@ -14,7 +14,7 @@ export interface TwinService {
   address: Resource;
   /** The resources that move with the address, in start order. */
   group: Resource[];
-  offer: Offer;
+  serviceType: ServiceType;
 }
 
 /** The servers, networks and disks of a twin, and one of its services. */
@@ -36,17 +36,22 @@ export function layoutOf(cluster: OwnCluster, input: Input): Layout {
   const servers = serversOf(cluster, input);
   const address = serviceAddress(input);
   const group = movingWith(configuration, address);
-  const first = { address, group, offer: offerOf(input, group, input.options, 0) };
+  const first = { address, group, serviceType: serviceTypeOf(input, group, input.options, 0) };
   const networks = networksOf(input, servers, address);
   const services = [first];
   for (const other of resourcesOf(configuration, 'address').filter(
     (each) => ipOf(each) !== '' && ipOf(each) !== ipOf(address),
   )) {
-    const own = movingWith(configuration, other);
-    const isUsable = hasData(own) && !services.some((each) => each.group.includes(other));
-    if (isUsable && services.length < maxServices && isWithin(networks.all[0], ipOf(other)))
-      services.push({ address: other, group: own, offer: offerOf(input, own, {}, services.length) });
-    else standIn(other.at, `No client uses ${ipOf(other)}; twin.address in lab.yaml chooses it.`);
+    const ip = ipOf(other);
+    const members = movingWith(configuration, other);
+    const isUsable = hasData(members) && !services.some((each) => each.group.includes(other));
+    if (isUsable && services.length < maxServices && isWithin(networks.all[0], ip))
+      services.push({
+        address: other,
+        group: members,
+        serviceType: serviceTypeOf(input, members, {}, services.length),
+      });
+    else standIn(other.at, `${ip} is not tested. To test it, set twin.address to ${ip} in lab.yaml.`);
   }
   const storage = storageOf(input, servers, networks, group);
   return { ...input, ...first, servers, nodes: servers.map(({ node }) => node), services, networks, storage };
@@ -62,7 +67,7 @@ export function layoutFor(layout: Layout, service: TwinService): Layout {
   };
 }
 
-export function foldersOf({ storage, group }: Layout): string[] {
+export function mountPointsOf({ storage, group }: Layout): string[] {
   return storage.mounts
     .filter(({ resource }) => group.includes(resource))
     .map(({ directory }) => directory.replace(/(?<=.)\/$/, ''));

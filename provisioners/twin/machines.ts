@@ -1,7 +1,7 @@
 import { dirname } from 'node:path/posix';
 import { Topology } from '../../lab/machines/topology.ts';
 import type { PlanSection } from '../../lab/stack/plans/plan.ts';
-import { complaints } from '../../lab/util/strict-schema.ts';
+import { schemaProblems } from '../../lab/util/strict-schema.ts';
 import { node } from '../parts/cluster/machines.ts';
 import { file, run } from '../parts/guest/steps.ts';
 import { bootScriptSteps } from './boot-script.ts';
@@ -10,7 +10,7 @@ import { NoTwinError } from './input.ts';
 import { nthAddress } from './ipv4.ts';
 import { ipOf, type Layout } from './layout.ts';
 
-/** One file stores the address at which the provider reaches the machine. The other exists if that address came from DHCP. */
+/** `addressFile` stores the address at which the provider reaches the machine. `leaseFile` exists if it came from DHCP. */
 const [addressFile, leaseFile] = ['/usr/local/lib/lab/address', '/usr/local/lib/lab/address-is-leased'];
 
 export interface Client {
@@ -23,8 +23,8 @@ export interface Client {
 }
 
 export function clientsOf({ servers, networks }: Layout): Client[] {
-  const stem = servers.some((server) => /^sv0\d$/.test(server.node)) ? 'client' : 'sv0';
-  return networks.clients.map((address, n) => ({ name: `${stem}${n + 1}`, address }));
+  const namePrefix = servers.some((server) => /^sv0\d$/.test(server.node)) ? 'client' : 'sv0';
+  return networks.clients.map((address, n) => ({ name: `${namePrefix}${n + 1}`, address }));
 }
 
 /** Servers and helpers, each with an address on every network. */
@@ -85,7 +85,7 @@ export function topologyOf(layout: Layout, clients: readonly Client[]): Topology
   if (!parsed.success)
     throw new NoTwinError(
       start,
-      complaints(parsed.error).join('; '),
+      schemaProblems(parsed.error).join('; '),
       'check the names and addresses of the servers',
     );
   return parsed.data;

@@ -11,27 +11,27 @@ import { addressPart, mountPart, portPart } from '../model/parts.ts';
 import { drbdDefaultResyncMib } from '../parts/cluster/drbd.ts';
 import { mountDaemon } from '../parts/nfs/service.ts';
 import type { Design } from './design.ts';
-import { foldersOf, type Layout } from './layout.ts';
+import { mountPointsOf, type Layout } from './layout.ts';
 import type { ManagerDesign } from './manager.ts';
 import { serverNamed } from './servers.ts';
 import type { UsedService } from './services/choose.ts';
 import { storageHelper } from './shared-disks.ts';
-import { backingDisk, minorsOf, replicatedFor } from './storage.ts';
+import { backingDisk, minorsOf, drbdResourcesFor } from './storage.ts';
 import { storedRecords } from './stored-records.ts';
 
 export function modelOf(design: Design, settings: Settings): ClusterModel {
   const { manager, storage } = design;
-  const [first, ...further] = design.used;
+  const [first, ...others] = design.testedServices;
   const isShared = storage.resources.length === 0 && storage.devices.length > 0;
   const helper = isShared ? storageHelper(design) : undefined;
-  const mountPoints = design.used.flatMap(({ layout }) => foldersOf(layout));
+  const mountPoints = design.testedServices.flatMap(({ layout }) => mountPointsOf(layout));
   return {
     manager: managerOf(design, settings),
     volumes: volumesOf(design, settings),
     sharedDisk: helper === undefined ? undefined : { node: helper, dataDisk: backingDisk(0), mountPoints },
     services: [
       serviceOf(first, design, settings),
-      ...further.map((each) => serviceOf(each, design, settings)),
+      ...others.map((each) => serviceOf(each, design, settings)),
     ],
     ...(manager.health && { health: manager.health }),
   };
@@ -60,7 +60,7 @@ function volumesOf({ storage, networks }: Design, settings: Settings): Volume[] 
         resource: name,
         number,
         minor,
-        servers: storage.holders.map(({ node }) => node),
+        servers: storage.dataServers.map(({ node }) => node),
         network:
           networks.all.find(({ addresses, aliases }) => [...addresses, ...aliases.flat()].includes(address))
             ?.name ?? 'cluster',
@@ -82,26 +82,31 @@ const daemonsOfUnits: Partial<Record<ResourceKind, Daemon>> = {
 };
 
 function serviceOf(
-  { layout, usage }: UsedService,
-  { manager, used }: Design,
+  { layout, clientSetup }: UsedService,
+  { manager, testedServices }: Design,
   settings: Settings,
 ): ServiceModel {
   const { networks, storage, group } = layout;
-  const folders = foldersOf(layout);
-  const isAmbiguous = used.filter((each) => each.usage.title === usage.title).length > 1;
+  const folders = mountPointsOf(layout);
+  const isAmbiguous =
+    testedServices.filter((each) => each.clientSetup.title === clientSetup.title).length > 1;
   return {
-    title: isAmbiguous ? `${usage.title} at ${networks.service}` : usage.title,
-    servers: storage.holders.map(({ node }) => node),
-    clientNames: usage.clients.map(({ name }) => name),
+    title: isAmbiguous ? `${clientSetup.title} at ${networks.service}` : clientSetup.title,
+    servers: storage.dataServers.map(({ node }) => node),
+    clientNames: clientSetup.clients.map(({ name }) => name),
     addresses: [networks.service],
     network: 'cluster',
-    tcpPort: usage.port,
+    tcpPort: clientSetup.port,
     path: '/',
     preferred: manager.preferred.node,
-    minors: replicatedFor(storage, group).flatMap(minorsOf),
+    minors: drbdResourcesFor(storage, group).flatMap(minorsOf),
     mountPoint: folders[0] ?? '',
-    parts: [addressPart(networks.service), ...folders.map((each) => mountPart(each)), portPart(usage.port)],
-    monitors: usage.monitors?.(settings),
+    parts: [
+      addressPart(networks.service),
+      ...folders.map((each) => mountPart(each)),
+      portPart(clientSetup.port),
+    ],
+    monitors: clientSetup.monitors?.(settings),
     packages: [],
     daemons: [
       ...(group.some((each) => ['nfs', 'export'].includes(kindOf(each))) ? [mountDaemon] : []),
@@ -110,8 +115,8 @@ function serviceOf(
         .flatMap((each) => daemonsOfUnits[kindOf(each)] ?? []),
     ],
     starts: (on) => startsOf(layout, manager, on),
-    clients: usage.model(settings),
-    stored: usage.records && storedRecords(layout, usage.records),
+    clients: clientSetup.model(settings),
+    stored: clientSetup.records && storedRecords(layout, clientSetup.records),
   };
 }
 
@@ -130,11 +135,15 @@ const phaseOfKind: Partial<Record<ResourceKind, PhaseName>> = {
   postgresql: 'database',
 };
 
-/** Each phase ends with the last resource that starts in it. A resource without a phase counts towards the next phase. */
-function startsOf({ group, address, offer }: Layout, manager: ManagerDesign, on: string): PhaseMarker[] {
+/** Returns the startup phases. Each ends when its last resource runs; a resource without a phase counts towards the next one. */
+function startsOf(
+  { group, address, serviceType }: Layout,
+  manager: ManagerDesign,
+  on: string,
+): PhaseMarker[] {
   const nameOf = (resource: Resource): PhaseName | undefined => {
     if (resource === address) return 'address';
-    if (offer.use === 'records' && resource === offer.resource) return 'serve';
+    if (serviceType.protocol === 'records' && resource === serviceType.resource) return 'serve';
     if (kindOf(resource) === 'portblock')
       return valueOf(resource.params, 'action') === 'unblock' ? 'unblock' : undefined;
     return kindOf(resource) === 'other' ? 'other-resources' : phaseOfKind[kindOf(resource)];
@@ -145,7 +154,7 @@ function startsOf({ group, address, offer }: Layout, manager: ManagerDesign, on:
     return phase(name, {
       on,
       ends: manager.started(resource),
-      // A command in a script of keepalived has no agent that could be named.
+      // A command in a keepalived script has no resource agent, so show its id instead.
       governedBy: `${resource.agent.startsWith('script:') ? resource.id : resource.type} (${placeText(resource.at)})`,
     });
   });

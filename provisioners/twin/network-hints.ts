@@ -12,9 +12,9 @@ export interface Hint {
   use: 'service' | 'replication' | 'heartbeat' | 'storage' | 'other';
   nic?: string | undefined;
   prefix?: number | undefined;
-  /** Addresses or names of the servers, in their order. */
+  /** The address or host name of each server, indexed like `Servers`. */
   ofServers?: (string | undefined)[];
-  /** The address of one of the servers. */
+  /** The peer address from a `ucast` line in ha.cf. It may belong to either server. */
   ofPeer?: string;
   /** Any other address in the network. */
   address?: string | undefined;
@@ -43,7 +43,7 @@ export function networkHints(input: Input, servers: Servers, service: Resource):
       .map((resource): Hint => {
         const address = valueOf(resource.params, 'ip') ?? '';
         if (!isIPv4(address))
-          throw new NoTwinError(resource.at, `'${address}' is no IPv4 address`, 'twins have only IPv4');
+          throw new NoTwinError(resource.at, `'${address}' is not an IPv4 address`, 'twins have only IPv4');
         const prefix = prefixOfMask(valueOf(resource.params, 'cidr_netmask'));
         return {
           use: resource === service ? 'service' : 'other',
@@ -64,18 +64,22 @@ export function networkHints(input: Input, servers: Servers, service: Resource):
   ];
   for (const { nic, at, ofServers = [] } of hints) {
     if (nic === 'lo')
-      throw new NoTwinError(at, 'an address on lo needs a load balancer', 'name a card in a copy');
+      throw new NoTwinError(
+        at,
+        'an address on lo needs a load balancer',
+        'replace lo in a copy of the files',
+      );
     if (nic !== undefined && !/^\w[\w.-]{0,14}$/.test(nic))
       throw unreadable(
         at,
         `Linux does not allow the name '${nic}' for a network card`,
         'use up to 15 letters, digits, dots and hyphens',
       );
-    const odd = ofServers.find((each = '') => isIP(each) === 6 || /^(?:127|0)\./.test(each));
-    if (odd !== undefined)
+    const unreachable = ofServers.find((each = '') => isIP(each) === 6 || /^(?:127|0)\./.test(each));
+    if (unreachable !== undefined)
       throw new NoTwinError(
         at,
-        `the other server could not reach ${odd}`,
+        `the other server could not reach ${unreachable}`,
         'twins need the IPv4 addresses of the servers',
       );
   }

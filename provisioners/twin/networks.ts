@@ -62,7 +62,7 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
       'replace this address in a copy of the files',
     );
   taken.add(managementAddress);
-  const groups = grouped(hints, addressesIn, input);
+  const groups = groupByNetwork(hints, addressesIn, input);
   if (hasStorageHelper(input.configuration)) groups.push([{ use: 'storage', nic: 'san0', at: input.start }]);
   const nics = groups.map((group) => group.find(({ nic }) => nic !== undefined)?.nic);
   const hosts = new Map<string, string>();
@@ -92,11 +92,11 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
         group.flatMap(({ ofPeer = '' }) => (isIPv4(ofPeer) && !given.flat().includes(ofPeer) ? ofPeer : [])),
       ),
     ];
-    const inOrder =
+    const ucastAddresses =
       servers[0].configuration === servers[1].configuration && peers.length === 2
         ? peers
         : [peers[1], peers[0]];
-    const addresses = given.map(([own], s) => own ?? inOrder[s] ?? take(base, prefix));
+    const addresses = given.map(([own], s) => own ?? ucastAddresses[s] ?? take(base, prefix));
     const nic = (nics[n] ??=
       ['eth0', 'eth1', 'eth2', 'eth3', 'eth4'].find((each) => !nics.includes(each)) ?? `net${n}`);
     for (const { ofServers = [], at } of group)
@@ -120,7 +120,7 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
   });
   const [first, ...further] = all;
   if (first === undefined || all.length > 9)
-    throw new NoTwinError(input.start, `the files name ${all.length} networks`, 'a twin has up to 9');
+    throw new NoTwinError(input.start, `the files name ${all.length} networks`, 'twins support at most 9');
   const helpers = helpersOf(input, servers, all, hosts, take);
   const takeClientNetworkAddress = (): string => take(first.addresses[0] ?? '', first.prefix);
   for (const [s, { host, member, node }] of servers.entries())
@@ -175,27 +175,24 @@ function pingTargets({ configuration }: Input): Option[] {
   );
 }
 
-/**
- * Returns the hints of each network, starting with the clients' network. Hints belong together if they share a card or a range of
- * addresses.
- */
-function grouped(
+/** Groups hints that share a card or a subnet. Each group becomes a network, and the clients' network comes first. */
+function groupByNetwork(
   hints: readonly Hint[],
   addressesIn: (hints: readonly Hint[]) => string[],
   { start, configuration }: Input,
 ): Hint[][] {
-  const together = (a: Hint, b: Hint): boolean =>
+  const isSameNetwork = (a: Hint, b: Hint): boolean =>
     (a.nic !== undefined && a.nic === b.nic) ||
     addressesIn([a]).some((one) =>
       addressesIn([b]).some((other) => commonPrefix([one, other]) >= (a.prefix ?? b.prefix ?? 24)),
     );
   let groups: Hint[][] = [];
   for (const hint of hints) {
-    const joined = groups.filter((group) => group.some((other) => together(hint, other)));
+    const joined = groups.filter((group) => group.some((other) => isSameNetwork(hint, other)));
     groups = [...groups.filter((group) => !joined.includes(group)), [...joined.flat(), hint]];
   }
   const has = (group: readonly Hint[], use: Hint['use']): boolean => group.some((each) => each.use === use);
-  const isNamed = (group: readonly Hint[]): boolean => group.some(({ nic }) => nic !== undefined);
+  const namesNic = (group: readonly Hint[]): boolean => group.some(({ nic }) => nic !== undefined);
   const known = groups
     .filter((group) => addressesIn(group).length > 0)
     .sort((a, b) => Number(has(b, 'service')) - Number(has(a, 'service')));
@@ -203,7 +200,7 @@ function grouped(
   // joins the first such network, because that is usually the clients' network. Otherwise it joins the last one.
   for (const withoutAddresses of groups.filter((group) => addressesIn(group).length === 0)) {
     const free = known.filter(
-      (group) => !has(group, 'heartbeat') && !(isNamed(group) && isNamed(withoutAddresses)),
+      (group) => !has(group, 'heartbeat') && !(namesNic(group) && namesNic(withoutAddresses)),
     );
     const chosen = (withoutAddresses[0]?.nic ?? '0').endsWith('0') ? free[0] : free.at(-1);
     if (chosen === undefined) known.push(withoutAddresses);
@@ -219,10 +216,10 @@ function grouped(
         'use one of these names in a copy of the files',
       );
   }
-  const lacking = (['service', 'replication', 'heartbeat'] as const).filter(
+  const usesWithoutHint = (['service', 'replication', 'heartbeat'] as const).filter(
     (use) =>
       !has(hints, use) &&
       !(use === 'replication' && (hasSharedData(configuration) || keepsNoData(configuration))),
   );
-  return [[...(known[0] ?? []), ...lacking.map((use) => ({ use, at: start }))], ...known.slice(1)];
+  return [[...(known[0] ?? []), ...usesWithoutHint.map((use) => ({ use, at: start }))], ...known.slice(1)];
 }

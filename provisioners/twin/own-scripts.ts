@@ -10,7 +10,7 @@ import { file, run } from '../parts/guest/steps.ts';
 import type { Input } from './input.ts';
 import type { Layout } from './layout.ts';
 
-/** The unit of each service in the twin. Other systems have other names for them. */
+/** The systemd unit for each kind of service in the twin. The user's distribution may name it differently. */
 const units: Partial<Record<ResourceKind, string>> = {
   nfs: 'nfs-server',
   samba: 'smbd',
@@ -27,19 +27,21 @@ export function recordUnit(service: number): string {
 
 /** Returns the systemd unit that implements a resource in the twin, if there is one. */
 export function unitOf({ services }: Layout, resource: Resource): string | undefined {
-  const replaced = services.find(({ offer }) => offer.use === 'records' && offer.resource === resource);
-  return replaced === undefined ? units[kindOf(resource)] : recordUnit(replaced.offer.number);
+  const replaced = services.find(
+    ({ serviceType }) => serviceType.protocol === 'records' && serviceType.resource === resource,
+  );
+  return replaced === undefined ? units[kindOf(resource)] : recordUnit(replaced.serviceType.number);
 }
 
 /** Agents, scripts and units that the image has, and that need nothing outside of the twin. */
-const harmless =
+const selfContainedTypes =
   /^(?:Dummy|Delay|Stateful|IPsrcaddr|SendArp|symlink|nfsnotify|nfs-mountd|nfs-idmapd|rpcbind|rpc-statd)(?:\.service)?$/;
 
 /** Returns whether a resource runs unchanged in the twin. */
-export function staysAsItIs(input: Input, resource: Resource): boolean {
+export function runsUnchanged(input: Input, resource: Resource): boolean {
   return (
     isProvided(input, resource) ||
-    (harmless.test(resource.type) && !/^heartbeat:(?!Delay|IPsrcaddr|SendArp)/.test(resource.agent))
+    (selfContainedTypes.test(resource.type) && !/^heartbeat:(?!Delay|IPsrcaddr|SendArp)/.test(resource.agent))
   );
 }
 
@@ -47,7 +49,7 @@ export function staysAsItIs(input: Input, resource: Resource): boolean {
 export function doesNothing(input: Input, resource: Resource): boolean {
   return (
     kindOf(resource) === 'other' &&
-    !staysAsItIs(input, resource) &&
+    !runsUnchanged(input, resource) &&
     !resource.parents.some(({ kind }) => kind !== 'group')
   );
 }
@@ -82,7 +84,7 @@ function missingProgramOf(
   { configuration: { sources }, options }: Input,
   script: Source,
 ): string | undefined {
-  // The user's own packages may have any program.
+  // Assume that nothing is missing if the user adds packages, because they may contain any program.
   if ((options.debs ?? options.apt) !== undefined) return undefined;
   const isUnit = script.file.endsWith('.service');
   return linesOf(script)
@@ -121,7 +123,7 @@ export function ownScriptSteps(layout: Layout): PlanStep[] {
           kindOf(user) === 'other'
             ? `The twin does not have ${missingProgramOf(layout, source) ?? ''}, so your ${user.type} gets a stand-in`
             : `Debian's ${user.type} runs instead of your copy`;
-        layout.standIn(user.at, `${change}; twin.keep in lab.yaml changes that.`);
+        layout.standIn(user.at, `${change}; to run yours, add the resource to twin.keep in lab.yaml.`);
         return [];
       }),
   );

@@ -8,7 +8,7 @@ import { timeSection } from '../parts/guest/clock.ts';
 import { file, wait } from '../parts/guest/steps.ts';
 import { correctionSteps } from './corrections.ts';
 import type { Design } from './design.ts';
-import { foldersOf } from './layout.ts';
+import { mountPointsOf } from './layout.ts';
 import { machinesSection } from './machines.ts';
 import { clusterLog } from './manager.ts';
 import { ownScriptSteps } from './own-scripts.ts';
@@ -16,17 +16,17 @@ import { prepareDatabases } from './services/database-servers.ts';
 import { prepareIscsi } from './services/iscsi-targets.ts';
 import { prepareNfs } from './services/nfs-server.ts';
 import { storageSection } from './storage-steps.ts';
-import { minorsOf, replicatedFor } from './storage.ts';
+import { minorsOf, drbdResourcesFor } from './storage.ts';
 
 export function sectionsOf(design: Design, settings: Settings, secrets: Secrets): PlanSection[] {
-  const { nodes, networks, used, manager, topology } = design;
-  const [{ usage }] = used;
-  const clients = used.flatMap((each) => each.usage.clients);
+  const { nodes, networks, testedServices, manager, topology } = design;
+  const [{ clientSetup }] = testedServices;
+  const clients = testedServices.flatMap((each) => each.clientSetup.clients);
   const prepared = [
     prepareNfs(design, settings),
     prepareIscsi(design),
     ...prepareDatabases(design),
-    ...used.flatMap((each) => each.usage.preparation ?? []),
+    ...testedServices.flatMap((each) => each.clientSetup.preparation ?? []),
   ];
   const tickleFolders = resourcesOf(design.configuration, 'portblock').flatMap((resource) => {
     const folder = valueOf(resource.params, 'tickle_dir');
@@ -69,26 +69,26 @@ export function sectionsOf(design: Design, settings: Settings, secrets: Secrets)
       ...tickleFolders.map(({ folder }) => `mkdir -p ${folder}`),
     ]),
     manager.section(settings, secrets, servesCommand(design)),
-    // portblock can list only clients that mount something, because other clients do not stay connected.
+    // Wait for portblock's connection list only if the clients mount something (`attach`). Other clients do not stay connected.
     {
       title: 'Clients',
       steps: [
-        ...used.flatMap((each) => each.usage.steps(settings)),
-        ...(usage.model(settings).attach === undefined ? [] : connectionListWaits),
+        ...testedServices.flatMap((each) => each.clientSetup.steps(settings)),
+        ...(clientSetup.model(settings).attach === undefined ? [] : connectionListWaits),
       ],
     },
   ].filter(({ steps }) => steps.length > 0);
 }
 
-/** Succeeds on a server that has the whole service. */
+/** Returns a command that succeeds on a server that runs the whole service. */
 function servesCommand(design: Design): string {
-  const { networks, storage, group, used } = design;
+  const { networks, storage, group, testedServices } = design;
   return [
-    ...replicatedFor(storage, group)
+    ...drbdResourcesFor(storage, group)
       .flatMap(minorsOf)
       .map((minor) => `grep -q '^ *${minor}: .* ro:Primary/' /proc/drbd`),
     `[ -n "$(ip -o address show to ${networks.service})" ]`,
-    ...foldersOf(design).map((folder) => `grep -q ' ${folder} ' /proc/mounts`),
-    listensCommand(used[0].usage.port, '-qs'),
+    ...mountPointsOf(design).map((folder) => `grep -q ' ${folder} ' /proc/mounts`),
+    listensCommand(testedServices[0].clientSetup.port, '-qs'),
   ].join(' && ');
 }

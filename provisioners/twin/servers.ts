@@ -10,7 +10,7 @@ export interface Server {
   node: string;
   /** What uname -n prints. */
   host: string;
-  /** Its name for the cluster manager. */
+  /** The node name that the cluster manager uses. */
   member: string;
   /** Its entry in the nodelist of Corosync. */
   entry: Option[];
@@ -26,27 +26,27 @@ const maxServers = 5;
 export function serversOf({ configurations }: OwnCluster, input: Input): Servers {
   const { configuration } = input;
   const hosts = hostNames(input);
-  const shorts = hosts.map((host) => shortName(host).replaceAll('_', '-').replace(/^\d/, 'n$&').slice(0, 29));
+  const names = hosts.map((host) => shortName(host).replaceAll('_', '-').replace(/^\d/, 'n$&').slice(0, 29));
   const entries = sectionsOf(configuration.corosync, 'nodelist.node').map(({ options }) => options);
-  const fits = (name: string, host: string): boolean =>
+  const refersTo = (name: string, host: string): boolean =>
     name === host || (!hosts.includes(name) && isSameNode(name, host));
   const matching = hosts.map((host, n) => {
     const address = configuration.drbd?.resources[0]?.hosts[n]?.address;
-    return entries.find((each) => each.some(({ value }) => value === address || fits(value, host)));
+    return entries.find((each) => each.some(({ value }) => value === address || refersTo(value, host)));
   });
-  const spare = entries.filter((each) => !matching.includes(each));
+  const unmatchedEntries = entries.filter((each) => !matching.includes(each));
   const serverAt = (n: number): Server => {
     const host = hosts[n] ?? '';
-    const entry = matching[n] ?? spare.shift() ?? [];
+    const entry = matching[n] ?? unmatchedEntries.shift() ?? [];
     const member =
-      entryName(entry) ?? configuration.cib?.nodes.find(({ name }) => fits(name, host))?.name ?? host;
+      entryName(entry) ?? configuration.cib?.nodes.find(({ name }) => refersTo(name, host))?.name ?? host;
     const own = configurations.find(
       ({ folder, sources }) =>
         new RegExp(`(?<![a-z0-9])${shortName(host)}(?![a-z0-9])`, 'i').test(folder) ||
-        sources.some(({ kind, text }) => kind === 'hostname' && fits(text.trim(), host)),
+        sources.some(({ kind, text }) => kind === 'hostname' && refersTo(text.trim(), host)),
     );
     return {
-      node: `${shorts[n] ?? ''}${new Set(shorts).size < shorts.length ? `-${n + 1}` : ''}`,
+      node: `${names[n] ?? ''}${new Set(names).size < names.length ? `-${n + 1}` : ''}`,
       host,
       member: plainWord(member, 'the node name', input.start),
       entry,
@@ -65,12 +65,12 @@ export function entryName(entry: readonly Option[]): string | undefined {
 function hostNames({ configuration, start, standIn }: Input): string[] {
   const lists = nodeLists(configuration);
   const entries = sectionsOf(configuration.corosync, 'nodelist.node');
-  const [most, rule] =
+  const [limit, rule] =
     configuration.cib === undefined
       ? [2, 'only twins with Pacemaker have more than two servers']
       : [maxServers, `a twin has two to ${maxServers} servers`];
   for (const list of [...lists, entries])
-    if (list[0] !== undefined && (list.length < 2 || list.length > most))
+    if (list[0] !== undefined && (list.length < 2 || list.length > limit))
       throw new NoTwinError(
         list[0].at,
         list.length === 1 ? 'the second node is missing here' : `this cluster has ${list.length} nodes`,
@@ -89,7 +89,7 @@ function hostNames({ configuration, start, standIn }: Input): string[] {
     [...new Set(configuration.haresources?.map(({ node }) => node))],
   ].filter((list) => list.length > 0);
   const count = Math.max(2, first.length, entries.length, ...lists.map(({ length }) => length));
-  if (count > most) throw new NoTwinError(start, `this cluster has ${count} nodes`, rule);
+  if (count > limit) throw new NoTwinError(start, `this cluster has ${count} nodes`, rule);
   const longest = others.find(({ length }) => length === count) ?? [];
   const known = [...first, ...longest.filter((name) => !first.some((each) => isSameNode(each, name)))];
   const names = [...new Set([...known, ...Array.from({ length: count }, (_, n) => `server${n + 1}`)])]

@@ -1,4 +1,4 @@
-import { answersOn } from '../../lab/own-cluster/audit/ask/answers.ts';
+import { askPacemakerAndCorosync } from '../../lab/own-cluster/audit/ask/answers.ts';
 import { audit } from '../../lab/own-cluster/audit/audit.ts';
 import type { AuditFinding } from '../../lab/own-cluster/audit/finding.ts';
 import type { OwnCluster } from '../../lab/own-cluster/cluster.ts';
@@ -22,8 +22,8 @@ import { asWrittenSetting, tunablesOf, withDefault } from './tunables.ts';
 import { quotableScripts } from './own-scripts.ts';
 import { changedTunables, citableLines, settingLines } from './tuned-files.ts';
 
-/** The packages whose versions a record notes. Every twin has all of them installed. */
-const notedPackages = [
+/** The packages whose versions are saved with each run. Every twin has all of them installed. */
+const recordedPackages = [
   'heartbeat',
   'corosync',
   'pacemaker',
@@ -54,10 +54,10 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
   const design = designOf(cluster, options, () => undefined);
   const { manager, topology, storage } = design;
   const { platform } = design.system;
-  const usages = design.used.map(({ usage }) => usage);
+  const clientSetups = design.testedServices.map(({ clientSetup }) => clientSetup);
   const disk =
     storage.resources.length > 0 ? 'DRBD' : storage.devices.length > 0 ? 'a shared disk' : 'no disk';
-  const title = `Twin of ${name}: ${usages.map((usage) => usage.title).join(' and ')} with ${disk} and ${manager.title}`;
+  const title = `Twin of ${name}: ${clientSetups.map((clientSetup) => clientSetup.title).join(' and ')} with ${disk} and ${manager.title}`;
   /** Collects the stand-ins, i.e. the differences from the user's cluster. They are reported while a plan is built, so this builds one. */
   const standIns = (values: Settings): StandIn[] => {
     const found = new Map<string, StandIn>();
@@ -77,7 +77,7 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
     title,
     twin: (values) => ({
       path,
-      writes: usages.some(({ records }) => records !== undefined),
+      writes: clientSetups.some(({ records }) => records !== undefined),
       ...(disk === 'a shared disk' && { sharedDisk: true }),
       ...(disk === 'no disk' && { noDisk: true }),
       standIns: standIns(values),
@@ -88,7 +88,7 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
     settings: settingsOf(design),
     validate: (values) => [
       ...manager.validate(values),
-      ...usages.flatMap((usage) => usage.validate?.(values) ?? []),
+      ...clientSetups.flatMap((clientSetup) => clientSetup.validate?.(values) ?? []),
     ],
     topology: () => topology,
     platform:
@@ -101,7 +101,7 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
     }),
     cluster: (values) => modelOf(design, values),
   });
-  /** Names the line of the user's files that governs a phase. */
+  /** Appends the file and line of the setting that determines a phase's length, e.g. `deadtime=10 (ha.cf:3)`. */
   const withLine = (marker: PhaseMarker): PhaseMarker => {
     const { governedBy = '', setting = '' } = marker;
     const line = lines[setting];
@@ -111,34 +111,36 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
     ...stack,
     audit: () =>
       (audited ??= Promise.all(
-        cluster.configurations.map(async (each) => (tools ? await answersOn(each, tools) : {})),
+        cluster.configurations.map(async (each) => (tools ? await askPacemakerAndCorosync(each, tools) : {})),
       )
         .catch(() => [])
         .then((answers) => void (findings = audit(cluster, answers)))),
     scripts: () => quotableScripts(cluster.configurations.flatMap(({ sources }) => sources)),
-    versionsCommand: versionsOf(notedPackages),
+    versionsCommand: versionsOf(recordedPackages),
     phases: (takeover, values) => stack.phases(takeover, values).map(withLine),
   };
 }
 
-function settingsOf({ configuration, servers, used, storage }: Design): Setting[] {
+function settingsOf({ configuration, servers, testedServices, storage }: Design): Setting[] {
   const volumes = Math.max(1, storage.devices.filter(({ logical }) => logical !== undefined).length);
   const settings = [
     ...tunablesOf(configuration).map(({ setting, written }) => ({
       ...setting,
       description: `${setting.description} ${written.length === 0 ? 'Your files do not set it' : `See ${written.map(({ at }) => placeText(at)).join(', ')}`}.`,
     })),
-    ...new Map(used.flatMap(({ usage }) => usage.settings).map((each) => [each.name, each])).values(),
+    ...new Map(
+      testedServices.flatMap(({ clientSetup }) => clientSetup.settings).map((each) => [each.name, each]),
+    ).values(),
     withDefault(
       sizeSetting(64),
       64 * volumes * (1 + resourcesOf(configuration, 'mariadb', 'postgresql').length),
     ),
-    withDefault(writeIntervalSetting, used[0].usage.records === undefined ? 100 : 250),
+    withDefault(writeIntervalSetting, testedServices[0].clientSetup.records === undefined ? 100 : 250),
     agentsSetting,
     ...additionsOf(configuration),
   ];
-  const ofServers = servers.map((each) => tunablesOf(each.configuration));
-  return [...settings, ...asWrittenSetting(settings, ofServers)];
+  const tunablesByServer = servers.map((each) => tunablesOf(each.configuration));
+  return [...settings, ...asWrittenSetting(settings, tunablesByServer)];
 }
 
 /** Returns the settings that differ from the files, and the audit findings that still apply with these settings. */
@@ -153,17 +155,17 @@ function auditFacts(
   const changed = all
     .filter(({ name }) => name in values && name !== 'asWritten' && !keepsFileValues(values, name))
     .filter(({ name }) => values[name] !== inFiles[name] || keepsFileValues(inFiles, name));
-  const places = design.servers
+  const changedLines = design.servers
     .flatMap((each) => changedTunables(each.configuration, values))
     .flatMap(({ written }) => written.map(({ at }) => placeText(at)));
   const optionIn = (setting = ''): string => setting.replace(/=.*/, '').replace(/.*\./, '');
-  const isOpen = (each: AuditFinding): boolean =>
+  const stillApplies = (each: AuditFinding): boolean =>
     each.isNotReproducedByTwin !== true &&
-    !places.includes(placeText(each)) &&
+    !changedLines.includes(placeText(each)) &&
     !changed.some(({ name }) => optionIn(name) === optionIn(each.set?.[0]));
   return {
     set: changed.map(({ name }) => `${name}=${String(values[name])}`),
-    findings: findings.filter(isOpen).map(({ id, file, line, message, remedy, about, set }) => ({
+    findings: findings.filter(stillApplies).map(({ id, file, line, message, remedy, about, set }) => ({
       ...{ id, file, line, message, remedy },
       ...(about && { about }),
       ...(set?.every(exists) && { set }),

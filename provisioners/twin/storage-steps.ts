@@ -1,5 +1,5 @@
 import { dirname } from 'node:path/posix';
-import { spelledFor84 } from '../../lab/own-cluster/formats/drbd-dialects.ts';
+import { translateTo84 } from '../../lab/own-cluster/formats/drbd-dialects.ts';
 import { drbdConf, joinDrbdFiles } from '../../lab/own-cluster/formats/drbd-includes.ts';
 import type { DrbdResource } from '../../lab/own-cluster/formats/drbd.ts';
 import { resourcesOf } from '../../lab/own-cluster/resources.ts';
@@ -39,12 +39,12 @@ export function storageSection(layout: Layout, settings: Settings, fill: readonl
     return [
       'modprobe -a loop dm-mod',
       ...shared.attach(server.node),
-      ...(storage.holders.includes(server) ? own : []),
+      ...(storage.dataServers.includes(server) ? own : []),
     ];
   };
   const disks = new Map(servers.map((server) => [server.node, atBoot(server)]));
   const diskSteps = [...shared.steps, ...bootScriptSteps('disks', disks, managerUnits)];
-  const onDrbd = (...commands: string[]): string[] => (isShared ? [] : commands);
+  const ifDrbd = (...commands: string[]): string[] => (isShared ? [] : commands);
   // There is no data disk, but SBD may still need a shared disk.
   if (isShared && storage.devices.length === 0)
     return { title: 'Shared disks', steps: shared.steps.length === 0 ? [] : diskSteps };
@@ -64,7 +64,7 @@ export function storageSection(layout: Layout, settings: Settings, fill: readonl
         [servers[0].node],
         'Create the file systems and the data of the services',
         [
-          ...onDrbd('drbdadm primary all'),
+          ...ifDrbd('drbdadm primary all'),
           'udevadm settle',
           ...groups.flatMap((group) => volumeCommands(group, layout, deviceOf)),
           ...diskMounts.flatMap(({ device, directory, type }) => [
@@ -77,7 +77,7 @@ export function storageSection(layout: Layout, settings: Settings, fill: readonl
           ...diskMounts.toReversed().map(({ directory }) => `umount ${directory}`),
           ...groups.map((group) => `vgchange -an ${group}`),
           'udevadm settle',
-          ...onDrbd('drbdadm secondary all'),
+          ...ifDrbd('drbdadm secondary all'),
         ],
         { timeoutMs: 600_000 },
       ),
@@ -90,12 +90,12 @@ const managerUnits = ['drbd', 'heartbeat', 'keepalived', 'corosync', 'sbd', 'pac
   .join(' ');
 
 function drbdSteps({ storage }: Layout, settings: Settings): PlanStep[] {
-  const nodes = storage.holders.map(({ node }) => node);
+  const nodes = storage.dataServers.map(({ node }) => node);
   const count = storage.resources.flatMap(minorsOf).length;
   const everyDevice = (state: string): string =>
     `cat /proc/drbd; [ "$(grep -c ' ${state} ' /proc/drbd)" = ${count} ]`;
   return [
-    ...storage.holders.flatMap((server) => drbdFileSteps(server, storage.added, settings)),
+    ...storage.dataServers.flatMap((server) => drbdFileSteps(server, storage.added, settings)),
     run(nodes, 'Write the meta-data and bring the resources up', [
       'drbdadm create-md --force all </dev/null',
       'drbdadm up all </dev/null',
@@ -121,11 +121,11 @@ function volumeCommands(
 ): string[] {
   const own = storage.devices.filter(({ logical }) => logical?.group === group);
   // LVM-activate changes the system id at a takeover, and refuses a group without an id. Other agents cannot use a group with an id.
-  const hasOwner = resourcesOf(configuration, 'volumes').some(
+  const usesSystemId = resourcesOf(configuration, 'volumes').some(
     ({ params }) => valueOf(params, 'vgname') === group && valueOf(params, 'vg_access_mode') === 'system_id',
   );
   return [
-    `vgcreate -y -s 1M ${hasOwner ? '' : "--systemid '' "}${group} ${deviceOf(own[0]?.minor ?? 0)}`,
+    `vgcreate -y -s 1M ${usesSystemId ? '' : "--systemid '' "}${group} ${deviceOf(own[0]?.minor ?? 0)}`,
     ...own.map(
       ({ logical }) => `lvcreate -y -l ${Math.floor(100 / own.length)}%VG -n ${logical?.name ?? ''} ${group}`,
     ),
@@ -164,17 +164,16 @@ function drbdFileSteps(
   added: readonly DrbdResource[],
   settings: Settings,
 ): PlanStep[] {
-  /** Removes the include statements of files that the user did not provide. */
-  const given = (text: string): string =>
+  const dropMissingIncludes = (text: string): string =>
     text.replace(/\binclude\s*"?([^";\s]+)"?\s*;/g, (statement, name) =>
       configuration.drbd?.missing.some((each) => each.text === name) === true ? '' : statement,
     );
   const tuned = [...(configuration.drbd?.files ?? [])].map(
     ([path, source]) =>
-      [path, { ...source, text: given(tunedText(source, configuration, settings)) }] as const,
+      [path, { ...source, text: dropMissingIncludes(tunedText(source, configuration, settings)) }] as const,
   );
   const translated = (): string =>
-    spelledFor84(joinDrbdFiles(tuned.map(([, source]) => source)).lines)
+    translateTo84(joinDrbdFiles(tuned.map(([, source]) => source)).lines)
       .map(({ text }) => `${text}\n`)
       .join('');
   const texts = new Map(

@@ -9,8 +9,8 @@ import type { Server, Servers } from './servers.ts';
 import { lunsOf } from './services/iscsi-targets.ts';
 
 export interface Storage {
-  /** The servers that can have the data. */
-  holders: readonly Server[];
+  /** The servers with access to the data: the two with a DRBD replica, or all servers if there is no DRBD. */
+  dataServers: readonly Server[];
   /** The DRBD resources, starting with the first service's. Empty if the disks are shared, or if there is no disk. */
   resources: DrbdResource[];
   /** The resources that the twin adds, because the files lack them. */
@@ -52,7 +52,7 @@ export function minorsOf({ hosts }: DrbdResource): number[] {
 }
 
 /** Returns the DRBD resources that hold the data of the cluster resources in `group`. */
-export function replicatedFor(
+export function drbdResourcesFor(
   { resources, devices }: Pick<Storage, 'resources' | 'devices'>,
   group: readonly Resource[],
 ): DrbdResource[] {
@@ -75,7 +75,7 @@ export function storageOf(
   if (refusedBy84 !== undefined)
     input.standIn(
       refusedBy84.at,
-      'These files are for DRBD 9. The twin has DRBD 8.4, and gets them in its spelling.',
+      'These files are for DRBD 9. The twin has DRBD 8.4, so they are converted to its syntax.',
     );
   const mounts = mountsOf(input);
   const used = [
@@ -83,16 +83,16 @@ export function storageOf(
     ...lunsOf(input),
   ].filter(({ path }) => !mounts.some(({ directory }) => isBelow(path, directory)));
   if (hasSharedData(configuration) || keepsNoData(configuration))
-    return { holders: servers, resources: [], added: [], devices: sharedDevicesOf(input, used), mounts };
-  const holders = servers.slice(0, 2);
+    return { dataServers: servers, resources: [], added: [], devices: sharedDevicesOf(input, used), mounts };
+  const dataServers = servers.slice(0, 2);
   const devices = devicesOf(input, used);
   const given = configuration.drbd?.resources ?? [];
   const volumesOf = ({ hosts }: Pick<DrbdResource, 'hosts'>) => hosts.flatMap(({ volumes }) => volumes);
   for (const { name, hosts, at } of given) {
-    if (!holders.every(({ host }) => hosts.some((each) => each.name === host)))
+    if (!dataServers.every(({ host }) => hosts.some((each) => each.name === host)))
       throw new NoTwinError(
         at,
-        `${name} has no section 'on' for ${holders.map(({ host }) => host).join(' and ')}`,
+        `${name} has no section 'on' for ${dataServers.map(({ host }) => host).join(' and ')}`,
         'in a twin, all resources are on the same two servers, and none is floating or stacked',
       );
     const paths = volumesOf({ hosts }).flatMap(({ disk, metaDisk }) => [
@@ -101,9 +101,9 @@ export function storageOf(
     ]);
     for (const word of [name, ...paths]) plainWord(word, 'the name or disk', at);
   }
-  const added = addedResources(input, holders, networks, devices);
+  const added = addedResources(input, dataServers, networks, devices);
   const all = [...given, ...added];
-  const [first] = replicatedFor({ resources: all, devices }, group);
+  const [first] = drbdResourcesFor({ resources: all, devices }, group);
   if (first === undefined)
     throw new NoTwinError(
       start,
@@ -116,9 +116,15 @@ export function storageOf(
   if (disks.size > 0)
     input.standIn(
       first.at,
-      `Small, empty files are behind ${[...disks].join(', ')}; drbd.size sets their size.`,
+      `Small, empty files replace the disks ${[...disks].join(', ')}; drbd.size sets their size.`,
     );
-  return { holders, resources: [first, ...all.filter((each) => each !== first)], added, devices, mounts };
+  return {
+    dataServers,
+    resources: [first, ...all.filter((each) => each !== first)],
+    added,
+    devices,
+    mounts,
+  };
 }
 
 export function drbdNames(resources: readonly Resource[]): string[] {
@@ -131,7 +137,7 @@ function mountsOf({ configuration, standIn }: Input): Storage['mounts'] {
     const type = valueOf(params, 'fstype') ?? 'ext4';
     if (!['ext2', 'ext3', 'ext4', 'xfs', 'none'].includes(type))
       throw new NoTwinError(at, `twins have no ${type}`, 'use ext4 or xfs in a copy of the files');
-    if (valueOf(params, 'fstype') === undefined) standIn(at, 'No type of file system is given; it is ext4.');
+    if (valueOf(params, 'fstype') === undefined) standIn(at, 'fstype is not set, so the twin uses ext4.');
     const word = (name: string): string => plainWord(valueOf(params, name), `the ${name}`, at);
     return { resource, type, device: word('device'), directory: word('directory') };
   });
@@ -147,7 +153,7 @@ function logicalVolume(configuration: Configuration, path: string): Device['logi
   return isActivated ? { group, name } : undefined;
 }
 
-/** Each volume group gets a disk, and so does each other device. */
+/** Assigns a shared disk to each device. The logical volumes of a volume group share one disk. */
 function sharedDevicesOf({ configuration }: Input, used: readonly Pick<Device, 'path' | 'user'>[]): Device[] {
   const disks: string[] = [];
   return used.map(({ path, user }) => {
@@ -201,19 +207,19 @@ function addedResources(
   devices: readonly Device[],
 ): DrbdResource[] {
   const given = configuration.drbd?.resources ?? [];
-  const lacking = devices.filter(({ minor }) => !given.flatMap(minorsOf).includes(minor));
+  const undefinedDevices = devices.filter(({ minor }) => !given.flatMap(minorsOf).includes(minor));
   const unknown = resourcesOf(configuration, 'drbd').filter((each) =>
     drbdNames([each]).some((name) => !given.some((known) => known.name === name)),
   );
-  const stray = lacking[0]?.user ?? unknown[0];
+  const stray = undefinedDevices[0]?.user ?? unknown[0];
   if (given.length > 0 && stray !== undefined)
     throw new NoTwinError(
       stray.at,
-      `the files of DRBD do not define ${lacking[0]?.path ?? drbdNames([stray]).join('')}`,
+      `the files of DRBD do not define ${undefinedDevices[0]?.path ?? drbdNames([stray]).join('')}`,
       `they have ${given.map(({ name }) => name).join(', ')}; add the missing file`,
     );
   const minors = new Map(drbdNames(unknown).map((name) => [name, [] as Pick<Volume, 'number' | 'minor'>[]]));
-  for (const { user, minor, volume } of lacking) {
+  for (const { user, minor, volume } of undefinedDevices) {
     const names = drbdNames(movingWith(configuration, user));
     const name = volume?.resource ?? names.find((each) => minors.get(each)?.length === 0) ?? names[0] ?? 'r0';
     const own = minors.get(name) ?? [];

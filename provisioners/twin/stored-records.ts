@@ -8,7 +8,7 @@ import type { Records } from './services/service.ts';
 import { storageHelper } from './shared-disks.ts';
 import { backingDisk, imageOf, type Storage } from './storage.ts';
 
-/** Finds the writers' records on the replicas or the shared disk, below the user's mounts and logical volumes. */
+/** Returns a function that reads the writers' data from the replicas or the shared disk, resolving the user's mounts and LVs. */
 export function storedRecords(layout: Layout, records: Records): Stored {
   const { storage } = layout;
   return async (lab, active, writers, signal) => {
@@ -21,7 +21,7 @@ export function storedRecords(layout: Layout, records: Records): Stored {
       // Without DRBD, the disk is shared, and is read on the machine that provides it.
       ...(storage.resources.length === 0
         ? { servers: [storageHelper(layout) ?? ''] }
-        : { minor: device.minor, servers: storage.holders.map(({ node }) => node) }),
+        : { minor: device.minor, servers: storage.dataServers.map(({ node }) => node) }),
       dataImage: imageOf(backingDisk(device.minor)),
       // A logical volume has a single segment, so its table is "0 <length> linear <device> <offset>", in sectors.
       dataOffsetMib: Number(table?.split(' ')[4] ?? 0) / 2048,
@@ -32,9 +32,9 @@ export function storedRecords(layout: Layout, records: Records): Stored {
       }),
     };
     // The script's working directory is the mounted snapshot. For a raw device, it reads the snapshot's block device, `$snapshot`.
-    const place =
+    const pathInSnapshot =
       mount === undefined ? '$snapshot' : `"$PWD"/${shellQuote(posix.relative(mount.directory, path))}`;
-    const read = replicaReader(replica, () => records.fromReplica(place, writers));
+    const read = replicaReader(replica, () => records.fromReplica(pathInSnapshot, writers));
     return await read(lab, active, writers, signal);
   };
 }

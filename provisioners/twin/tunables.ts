@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Configuration } from '../../lab/own-cluster/cluster.ts';
-import { isSbdDevice, quorumDeviceOf, sbdOf, usualWatchdogSeconds } from '../../lab/own-cluster/fencing.ts';
+import { isSbdDevice, quorumDeviceOf, sbdOf, defaultWatchdogSeconds } from '../../lab/own-cluster/fencing.ts';
 import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { isOn, optionOf, secondsOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
 import { isOlderThan } from '../../lab/own-cluster/versions.ts';
@@ -18,7 +18,7 @@ import {
 import { autoFailbackSetting, timeSettings } from '../parts/heartbeat/settings.ts';
 import { nfsTimeSettings } from '../parts/nfs/nfs-settings.ts';
 
-/** A value of the user's files as a setting, so that --set and lab sweep can change it. */
+/** A value in the user's files that is exposed as a setting, so that --set and lab sweep can change it. */
 export interface Tunable {
   setting: Setting;
   /** The options in the user's files that set the value; empty if the files rely on the default. */
@@ -26,13 +26,13 @@ export interface Tunable {
 }
 
 /** The schema of a setting that accepts any plain value. Positive integers become numbers. */
-export const word = z.coerce
+export const plainValueSchema = z.coerce
   .string()
   .regex(/^[\w.,:/*%=+ -]+$/, 'expected letters, digits and . , : / * % = + - _')
   .transform((text) => (/^[1-9]\d{0,9}$/.test(text) ? Number(text) : text));
 
 /** Options that cannot be settings, because the machines and disks of the twin depend on them. */
-export const structural =
+export const untunableOptions =
   /^(?:ip|nic|cidr_netmask|device|directory|fstype|drbd_resource|clientspec|fsid|path|lun|\w*iqn|implementation|host_list|pcmk_host_\w+|datadir|pgdata|pgport|nfsd_args|volgrpname|vgname|promotable|dc-version|cluster-(?:name|infrastructure)|last-lrm-refresh|have-watchdog|devices|sbd_device)$/;
 
 export function tunablesOf(configuration: Configuration): Tunable[] {
@@ -48,26 +48,29 @@ export function tunablesOf(configuration: Configuration): Tunable[] {
   return all.filter(({ setting }, n) => all.findIndex((each) => each.setting.name === setting.name) === n);
 }
 
-/** Returns the setting `asWritten`, if servers or resources differ in some of `settings`. Its value is e.g. `deadtime=10; drbd.protocol=C`. */
-export function asWrittenSetting(settings: readonly Setting[], ofServers: readonly Tunable[][]): Setting[] {
-  const servers = ofServers.map((all) => new Map(all.map((each) => [each.setting.name, each])));
+/**
+ * Returns the setting `asWritten`, if any values differ between servers or resources. It lists those settings, for example as
+ * `deadtime=10; drbd.protocol=C`. While a setting has the listed value, the files are left as written.
+ */
+export function asWrittenSetting(settings: readonly Setting[], perServer: readonly Tunable[][]): Setting[] {
+  const servers = perServer.map((all) => new Map(all.map((each) => [each.setting.name, each])));
   const differing = settings.flatMap(({ name, defaults: { current } }) => {
     const tunables = servers.map((each) => each.get(name));
     const values = new Set(tunables.map((each) => each?.setting.defaults.current));
     return current !== '' && (values.size > 1 || tunables.some(hasSeveralValues)) ? `${name}=${current}` : [];
   });
-  const description = 'Your files differ in these settings. Each keeps its value, unless you set one.';
+  const description = 'Your files differ in these settings. Each file keeps its value unless you use --set.';
   const setting = { name: 'asWritten', description, schema: z.string() };
   return differing.length === 0 ? [] : [withDefault(setting, differing.join('; '))];
 }
 
 /** Returns the settings of one server. Where the servers differ and `--set` gave no value, its own files apply. */
 export function serverSettings(configuration: Configuration, settings: Settings): Settings {
-  const own = tunablesOf(configuration).map(
+  const fromOwnFiles = tunablesOf(configuration).map(
     ({ setting }) => [setting.name, setting.defaults.current] as const,
   );
   const shared = Object.entries(settings).filter(([name]) => !keepsFileValues(settings, name));
-  return Object.fromEntries([...own, ...shared]);
+  return Object.fromEntries([...fromOwnFiles, ...shared]);
 }
 
 export const hasSeveralValues = (one?: Tunable): boolean =>
@@ -81,15 +84,14 @@ function tunable(setting: Setting, option?: Option): Tunable {
   return { setting, written: option === undefined ? [] : [option] };
 }
 
-/** Returns a tunable in milliseconds. Its default is the value of `option`, or `otherwise` if the files do not set it. */
-function milliseconds(name: string, description: string, otherwise: number, option?: Option): Tunable {
+function milliseconds(name: string, description: string, fallback: number, option?: Option): Tunable {
   const setting = { name, description, unit: 'ms', schema: millisecondsBetween(100, 300_000) };
-  return tunable(withDefault(setting, Number(option?.value ?? otherwise)), option);
+  return tunable(withDefault(setting, Number(option?.value ?? fallback)), option);
 }
 
-function seconds(name: string, description: string, otherwise: number, option?: Option): Tunable {
-  const setting = { name, description, unit: 's', schema: wholeSecondsBetween(Math.min(1, otherwise), 3600) };
-  return tunable(withDefault(setting, Number(option?.value ?? otherwise)), option);
+function seconds(name: string, description: string, fallback: number, option?: Option): Tunable {
+  const setting = { name, description, unit: 's', schema: wholeSecondsBetween(Math.min(1, fallback), 3600) };
+  return tunable(withDefault(setting, Number(option?.value ?? fallback)), option);
 }
 
 /** Returns the options of corosync.conf whose names match, with the section prefix removed. */
@@ -100,18 +102,18 @@ function corosyncOptions({ corosync }: Configuration, names: RegExp): Option[] {
 }
 
 /** Returns a tunable whose default is the last value in `written`, or none if the option is absent or cannot be tuned. */
-function plain(name: string, description: string, ...written: Option[]): Tunable[] {
-  const { data: value } = word.safeParse(written.at(-1)?.value);
-  if (written[0] === undefined || structural.test(written[0].name)) return [];
+function tunableIfSet(name: string, description: string, ...written: Option[]): Tunable[] {
+  const { data: value } = plainValueSchema.safeParse(written.at(-1)?.value);
+  if (written[0] === undefined || untunableOptions.test(written[0].name)) return [];
   // Paths cannot be tuned, because the new path would have to exist in the twin.
   if (value === undefined || value === secretStandIn || String(value).startsWith('/')) return [];
-  return [{ setting: withDefault({ name, description, schema: word }, value), written }];
+  return [{ setting: withDefault({ name, description, schema: plainValueSchema }, value), written }];
 }
 
 /** The defaults are those of heartbeat 3. */
 function heartbeatTunables({ haCf }: Configuration): Tunable[] {
-  const timeOf = (name: string, otherwise: number): number =>
-    secondsOf(valueOf(haCf, name) ?? String(otherwise));
+  const timeOf = (name: string, fallback: number): number =>
+    secondsOf(valueOf(haCf, name) ?? String(fallback));
   const failback = optionOf(haCf, 'auto_failback');
   const failsBack =
     failback === undefined
@@ -135,12 +137,12 @@ function keepalivedTunables({ keepalived }: Configuration): Tunable[] {
   const checkTunables = (keepalived?.checks ?? []).flatMap(({ name, options }) =>
     options
       .filter((each) => ['interval', 'timeout', 'fall', 'rise'].includes(each.name))
-      .flatMap((each) => plain(`${name}.${each.name}`, 'An option of a vrrp_script.', each)),
+      .flatMap((each) => tunableIfSet(`${name}.${each.name}`, 'An option of a vrrp_script.', each)),
   );
   const description = 'Seconds between two advertisements of VRRP; the standby takes over after three.';
   return [
-    ...plain('advert_int', description, ...written('advert_int')),
-    ...plain('preempt_delay', 'An option of keepalived.', ...written('preempt_delay')),
+    ...tunableIfSet('advert_int', description, ...written('advert_int')),
+    ...tunableIfSet('preempt_delay', 'An option of keepalived.', ...written('preempt_delay')),
     ...checkTunables,
   ];
 }
@@ -152,14 +154,14 @@ function corosyncTunables(configuration: Configuration): Tunable[] {
   const tokenMs = isOlderThan(configuration, 'Corosync', '3.1') ? 1000 : defaultTokenMs;
   const options = corosyncOptions(configuration, /^(?:totem|quorum)\.\w+$/);
   const consensus = optionOf(options, 'consensus');
-  const silence = 'Silence after which Corosync forms a new membership.';
-  const wait = 'How long Corosync then waits for the lost server; at least 1.2 times the token.';
+  const tokenHelp = 'Silence after which Corosync forms a new membership.';
+  const consensusHelp = 'How long Corosync then waits for the lost server; at least 1.2 times the token.';
   return [
-    milliseconds('token', silence, tokenMs, optionOf(options, 'token')),
-    ...(consensus === undefined ? [] : [milliseconds('consensus', wait, tokenMs, consensus)]),
+    milliseconds('token', tokenHelp, tokenMs, optionOf(options, 'token')),
+    ...(consensus === undefined ? [] : [milliseconds('consensus', consensusHelp, tokenMs, consensus)]),
     ...options
       .filter(({ name, value }) => /^\d+$/.test(value) && !name.endsWith('version'))
-      .flatMap((each) => plain(each.name, 'An option of Corosync.', each)),
+      .flatMap((each) => tunableIfSet(each.name, 'An option of Corosync.', each)),
   ];
 }
 
@@ -172,10 +174,10 @@ function quorumDeviceTunables(configuration: Configuration): Tunable[] {
   const description = 'An option of the quorum device.';
   if (quorumDeviceOf(configuration) === undefined) return [];
   return [
-    ...Object.entries(quorumDeviceDefaults).map(([name, otherwise]) =>
-      milliseconds(`qdevice.${name}`, description, otherwise, optionOf(options, name)),
+    ...Object.entries(quorumDeviceDefaults).map(([name, fallback]) =>
+      milliseconds(`qdevice.${name}`, description, fallback, optionOf(options, name)),
     ),
-    ...options.flatMap((each) => plain(`qdevice.${each.name}`, description, each)),
+    ...options.flatMap((each) => tunableIfSet(`qdevice.${each.name}`, description, each)),
   ];
 }
 
@@ -193,12 +195,12 @@ function fencingTunables(configuration: Configuration): Tunable[] {
     }),
   ];
   if (sbd === undefined) return powerSwitchTunables;
-  const msgwait = 2 * Number(sbd.watchdog?.value ?? usualWatchdogSeconds);
-  const resets = 'A server resets itself if SBD does not feed the watchdog for this long.';
-  const isFenced = 'After this time, a server counts as fenced; it should be twice the watchdog timeout.';
+  const msgwait = 2 * Number(sbd.watchdog?.value ?? defaultWatchdogSeconds);
+  const watchdogHelp = 'A server resets itself if SBD does not feed the watchdog for this long.';
+  const msgwaitHelp = 'After this time, a server counts as fenced; it should be twice the watchdog timeout.';
   return [
-    seconds('sbd.watchdogTimeout', resets, usualWatchdogSeconds, sbd.watchdog),
-    ...(sbd.disks.length === 0 ? [] : [seconds('sbd.msgwait', isFenced, msgwait, sbd.msgwait)]),
+    seconds('sbd.watchdogTimeout', watchdogHelp, defaultWatchdogSeconds, sbd.watchdog),
+    ...(sbd.disks.length === 0 ? [] : [seconds('sbd.msgwait', msgwaitHelp, msgwait, sbd.msgwait)]),
     ...(switches.length === 0 ? [] : powerSwitchTunables),
   ];
 }
@@ -209,8 +211,8 @@ export function operationName(resource: string, name = '', role = ''): string {
 }
 
 function pacemakerTunables({ cib }: Configuration): Tunable[] {
-  const all = (owner: string, description: string, options: readonly Option[] = []): Tunable[] =>
-    options.flatMap((each) => plain(`${owner}.${each.name}`, description, each));
+  const prefixed = (owner: string, description: string, options: readonly Option[] = []): Tunable[] =>
+    options.flatMap((each) => tunableIfSet(`${owner}.${each.name}`, description, each));
   const timeout = {
     name: 'op_defaults.timeout',
     description: 'Time limit of operations that have none.',
@@ -218,18 +220,18 @@ function pacemakerTunables({ cib }: Configuration): Tunable[] {
     schema: secondsBetween(1, 3600),
   };
   return [
-    ...all('property', 'A property of Pacemaker.', cib?.properties),
-    ...all('rsc_defaults', 'A default of all resources.', cib?.defaults),
-    ...all('op_defaults', 'A default of all operations.', cib?.operationDefaults),
+    ...prefixed('property', 'A property of Pacemaker.', cib?.properties),
+    ...prefixed('rsc_defaults', 'A default of all resources.', cib?.defaults),
+    ...prefixed('op_defaults', 'A default of all operations.', cib?.operationDefaults),
     tunable(withDefault(timeout, 20)),
     ...(cib?.resources ?? []).flatMap(({ id, agent, type, params, meta, operations, parents }) => [
-      ...all(id, `An option of ${type}.`, [
+      ...prefixed(id, `An option of ${type}.`, [
         ...params.filter(({ name }) => !agent.startsWith('stonith:') || /^pcmk_|^delay$/.test(name)),
         ...meta,
       ]),
-      ...parents.flatMap((parent) => all(parent.id, 'An option of a group or clone.', parent.meta)),
+      ...parents.flatMap((parent) => prefixed(parent.id, 'An option of a group or clone.', parent.meta)),
       ...operations.flatMap((options) =>
-        all(
+        prefixed(
           operationName(id, valueOf(options, 'name'), valueOf(options, 'role')),
           'An option of an operation.',
           options.filter(
@@ -266,6 +268,6 @@ function drbdTunables({ drbd }: Configuration): Tunable[] {
     )
     .filter(({ name }) => !['meta-disk', 'usage-count', 'size'].includes(name));
   return written.flatMap(({ name }) =>
-    plain(`drbd.${name}`, 'An option of DRBD.', ...written.filter((each) => each.name === name)),
+    tunableIfSet(`drbd.${name}`, 'An option of DRBD.', ...written.filter((each) => each.name === name)),
   );
 }

@@ -33,7 +33,7 @@ export function changedTunables(
   });
 }
 
-/** Returns the text of a line before and after the value of an option, in `name value`, `name: value`, `name=value` or a CIB's nvpair. */
+/** Splits a line around an option's value. Handles `name value`, `name: value`, `name=value` and a CIB's nvpair. */
 function splitLine(line: string, { name, value }: Option): Pick<SettingLine, 'before' | 'after'> | undefined {
   const [, before, after = ''] =
     new RegExp(`^(.*?${wordPattern(name)}(?:" value)?[\\s:="']+)${wordPattern(value)}(.*)$`, 'i').exec(
@@ -75,7 +75,7 @@ function addedToDrbd(
     !inFiles('fencing').some(fences) &&
     fences(settings['drbd.fencing']) &&
     !keepsFileValues(settings, 'drbd.fencing');
-  // Fencing needs handlers; without them, DRBD would block every takeover.
+  // If --set turns fencing on, add Pacemaker's fence handlers too. Without them, DRBD would block every takeover.
   if (cib && turnsFencingOn && inFiles('fence-peer').includes(undefined))
     for (const name of drbdSections.handlers.filter((each) => !added.has(`drbd.${each}`)))
       added.set(`drbd.${name}`, inFiles(name).find(Boolean) ?? `/usr/lib/drbd/crm-${name}.sh`);
@@ -99,7 +99,7 @@ function addedToKeepalived(text: string, [name, value]: [string, string]): strin
   const isForAnotherFile = name.includes('.');
   if (isForAnotherFile || (name === 'nopreempt' && !isOn(value))) return text;
   const line = name === 'nopreempt' ? name : `${name} ${value}`;
-  // keepalived ignores nopreempt and preempt_delay on a server that starts as MASTER.
+  // Start every server as BACKUP, because keepalived ignores nopreempt and preempt_delay with `state MASTER`.
   const asBackup = name.includes('preempt') ? text.replace(/(\bstate[ \t]+)MASTER/g, '$1BACKUP') : text;
   return asBackup.replace(/^[ \t]*vrrp_instance\s+\S+\s*\{/gm, `$&\n    ${line}\n`);
 }
@@ -126,8 +126,8 @@ const citable = [
 ];
 
 /** Returns the lines that a report may cite as the reason for what a cluster did. */
-export function citableLines(ofServers: readonly Configuration[]): Statement[] {
-  return [...new Set(ofServers.flatMap(({ sources }) => sources))]
+export function citableLines(configurations: readonly Configuration[]): Statement[] {
+  return [...new Set(configurations.flatMap(({ sources }) => sources))]
     .flatMap((source) => statementsOf(source))
     .filter(({ text }) => citable.some((pattern) => pattern.test(text)))
     .slice(0, 500)

@@ -13,7 +13,6 @@ const textOf = ({ message, consequence, remedy }: AuditFinding): string =>
 export const isOpen = ({ id, accepted }: AuditFinding): boolean =>
   id !== 'stand-in' && accepted === undefined;
 
-/** SARIF 2.1.0. */
 export function sarifOf(all: readonly AuditFinding[], locate: Locate): unknown {
   const findings = all.filter(isOpen);
   const rules = [...new Set(findings.map(({ id }) => id))].map((id) => ({
@@ -44,7 +43,7 @@ export function sarifOf(all: readonly AuditFinding[], locate: Locate): unknown {
   };
 }
 
-/** Workflow commands of GitHub Actions. */
+/** Renders findings as GitHub Actions workflow commands, which annotate the lines of the files. */
 export function annotationsOf(findings: readonly AuditFinding[], locate: Locate): string[] {
   const levels = { serious: 'error', warning: 'warning', note: 'notice' };
   return findings.filter(isOpen).map((each) => {

@@ -6,8 +6,8 @@ import type { Row } from '../../lab/own-cluster/audit/summary.ts';
 import { isOpen } from './for-ci.ts';
 
 export interface AuditReport {
-  understood: readonly Row[];
-  consequences: readonly Row[];
+  understood: readonly Row[]; // A summary of the cluster, as lab read it from the files.
+  consequences: readonly Row[]; // What Pacemaker does after each kind of failure.
   findings: readonly AuditFinding[];
   /** The command that runs a scenario on the twin; undefined without a twin. */
   firstRun: string | undefined;

@@ -61,10 +61,9 @@ export interface NightComparison {
 
 type NightSide = { night: string } & Pick<Night, 'startedAt' | 'hostClass' | 'provider' | 'seed'>;
 
-/** The versions of the packages, as far as records list them. */
+/** Package versions by a run's `versionsDigest`; undefined if no record with that digest is available. */
 type VersionsByDigest = ReadonlyMap<string, RunRecord['versions'] | undefined>;
 
-/** Compares two nights cell by cell. */
 export function compareNights(
   a: ComparedNight,
   b: ComparedNight,

@@ -3,7 +3,7 @@ import { tryName } from '../../lab/results/hunt.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 
 /** The first difference between two runs in virtual time. */
-export interface Parting {
+export interface FirstDifference {
   atMs: number;
   /** The next event in each run; null if the run had no more events. Both are null if the runs differ only in other data, e.g. writes. */
   a: string | null;
@@ -14,8 +14,12 @@ export interface Parting {
  * Compares what happened in two runs of the same experiment, to the microsecond.
  * @returns `identical`, or the first difference; null if the runs cannot be identical: another experiment, or not in virtual time
  */
-export function partingOf(a: RunRecord | null, b: RunRecord | null): 'identical' | Parting | null {
+export function firstDifferenceOf(
+  a: RunRecord | null,
+  b: RunRecord | null,
+): 'identical' | FirstDifference | null {
   if (a?.accelerator !== 'virtual' || b?.accelerator !== 'virtual') return null;
+  // All runs of a hunt share the scenario name `tryName`, so such a run is compared with any scenario.
   const mayBeSame = a.scenario === b.scenario || [a.scenario, b.scenario].includes(tryName);
   if (a.stack !== b.stack || !mayBeSame) return null;
   if (digestOf(a) === digestOf(b)) return 'identical';

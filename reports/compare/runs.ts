@@ -3,7 +3,7 @@ import { withImplied } from '../../lab/results/implied-settings.ts';
 import type { RunRecord, Window } from '../../lab/results/record.ts';
 import type { RunSummary } from '../../lab/results/run-summary.ts';
 import { phasesOf, versionsBehind } from '../../lab/results/summarise.ts';
-import { partingOf, type Parting } from './parting.ts';
+import { firstDifferenceOf, type FirstDifference } from './parting.ts';
 import { phaseChanges, type PhaseChange } from '../night/phases.ts';
 import { thousandths } from '../../lab/util/statistics.ts';
 import { shownVerdict } from '../run/verdict.ts';
@@ -22,11 +22,11 @@ export interface Difference {
   b: Value | null;
 }
 
-/** A time in both runs. */
+/** The same duration, as measured in run a and in run b. */
 export interface SecondsPair {
   a: number | null;
   b: number | null;
-  /** From a to b; null if one is unknown or the kinds of hosts differ. */
+  /** b minus a; null if either is unknown or the kinds of hosts differ. */
   difference: number | null;
 }
 
@@ -56,7 +56,7 @@ export interface RunComparison {
   /** Packages, e.g. `drbd-utils on nfs01`. */
   versions: Difference[];
   /** Where the runs first differ; null if they are different experiments, or were not both in virtual time. */
-  parting: 'identical' | Parting | null;
+  parting: 'identical' | FirstDifference | null;
   /** Hashes of the events; null for a run that was not in virtual time. */
   digests: { a: string | null; b: string | null };
 }
@@ -71,7 +71,7 @@ export function compareRuns(a: ComparedRun, b: ComparedRun): RunComparison {
     comparable,
     warnings: [
       ...hostWarning(a.summary.hostClass, b.summary.hostClass),
-      ...(testA === testB ? [] : [`the runs are not of the same experiment: ${testA} and ${testB}`]),
+      ...(testA === testB ? [] : [`the runs test different things: ${testA} and ${testB}`]),
       ...[a, b].flatMap(({ summary: { id, broken } }) =>
         broken === null ? [] : [`infrastructure failure in ${id}: ${broken}`],
       ),
@@ -80,7 +80,7 @@ export function compareRuns(a: ComparedRun, b: ComparedRun): RunComparison {
     errors: errorsOf(a.summary.errors, b.summary.errors),
     settings: differing(withImplied(a.summary.settings), withImplied(b.summary.settings)),
     versions: differing(flatVersions(versionsBehind(a.record)), flatVersions(versionsBehind(b.record))),
-    parting: partingOf(a.record, b.record),
+    parting: firstDifferenceOf(a.record, b.record),
     digests: { a: virtualDigest(a), b: virtualDigest(b) },
   };
 }

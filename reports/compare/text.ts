@@ -30,7 +30,7 @@ function runBlocks(comparison: RunComparison, width: number, paint: Paint): stri
   return [
     [...runHead('A', a, width, paint), ...runHead('B', b, width, paint)],
     warningLines(comparison.warnings, width, paint),
-    partingLines(comparison.parting, width),
+    firstDifferenceLines(comparison.parting, width),
     ...windows.map((window) => windowLines(window, paint)),
     dataAndLockLines(comparison),
     errors.length === 0 ? [] : aligned([['errors', 'A', 'B'], ...errorRows]),
@@ -48,7 +48,7 @@ function runHead(side: string, run: RunSide, width: number, paint: Paint): strin
 }
 
 /** Says whether two runs in virtual time are identical, or where they first differ. */
-export function partingLines(
+export function firstDifferenceLines(
   parting: RunComparison['parting'],
   width: number,
   { a, b } = { a: 'A', b: 'B' },
@@ -134,8 +134,8 @@ function nightBlocks(comparison: NightComparison, width: number, paint: Paint): 
       cell.cell,
       ...pairCells(cell.stall),
       cell.share === null ? '' : signedPercent(cell.share),
-      passes(cell.a),
-      passes(cell.b),
+      passCountText(cell.a),
+      passCountText(cell.b),
       cell.a === null ? '-' : String(cell.a.lost + cell.a.damaged),
       cell.b === null ? '-' : String(cell.b.lost + cell.b.damaged),
     ]),
@@ -148,7 +148,7 @@ function nightBlocks(comparison: NightComparison, width: number, paint: Paint): 
   ];
 }
 
-function passes(side: CellSide | null): string {
+function passCountText(side: CellSide | null): string {
   if (side === null) return 'not planned';
   if (side.runs === 0) return side.infrastructure > 0 ? 'failed to run' : 'not run';
   return `${side.pass} of ${side.runs}`;

@@ -36,7 +36,6 @@ export function huntText(hunt: Hunt, paths: { folder: string; results: string },
   ].join('\n');
 }
 
-/** Renders a hunt as a self-contained page. */
 export function huntHtml(hunt: Hunt): string {
   const rows = hunt.tries.map((each, n) => [n + 1, each.steps.map(stepInWords).join('; '), resultOf(each)]);
   const body = h`<header class="top"><p class="what"><b>hunt</b> on <b>${hunt.name}</b></p>
@@ -51,10 +50,12 @@ ${hunt.findings.map(findingSection)}
   return renderPage(`Hunt on ${hunt.name}`, body, { ownStyle: ' td { white-space: normal }' });
 }
 
-function resultOf({ outcome: { harm, doubt, excused, isMissed } }: Try): string {
+function resultOf({ outcome }: Try): string {
+  const { harm, doubt: whyInconclusive, excused: unavoidableHarm, isMissed } = outcome;
   if (harm !== undefined) return headlineOf(harm);
-  if (excused !== undefined) return `no finding, but ${excused}`;
-  return doubt === undefined ? (isMissed ? 'a step missed its moment' : 'no harm') : `unknown: ${doubt}`;
+  if (unavoidableHarm !== undefined) return `no finding, but ${unavoidableHarm}`;
+  if (whyInconclusive !== undefined) return `unknown: ${whyInconclusive}`;
+  return isMissed ? 'a step missed its moment' : 'no harm';
 }
 
 function findingSection(finding: HuntFinding, n: number): Html {
@@ -68,7 +69,7 @@ ${table('Timeline', ['Time', 'Faults and states'], rows)}</section>
 `;
 }
 
-/** A test case for the search, and a failed one for each finding. */
+/** Renders JUnit XML with one test case for the search itself, and one failed test case for each finding. */
 export function huntJunit(hunt: Hunt): string {
   const search: TestCase = {
     name: 'search',

@@ -1,7 +1,7 @@
 import type { Situation } from '../../lab/results/hunt-ids.ts';
 import type { HuntFinding, Violation, Hunt } from '../../lab/results/hunt.ts';
 import { counted } from '../../lab/util/counted.ts';
-import { spoken } from '../../lab/util/duration.ts';
+import { formatDuration } from '../../lab/util/duration.ts';
 
 const labels: Record<Violation['kind'], string> = {
   'lost-writes': 'Acknowledged writes are lost',
@@ -23,7 +23,7 @@ export function summaryOf({ tries, findings, seconds, isComplete }: Hunt): strin
   const states = new Set(
     tries.flatMap((each) => [each, ...each.outcome.moments].map(({ servers }) => servers.words)),
   );
-  return `${counted(tries.length, 'try', 'tries')} in ${spoken(seconds)} reached ${counted(states.size, 'state')} of the cluster. ${findings.length === 0 ? 'No finding' : counted(findings.length, 'finding')}.${isComplete ? '' : ' The hunt is not complete.'}`;
+  return `${counted(tries.length, 'try', 'tries')} in ${formatDuration(seconds)} reached ${counted(states.size, 'state')} of the cluster. ${findings.length === 0 ? 'No finding' : counted(findings.length, 'finding')}.${isComplete ? '' : ' The hunt is not complete.'}`;
 }
 
 /** Returns the sentences that follow the steps of a finding. */
@@ -31,13 +31,13 @@ export function detailsOf({ harm, seen, firstTry, windows, replay, remedy }: Hun
   return [
     `Found: ${harm.message}.`,
     `Seen in ${counted(seen, 'try', 'tries')}, first in try ${firstTry}.`,
-    ...windows.map(({ step, holds, fails }) =>
-      holds === 0
-        ? `It does not happen if step ${step} comes ${fails ?? 0} s later.`
-        : `Step ${step} may also come ${holds} s later${fails === null ? '' : `, but not ${fails} s`}.`,
+    ...windows.map(({ step, holds: longestHarmfulDelay, fails: harmlessDelay }) =>
+      longestHarmfulDelay === 0
+        ? `It does not happen if step ${step} comes ${harmlessDelay ?? 0} s later.`
+        : `Step ${step} may also come ${longestHarmfulDelay} s later${harmlessDelay === null ? '' : `, but not ${harmlessDelay} s`}.`,
     ),
     replay === undefined
-      ? 'It has not been shrunk and replayed yet.'
+      ? 'It has not been reduced to the fewest steps and replayed yet.'
       : replay.isIdentical
         ? 'A second run was identical.'
         : 'A second run was NOT identical, which is a bug in lab.',
@@ -61,12 +61,12 @@ const situations: readonly [string, Situation][] = [
 
 /** Returns what the hunt has not tried or not counted, so that "no finding" is not mistaken for proof. */
 export function gapsOf({ tries, actions }: Hunt): string[] {
-  const taken = tries.filter(({ outcome }) => !outcome.isMissed && outcome.doubt === undefined);
+  const validTries = tries.filter(({ outcome }) => !outcome.isMissed && outcome.doubt === undefined);
   const unused = actions.filter(
-    (action) => !taken.some(({ steps }) => steps.some((step) => step.do === action)),
+    (action) => !validTries.some(({ steps }) => steps.some((step) => step.do === action)),
   );
   const unseen = situations
-    .filter(([, id]) => !taken.some(({ servers }) => servers.situations.includes(id)))
+    .filter(([, id]) => !validTries.some(({ servers }) => servers.situations.includes(id)))
     .map(([words]) => words);
   const excused = tries.flatMap(({ outcome }, n) => (outcome.excused === undefined ? [] : `try ${n + 1}`));
   return [
@@ -76,12 +76,12 @@ export function gapsOf({ tries, actions }: Hunt): string[] {
           `Writes failed or a lock was lost in ${excused.join(', ')}. That is not a finding, because for a time no server could serve safely.`,
         ]),
     ...(unused.length === 0 ? [] : [`Never tried: ${unused.join(', ')}.`]),
-    ...(unseen.length === 0 ? [] : [`No step came ${unseen.join('; nor ')}.`]),
+    ...(unseen.length === 0 ? [] : [`No step was tried ${unseen.join('; nor ')}.`]),
     'A hunt cannot see races between several processors of a server, or disks that ignore flushes.',
   ];
 }
 
-/** Returns the tries that say nothing about the cluster. */
+/** Lists the tries (runs of the hunt) that could not be judged, each with the reason, which is stored as `doubt`. */
 export function inconclusiveTries({ tries }: Hunt): string[] {
   return tries.flatMap(({ outcome: { doubt } }, n) => (doubt === undefined ? [] : `try ${n + 1}: ${doubt}`));
 }

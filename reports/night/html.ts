@@ -2,12 +2,12 @@ import type { CellJudgement } from '../../lab/results/judgement.ts';
 import type { Night } from '../../lab/results/night.ts';
 import type { NightPoint, NightReport } from '../../lab/results/night-report.ts';
 import { count, counted } from '../../lab/util/counted.ts';
-import { spoken } from '../../lab/util/duration.ts';
+import { formatDuration } from '../../lab/util/duration.ts';
 import { h, type Content, type Html } from '../shared/html.ts';
 import { noticeSection, regressionSection, runList } from './page/findings.ts';
 import { nightStyle } from './page/style.ts';
 import { cellsInRow, cellWords, nightView, nightWords, type CellView, type NightView } from './view.ts';
-import { badge, chartHeight, renderPage, table, unbroken, wallTime } from '../shared/page.ts';
+import { badge, chartHeight, renderPage, table, nonBreaking, wallTime } from '../shared/page.ts';
 import { sum } from '../../lab/results/figures.ts';
 import { assignments, shortSeconds, signedPercent } from '../shared/figures.ts';
 import { isVirtual } from '../../lab/results/host-class.ts';
@@ -33,7 +33,7 @@ ${factSection(view)}
 
 function header({ report: { night, judgement } }: NightView): Html {
   return h`<header class="top"><p class="what">${badge(judgement.verdict, nightWords[judgement.verdict])} <b>${night.id}</b></p>
-<h1>${unbroken(judgement.sentence)}</h1>
+<h1>${nonBreaking(judgement.sentence)}</h1>
 <p class="meta">${night.hostClass} · ${night.provider} · <time datetime="${night.startedAt}">${wallTime(night.startedAt)}</time> · ${lengthOf(night)}${
     night.shard !== null && ` · shard ${night.shard.index} of ${night.shard.of}`
   }</p></header>`;
@@ -43,7 +43,7 @@ function header({ report: { night, judgement } }: NightView): Html {
 function lengthOf({ startedAt, endedAt }: Night): string {
   if (endedAt === null) return 'unfinished';
   const seconds = (Date.parse(endedAt) - Date.parse(startedAt)) / 1000;
-  return seconds >= 0 ? `took ${spoken(seconds)}` : 'length unknown';
+  return seconds >= 0 ? `took ${formatDuration(seconds)}` : 'length unknown';
 }
 
 function figures(view: NightView): Html {
@@ -52,14 +52,14 @@ function figures(view: NightView): Html {
   const cells = (verdict: CellJudgement['verdict']): number =>
     view.cells.filter(({ judged }) => judged.verdict === verdict).length;
   const regressed = view.regressed.length;
-  const open = cells('unknown') + cells('not-run');
-  const first = cells('first-night');
+  const withoutResult = cells('unknown') + cells('not-run');
+  const withoutHistory = cells('first-night');
   return h`<section aria-label="Key figures"><dl class="figures">
 ${figure('Regressed', regressed, `of ${count(view.cells.length)} cells`, regressed > 0 ? 'fail' : 'plain')}
 ${figure('Improved', cells('improved'), `of ${count(view.cells.length)} cells`, 'plain')}
 ${figure('Unchanged', cells('unchanged'), `of ${count(view.cells.length)} cells`, 'plain')}
-${first > 0 && figure('First night', first, 'without history', 'plain')}
-${figure('No result', open, 'unknown or not run', open > 0 ? 'unknown' : 'plain')}
+${withoutHistory > 0 && figure('First night', withoutHistory, 'without history', 'plain')}
+${figure('No result', withoutResult, 'unknown or not run', withoutResult > 0 ? 'unknown' : 'plain')}
 ${figure('Measured', measured, `runs; ${counted(broken, 'infrastructure failure')}`, 'plain')}
 </dl></section>`;
 }
@@ -103,37 +103,37 @@ function matrixCell(cell: CellView | undefined): Html {
   }${sparkline(cell.trend)}</td>`;
 }
 
-const mostNights = 30;
+const maxNights = 30;
 const sparklineWidth = 300;
 /** The axis covers at least this share of the highest value, so that noise does not look like a change. */
-const leastSpan = 0.5;
+const minAxisSpan = 0.5;
 
 /** Draws the medians of the last nights as a line, with gaps for nights without a measurement. */
 function sparkline(trend: readonly NightPoint[]): Html {
-  const nights = trend.slice(-mostNights);
+  const nights = trend.slice(-maxNights);
   const values = nights.flatMap(({ medianSeconds }) => medianSeconds ?? []);
   if (values.length === 0) return h``;
   const high = Math.max(...values);
-  const span = Math.max(high - Math.min(...values), high * leastSpan, 0.001);
+  const span = Math.max(high - Math.min(...values), high * minAxisSpan, 0.001);
   const middle = (high + Math.min(...values)) / 2;
   const x = (i: number): string => (((i + 0.5) * sparklineWidth) / nights.length).toFixed(1);
   const y = (seconds: number): string =>
     (chartHeight * (0.5 - (0.84 * (seconds - middle)) / span)).toFixed(1);
   let line = '';
-  let worse = '';
-  let last = '';
+  let regressionDots = '';
+  let tonightDot = '';
   for (const [i, { medianSeconds, judged }] of nights.entries()) {
     if (medianSeconds === null) continue;
     const place = `${x(i)} ${y(medianSeconds)}`;
     const joined = (nights[i - 1]?.medianSeconds ?? null) !== null;
     const alone = !joined && (nights[i + 1]?.medianSeconds ?? null) === null;
     line += `${joined ? 'L' : 'M'}${place}${alone ? 'h0' : ''}`;
-    if (i === nights.length - 1) last = `M${place}h0`;
-    else if (judged === 'regressed') worse += `M${place}h0`;
+    if (i === nights.length - 1) tonightDot = `M${place}h0`;
+    else if (judged === 'regressed') regressionDots += `M${place}h0`;
   }
   return h`<span class="spark" role="img" aria-label="${trendInWords(nights, values)}"><svg viewBox="0 0 ${sparklineWidth} ${chartHeight}" preserveAspectRatio="none" aria-hidden="true"><path class="trend" d="${line}"/>${
-    worse !== '' && h`<path class="worse" d="${worse}"/>`
-  }${last !== '' && h`<path class="tonight" d="${last}"/>`}</svg></span>`;
+    regressionDots !== '' && h`<path class="worse" d="${regressionDots}"/>`
+  }${tonightDot !== '' && h`<path class="tonight" d="${tonightDot}"/>`}</svg></span>`;
 }
 
 function trendInWords(nights: readonly NightPoint[], values: readonly number[]): string {
@@ -165,7 +165,7 @@ function cellSection(view: NightView): Html {
 <tbody role="rowgroup">${cells.map((cell) => cellRow(cell, described.has(cell)))}</tbody></table></div></section>`;
 }
 
-function cellRow(cell: CellView, isDescribed: boolean): Html {
+function cellRow(cell: CellView, hasOwnSection: boolean): Html {
   const { id, judged, medianSeconds, beforeSeconds } = cell;
   const runsBefore = counted(judged.before.length, 'run');
   const columns: [string, Content][] = [
@@ -175,8 +175,8 @@ function cellRow(cell: CellView, isDescribed: boolean): Html {
     ['Change', judged.shift === null ? '–' : signedPercent(judged.shift.share)],
     ['Runs', runList(cell)],
   ];
-  return h`<tr role="row"${!isDescribed && h` id="${id}" tabindex="-1"`}><th scope="row" role="rowheader">${
-    isDescribed ? h`<a href="#${id}">${cell.cell.key}</a>` : cell.cell.key
+  return h`<tr role="row"${!hasOwnSection && h` id="${id}" tabindex="-1"`}><th scope="row" role="rowheader">${
+    hasOwnSection ? h`<a href="#${id}">${cell.cell.key}</a>` : cell.cell.key
   }</th>${columns.map(([name, content]) => h`<td role="cell" data-name="${name}">${content}</td>`)}</tr>\n`;
 }
 

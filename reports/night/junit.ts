@@ -47,11 +47,11 @@ function caseOf(cell: CellView): TestCase {
     classname: cell.row,
     time: timeOf([cell]),
     problem: problemOf(cell),
-    output: outLines(cell),
+    output: systemOutLines(cell),
   };
 }
 
-/** A cell that fails as often as before counts as passed, because a night only looks for regressions. */
+/** Returns undefined (a pass) even for a cell that fails as often as before, because a night only looks for regressions. */
 function problemOf(cell: CellView): Problem | undefined {
   const { verdict } = cell.judged;
   if (verdict === 'regressed') {
@@ -71,8 +71,7 @@ function errorOf(cell: CellView): Problem {
   return { kind: 'error', type, message, text: lines.join('\n') || message };
 }
 
-/** Returns the details of a cell for <system-out>, whatever its verdict. */
-function outLines(cell: CellView): string[] {
+function systemOutLines(cell: CellView): string[] {
   const runs = cell.measured.length;
   return [
     `verdict: ${cellWords[cell.judged.verdict].word}; ${stallChange(cell)}`,
@@ -87,7 +86,7 @@ function runLine(run: RunView): string {
   const { summary, attempt, verdict } = run;
   const stall = summary?.stallSeconds ?? null;
   const measured = stall === null ? 'no stall' : `stall ${shortSeconds(stall)}`;
-  const found = attempt.outcome === 'infrastructure' ? `not measured: ${whyNotMeasured(summary)}` : measured;
+  const result = attempt.outcome === 'infrastructure' ? `not measured: ${whyNotMeasured(summary)}` : measured;
   const errors = errorList(summary?.errors ?? {});
-  return `${runName(run)} (${attempt.run}): ${verdict}, ${found}${errors === '' ? '' : `, errors ${errors}`}`;
+  return `${runName(run)} (${attempt.run}): ${verdict}, ${result}${errors === '' ? '' : `, errors ${errors}`}`;
 }

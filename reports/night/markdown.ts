@@ -1,6 +1,6 @@
 import type { NightReport } from '../../lab/results/night-report.ts';
 import { shortSeconds, signedPercent } from '../shared/figures.ts';
-import { plain, tableLine } from '../shared/markdown.ts';
+import { escapeMarkdown, tableLine } from '../shared/markdown.ts';
 import { counted } from '../../lab/util/counted.ts';
 import {
   cellsInRow,
@@ -15,20 +15,22 @@ import {
 } from './view.ts';
 
 /** Limits each section, because GitHub accepts at most 1 MiB for a job summary. */
-const mostLines = 200;
+const maxSectionLines = 200;
 
 /** Renders a night as the summary of a CI job, in GitHub's Markdown. */
 export function renderNightMarkdown(report: NightReport): string {
   const view = nightView(report);
   const { night, judgement } = report;
   const { word, sign } = nightWords[judgement.verdict];
-  const gaps = view.gaps.map((gap) => `- ${plain(gapText(gap))}`);
+  const gaps = view.gaps.map((gap) => `- ${escapeMarkdown(gapText(gap))}`);
   const changes = view.changes.map(
-    (each) => `- ${plain(each.change)} (${counted(each.cells.length, 'cell')})`,
+    (each) => `- ${escapeMarkdown(each.change)} (${counted(each.cells.length, 'cell')})`,
   );
   const parts = [
-    `## ${sign} ${word}: ${plain(judgement.sentence)}`,
-    [night.id, night.hostClass, night.provider, night.startedAt, `seed ${night.seed}`].map(plain).join(' · '),
+    `## ${sign} ${word}: ${escapeMarkdown(judgement.sentence)}`,
+    [night.id, night.hostClass, night.provider, night.startedAt, `seed ${night.seed}`]
+      .map(escapeMarkdown)
+      .join(' · '),
     matrix(view),
     section('Regressions', view.regressed.flatMap(cellLines)),
     section('Improvements and notices', view.noticed.flatMap(cellLines)),
@@ -39,15 +41,15 @@ export function renderNightMarkdown(report: NightReport): string {
 }
 
 function matrix(view: NightView): string {
-  const head = ['Stack', ...view.scenarios.map(plain)];
+  const head = ['Stack', ...view.scenarios.map(escapeMarkdown)];
   const rows = view.rows.map((row) => [
-    `**${plain(row)}**`,
-    ...cellsInRow(view, row).map((cell) => (cell === undefined ? '-' : inMatrix(cell))),
+    `**${escapeMarkdown(row)}**`,
+    ...cellsInRow(view, row).map((cell) => (cell === undefined ? '-' : matrixCell(cell))),
   ]);
   return [head, head.map(() => '---'), ...rows].map(tableLine).join('\n');
 }
 
-function inMatrix({ judged, medianSeconds }: CellView): string {
+function matrixCell({ judged, medianSeconds }: CellView): string {
   const { word, sign } = cellWords[judged.verdict];
   const median = medianSeconds === null ? '' : `${shortSeconds(medianSeconds)} `;
   const change =
@@ -58,14 +60,14 @@ function inMatrix({ judged, medianSeconds }: CellView): string {
 
 function cellLines(cell: CellView): string[] {
   return [
-    `- **${plain(`${cell.cell.scenario} on ${cell.row}`)}**: ${plain(stallChange(cell))}`,
-    ...detailsOf(cell).map((line) => `  - ${plain(line)}`),
+    `- **${escapeMarkdown(`${cell.cell.scenario} on ${cell.row}`)}**: ${escapeMarkdown(stallChange(cell))}`,
+    ...detailsOf(cell).map((line) => `  - ${escapeMarkdown(line)}`),
   ];
 }
 
 function section(title: string, lines: readonly string[]): string {
   if (lines.length === 0) return '';
-  const more = lines.length - mostLines;
-  const shown = more > 0 ? [...lines.slice(0, mostLines), `- and ${more} more lines`] : lines;
+  const more = lines.length - maxSectionLines;
+  const shown = more > 0 ? [...lines.slice(0, maxSectionLines), `- and ${more} more lines`] : lines;
   return `### ${title}\n\n${shown.join('\n')}`;
 }

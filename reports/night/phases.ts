@@ -5,10 +5,10 @@ import { groupBy } from '../../lab/util/group-by.ts';
 /** Returns the first window's phases in order, each with its median over the runs that observed its end, and the last run's setting. */
 export function phaseMedians(runs: readonly Pick<RunSummary, 'phases'>[]): PhaseSummary[] {
   const all = runs.flatMap(({ phases }) => phases);
-  return [...groupBy(all, ({ name }) => name)].map(([name, own]) => ({
+  return [...groupBy(all, ({ name }) => name)].map(([name, occurrences]) => ({
     name,
-    seconds: distributionOf(own.flatMap(({ seconds }) => seconds ?? []))?.median ?? null,
-    governedBy: own.at(-1)?.governedBy ?? null,
+    seconds: distributionOf(occurrences.flatMap(({ seconds }) => seconds ?? []))?.median ?? null,
+    governedBy: occurrences.at(-1)?.governedBy ?? null,
   }));
 }
 

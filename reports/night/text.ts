@@ -77,7 +77,7 @@ function matrixLines(view: NightView, width: number, paint: Paint): string[] {
   });
 }
 
-/** `77.2 s +26 % `; empty if nothing was measured. */
+/** Returns the median stall and its change, e.g. `77.2 s +26 % `; empty if nothing was measured. */
 function figuresOf({ judged, medianSeconds }: CellView): string {
   if (medianSeconds === null) return '';
   const change = judged.shift === null ? '' : `${signedPercent(judged.shift.share)} `;

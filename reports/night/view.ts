@@ -47,12 +47,12 @@ export interface Gap {
   kind: 'infrastructure failure' | 'skipped' | 'no usable record';
   /** A cell, or the id of the record. */
   name: string;
-  /** Which runs of the cell; empty for a record. */
+  /** The affected runs, e.g. `run 2` or `3 runs`; empty for an unusable record. */
   runs: string;
   why: string;
 }
 
-/** A night as every format shows it. */
+/** The data of a night, prepared for all report formats. */
 export interface NightView {
   report: NightReport;
   /** Names of rows and columns of the matrix, in the order of the plan. */
@@ -94,7 +94,7 @@ export function cellsInRow({ scenarios, cells }: NightView, row: string): (CellV
   );
 }
 
-function gapsOf(cells: readonly CellView[], { setAside }: NightReport): Gap[] {
+function gapsOf(cells: readonly CellView[], { setAside: unusableRecords }: NightReport): Gap[] {
   return [
     ...cells.flatMap(({ cell, infrastructure: runs }) =>
       runs.map((run) => gap('infrastructure failure', cell.key, runName(run), whyNotMeasured(run.summary))),
@@ -102,7 +102,7 @@ function gapsOf(cells: readonly CellView[], { setAside }: NightReport): Gap[] {
     ...cells.flatMap(({ cell, leftOut }) =>
       leftOut.map(({ repeats, why }) => gap('skipped', cell.key, counted(repeats, 'run'), why)),
     ),
-    ...setAside.map(({ run, problem }) => gap('no usable record', run, '', problem)),
+    ...unusableRecords.map(({ run, problem }) => gap('no usable record', run, '', problem)),
   ];
 }
 
@@ -123,7 +123,7 @@ function cellView(cell: NightCell, id: string, report: NightReport): CellView {
     cell,
     row: cell.key.endsWith(`/${cell.scenario}`) ? cell.key.slice(0, -cell.scenario.length - 1) : cell.key,
     judged,
-    findings: [...judged.findings].sort((a, b) => order[a.weight] - order[b.weight]),
+    findings: [...judged.findings].sort((a, b) => sortRank[a.weight] - sortRank[b.weight]),
     runs,
     measured,
     infrastructure: runs.filter(({ attempt }) => attempt.outcome === 'infrastructure'),
@@ -138,7 +138,7 @@ function cellView(cell: NightCell, id: string, report: NightReport): CellView {
   };
 }
 
-const order = { regression: 0, notice: 1, improvement: 2 };
+const sortRank = { regression: 0, notice: 1, improvement: 2 };
 
 function runView(attempt: Attempt, report: NightReport): RunView {
   const summary = report.runs.find(({ id }) => id === attempt.run) ?? null;
@@ -150,13 +150,13 @@ function runView(attempt: Attempt, report: NightReport): RunView {
   };
 }
 
-/** Accepts only relative addresses, so that links never leave the results folder. */
+/** Returns null for an absolute URL or path, so that reports contain only relative links. */
 function relativeOnly(address: string | undefined): string | null {
   if (address === undefined || address === '') return null;
   return /^(?:[a-z][a-z0-9+.-]*:|[/\\]|[\s\p{Cc}])/iu.test(address) ? null : address;
 }
 
-/** A cell without a judgement is unknown, never unchanged. */
+/** Returns a placeholder for a missing judgement. Its verdict is `unknown`, so that the cell cannot pass as unchanged. */
 function notJudged(cell: string): CellJudgement {
   return {
     cell,

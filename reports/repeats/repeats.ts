@@ -3,7 +3,7 @@ import { summedByName } from '../../lab/results/phases.ts';
 import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { isSurprising } from '../run/explain/prediction.ts';
 import { distributionOf, type Distribution } from '../../lab/util/statistics.ts';
-import { countVerdicts, shownVerdict, stillOpen } from '../run/verdict.ts';
+import { countVerdicts, shownVerdict, isStallUnfinished } from '../run/verdict.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 
 /** Runs of one scenario on one stack with the same settings, as a distribution. */
@@ -84,7 +84,7 @@ function windowSummary(name: string, windows: readonly Window[]): WindowSummary 
   return {
     name,
     stallSeconds: distributionOf(stalled.map((window) => window.stallSeconds ?? 0)),
-    open: stalled.filter(stillOpen).length,
+    open: stalled.filter(isStallUnfinished).length,
     surprising: stalled.filter(isSurprising).length,
     phases: [...phases].map(([phase, group]) => {
       const seconds = group.flatMap((each) => each.seconds ?? []);

@@ -18,7 +18,7 @@ function lines(summary: RepeatSummary, all: readonly RepeatSummary[], width: num
   const excluded = `The figures exclude ${counted(verdicts.unknown, 'unknown run')} (${counted(broken, 'infrastructure failure')}).`;
   return [
     paint('bold', seriesTitle(summary, runs.length)),
-    ...wrap(differing(summary, all), width).filter((line) => line !== ''),
+    ...wrap(distinguishingText(summary, all), width).filter((line) => line !== ''),
     `${verdicts.pass} pass, ${verdicts.fail} fail, ${verdicts.unknown} unknown`,
     ...(verdicts.unknown === 0 ? [] : wrap(excluded, width)),
     ...windows.flatMap((window) => windowLines(window, width, paint)),
@@ -35,7 +35,7 @@ export function seriesTitle(
 }
 
 /** The settings and the kind of host that distinguish this summary from others of the same scenario and stack. */
-function differing(summary: RepeatSummary, all: readonly RepeatSummary[]): string {
+function distinguishingText(summary: RepeatSummary, all: readonly RepeatSummary[]): string {
   const { stack, scenario, settings, hostClass } = summary;
   const similar = all.filter((each) => each.stack === stack && each.scenario === scenario);
   const own = withImplied(settings);

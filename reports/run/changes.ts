@@ -8,15 +8,15 @@ import {
   noFailback,
   shorterDetections,
   shorterGrace,
-  soonerRepeated,
+  timeoTuning,
   type Tuning,
 } from '../../lab/results/tuning.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
 import { sum } from '../../lab/results/figures.ts';
 import { shortSeconds } from '../shared/figures.ts';
 import { savedByDetection } from './estimated-stall.ts';
-import { isUndivided } from './explain/parts.ts';
-import { stillOpen } from './verdict.ts';
+import { expectsNoTakeover } from './explain/parts.ts';
+import { isStallUnfinished } from './verdict.ts';
 import { changedLines } from '../../lab/results/twin-facts.ts';
 
 /** A change of a setting that would have shortened a wait. */
@@ -52,7 +52,7 @@ export interface Change {
 }
 
 /** Phases for which there is no advice, by label. */
-export interface Ungoverned {
+export interface PhasesWithoutAdvice {
   phases: string[];
   seconds: number;
 }
@@ -62,7 +62,7 @@ const isFailback = ({ name, phases }: Window): boolean =>
   ['failback', 'return'].includes(name) && !phases.some((phase) => phase.name === 'manager-restart');
 
 /** Returns what could be changed to shorten the waits of this run, most effective first. */
-export function changesOf(record: Changeable): Change[] {
+export function changesOf(record: AdviceInput): Change[] {
   const { windows, twin } = record;
   const changes = new Map<string, Change>();
   const add = (change: Change): void => {
@@ -78,12 +78,12 @@ export function changesOf(record: Changeable): Change[] {
   };
   for (const window of windows)
     for (const phase of phasesOf(window)) {
-      const gain = gainOf(phase, window, record);
-      if (gain !== undefined) add(tuned(gain, phase, window.name));
-      else if (!isTimer(phase) && isNoticeable(phase, window))
+      const gain = bestGain(phase, window, record);
+      if (gain !== undefined) add(changeFrom(gain, phase, window.name));
+      else if (!hasCalculatedAdvice(phase) && deservesAdvice(phase, window))
         for (const advice of phase.shorten ?? [])
           add({
-            ...untuned,
+            ...adviceDefaults,
             ...aboutPhase(phase),
             ...advice,
             reason: `${phaseLabel(phase.name)} took ${shortSeconds(phase.seconds ?? 0)}`,
@@ -97,53 +97,51 @@ export function changesOf(record: Changeable): Change[] {
     .sort((a, b) => (b.savesSeconds ?? 0) - (a.savesSeconds ?? 0) || b.savesLockSeconds - a.savesLockSeconds);
 }
 
-type Changeable = Pick<RunRecord, 'windows' | 'settings' | 'locks' | 'events' | 'twin'> & {
+type AdviceInput = Pick<RunRecord, 'windows' | 'settings' | 'locks' | 'events' | 'twin'> & {
   clients?: readonly Pick<ClientResult, 'errors'>[];
 };
 
-/** Returns the change that prevents failed writes, even if it does not shorten the stall. */
-function errorChanges({ clients = [], settings, windows }: Changeable): Change[] {
+/** If writes failed with EACCES, suggests starting the service address after the export, even if that saves no time. */
+function errorChanges({ clients = [], settings, windows }: AdviceInput): Change[] {
   const tuning = clients.some(({ errors }) => 'EACCES' in errors) ? addressLast(settings) : undefined;
   const phase = windows.flatMap(({ phases }) => phases).find(({ name }) => name === 'export');
   if (tuning === undefined || phase === undefined) return [];
-  return [{ ...tuned({ tuning, savesSeconds: 0 }, phase, null), savesSeconds: null }];
+  return [{ ...changeFrom({ tuning, savesSeconds: 0 }, phase, null), savesSeconds: null }];
 }
 
-/** Returns the phases for which there is no advice. */
-export function ungovernedIn(record: Changeable): Ungoverned {
+export function phasesWithoutAdvice(record: AdviceInput): PhasesWithoutAdvice {
   const advised = changesOf(record).map(({ phase }) => phase);
-  const free = record.windows.flatMap(phasesOf).filter(({ name }) => !advised.includes(phaseLabel(name)));
+  const others = record.windows.flatMap(phasesOf).filter(({ name }) => !advised.includes(phaseLabel(name)));
   return {
-    phases: [...new Set(free.map(({ name }) => phaseLabel(name)))],
-    seconds: sum(free.map(({ seconds }) => seconds ?? 0)),
+    phases: [...new Set(others.map(({ name }) => phaseLabel(name)))],
+    seconds: sum(others.map(({ seconds }) => seconds ?? 0)),
   };
 }
 
 /** Returns the phases that took time; none if the service was not expected to move. */
 function phasesOf(window: Window): Phase[] {
-  return isUndivided(window) ? [] : window.phases.filter(({ seconds }) => (seconds ?? 0) > 0);
+  return expectsNoTakeover(window) ? [] : window.phases.filter(({ seconds }) => (seconds ?? 0) > 0);
 }
 
-/** Returns true if the takeover did not succeed. The gain of a quicker takeover then cannot be estimated. */
-function isInterrupted({ phases }: Window): boolean {
+function wasTakeoverBlocked({ phases }: Window): boolean {
   return phases.some(({ name }) =>
     ['no-server', 'server-boot', 'no-data', 'no-quorum', 'fence-failed'].includes(name),
   );
 }
 
 /** Returns false for a short phase, because advice on it would distract from the phases that matter. */
-function isNoticeable({ name, seconds }: Phase, window: Window): boolean {
-  // Quicker fencing does not help if no server can take over afterwards.
+function deservesAdvice({ name, seconds }: Phase, window: Window): boolean {
+  // Give no advice on fencing if no server could take over afterwards, because quicker fencing would not have helped.
   if (
     name === 'fence' &&
     window.phases.some((phase) => phase.name === 'no-data' || phase.name === 'server-boot')
   )
     return false;
-  return (seconds ?? 0) >= Math.max(leastGainSeconds, 0.05 * (window.stallSeconds ?? 0));
+  return (seconds ?? 0) >= Math.max(minGainSeconds, 0.05 * (window.stallSeconds ?? 0));
 }
 
-/** Returns true for a setting whose advice is calculated here. Advice in the record is ignored: in older records it is missing or wrong. */
-const isTimer = ({ setting = '' }: Phase): boolean =>
+/** For these settings, the advice stored in `phase.shorten` is ignored, because in older records it is missing or wrong. */
+const hasCalculatedAdvice = ({ setting = '' }: Phase): boolean =>
   ['deadtime', 'token', 'autoFailback', 'fencing'].includes(setting);
 
 interface Gain {
@@ -154,22 +152,22 @@ interface Gain {
 /** `shouldSaveSeconds` is the gain that the shorter timer would give if the client retried immediately. */
 type PossibleGain = Gain & { shouldSaveSeconds: number };
 
-/** A smaller gain is not worth a change to a cluster. */
-const leastGainSeconds = 0.5;
+/** Changes that would save less than this are not suggested. */
+const minGainSeconds = 0.5;
 
 /** Returns the setting that shortens the stall by shortening this phase; undefined if there is none. */
-function gainOf(phase: Phase, window: Window, record: Changeable): Gain | undefined {
-  // No gain can be estimated for a stall that has not ended, because its real length is unknown.
-  if (stillOpen(window) || isInterrupted(window)) return undefined;
-  const gains = gainsOf(phase, window, record).filter(({ savesSeconds }) => savesSeconds >= leastGainSeconds);
-  // Take the first gain, which has the least risk, that saves at least half of what its timer promises. Otherwise take the largest.
+function bestGain(phase: Phase, window: Window, record: AdviceInput): Gain | undefined {
+  // Estimate no gain if the takeover did not succeed, or if the stall has not ended and its length is therefore unknown.
+  if (isStallUnfinished(window) || wasTakeoverBlocked(window)) return undefined;
+  const gains = allGains(phase, window, record).filter(({ savesSeconds }) => savesSeconds >= minGainSeconds);
+  // The least risky gain comes first. Take the first that saves at least half of `shouldSaveSeconds`, or else the largest.
   return (
     gains.find(({ savesSeconds, shouldSaveSeconds }) => savesSeconds >= shouldSaveSeconds / 2) ??
     gains.sort((a, b) => b.savesSeconds - a.savesSeconds)[0]
   );
 }
 
-function gainsOf(phase: Phase, window: Window, { settings, events }: Changeable): PossibleGain[] {
+function allGains(phase: Phase, window: Window, { settings, events }: AdviceInput): PossibleGain[] {
   const seconds = phase.seconds ?? 0;
   const stallSeconds = window.stallSeconds ?? 0;
   if (phase.name === 'detect')
@@ -182,7 +180,7 @@ function gainsOf(phase: Phase, window: Window, { settings, events }: Changeable)
     const tuning = noFailback(settings);
     return tuning === undefined ? [] : [{ tuning, savesSeconds: stallSeconds, shouldSaveSeconds: 0 }];
   }
-  const shorterTimeo = phase.name === 'reconnect' ? soonerRepeated(settings) : undefined;
+  const shorterTimeo = phase.name === 'reconnect' ? timeoTuning(settings) : undefined;
   // A shorter timeo helps only if the client waited for the full timeo.
   if (shorterTimeo === undefined || Math.abs(stallSeconds - shorterTimeo.timeoSeconds) > 2) return [];
   const retrySeconds =
@@ -194,7 +192,7 @@ function aboutPhase({ name, seconds, governedBy }: Phase): Pick<Change, 'phase' 
   return { phase: phaseLabel(name), seconds: seconds ?? 0, governedBy: governedBy ?? null };
 }
 
-const untuned = {
+const adviceDefaults = {
   option: null,
   setting: null,
   from: null,
@@ -206,7 +204,7 @@ const untuned = {
 };
 
 /** @param window the window whose stall becomes shorter; null if only file locks benefit */
-function tuned({ tuning, savesSeconds }: Gain, phase: Phase, window: string | null): Change {
+function changeFrom({ tuning, savesSeconds }: Gain, phase: Phase, window: string | null): Change {
   const { setting, from, to, set, reason, risk, source } = tuning;
   return {
     ...aboutPhase(phase),
@@ -226,17 +224,21 @@ function tuned({ tuning, savesSeconds }: Gain, phase: Phase, window: string | nu
 }
 
 /** Returns changes that shorten the time without new file locks: no second start of the NFS server, and shorter grace periods. */
-function lockChanges({ phases, seconds }: LockWait, { settings, windows }: Changeable): Change[] {
+function lockChanges({ phases, seconds }: LockWait, { settings, windows }: AdviceInput): Change[] {
   const secondsOf = (name: string): number => phases.find((phase) => phase.name === name)?.seconds ?? 0;
   const changes: Change[] = [];
   const add = (tuning: Tuning | undefined, phase: Phase | undefined, savesSeconds: number): void => {
-    if (tuning !== undefined && phase !== undefined && savesSeconds >= leastGainSeconds)
-      changes.push(tuned({ tuning, savesSeconds }, phase, null));
+    if (tuning !== undefined && phase !== undefined && savesSeconds >= minGainSeconds)
+      changes.push(changeFrom({ tuning, savesSeconds }, phase, null));
   };
-  const again = phases.find(({ name }) => name === 'away-again');
+  const downAgain = phases.find(({ name }) => name === 'away-again');
   const graceSeconds = Number(settings['nfs.graceTime'] ?? 90);
   if (windows.some(isFailback))
-    add(noFailback(settings), again, seconds - secondsOf('away') - graceSeconds - secondsOf('lock-retry'));
+    add(
+      noFailback(settings),
+      downAgain,
+      seconds - secondsOf('away') - graceSeconds - secondsOf('lock-retry'),
+    );
   const graces = phases.filter(({ name }) => name.startsWith('lock-grace'));
   const [longest] = graces.toSorted((a, b) => (b.seconds ?? 0) - (a.seconds ?? 0));
   const shorter = shorterGrace(settings);

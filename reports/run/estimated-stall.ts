@@ -3,7 +3,7 @@ import type { Phase, RunRecord, Window } from '../../lab/results/record.ts';
 import type { Detection } from '../../lab/results/tuning.ts';
 import { sum } from '../../lab/results/figures.ts';
 
-/** Returns when a client tried to reach the service, in seconds since its stall began. */
+/** Returns the retry times of the client that stalled longest, in seconds since its stall began. */
 export function retriesIn({ stalls, worst }: Window, events: RunRecord['events']): number[] {
   const stall = stalls.find(({ client }) => client === worst);
   if (stall === undefined) return [];
@@ -19,7 +19,7 @@ export function retriesIn({ stalls, worst }: Window, events: RunRecord['events']
 /** The estimate is averaged over this many failure times, spread evenly between two heartbeats. */
 const sampleCount = 20;
 /** First delay of the kernel's RPC client after a connection was refused (net/sunrpc/xprtsock.c, XS_TCP_INIT_REEST_TO). */
-const refusedSeconds = 3;
+const retryAfterRefusalSeconds = 3;
 
 /**
  * Estimates how much shorter a stall would be if the failure were detected sooner, on average over the moments at which a server can
@@ -33,31 +33,32 @@ export function savedByDetection(
   events: RunRecord['events'],
 ): number {
   const stallSeconds = window.stallSeconds ?? 0;
-  // Time beyond the current timeout is not detection: the server was still answering, for example with a hanging disk.
+  // Cap the phase at the current timeout. During any extra time the server still answered, e.g. with a hanging disk.
   const detectSeconds = Math.min(detect.seconds ?? 0, presentSeconds);
   const reconnect = window.phases.findLast(({ name }) => name === 'reconnect');
   const clientSeconds = reconnect?.seconds ?? 0;
   const retries = isClientTimer(reconnect) ? retriesIn(window, events) : [];
   const startMs = window.stalls.find(({ client }) => client === window.worst)?.startMs ?? window.startMs;
   // The stall began some time after the fault, when the next write was due.
-  const lateSeconds = Math.min(Math.max(0, startMs - window.startMs) / 1000, leastSeconds);
+  const faultToStallSeconds = Math.min(Math.max(0, startMs - window.startMs) / 1000, leastSeconds);
   const takeoverSeconds = stallSeconds - clientSeconds - detectSeconds;
-  const address = window.phases.findIndex(({ name }) => name === 'address');
+  const addressIndex = window.phases.findIndex(({ name }) => name === 'address');
   const addressSeconds =
-    address === -1
+    addressIndex === -1
       ? takeoverSeconds
-      : sum(window.phases.slice(0, address + 1).map(({ seconds }) => seconds ?? 0)) - detectSeconds;
-  const stallFor = (detected: number): number => {
-    const back = detected + takeoverSeconds;
-    if (retries.length === 0) return back + clientSeconds;
+      : sum(window.phases.slice(0, addressIndex + 1).map(({ seconds }) => seconds ?? 0)) - detectSeconds;
+  const stallFor = (detectedAt: number): number => {
+    const serviceBackAt = detectedAt + takeoverSeconds;
+    if (retries.length === 0) return serviceBackAt + clientSeconds;
     // Start at the first recorded retry after the address is up. The server refuses the client until the service is back.
-    let tried = retries.find((at) => at >= detected + addressSeconds) ?? stallSeconds;
-    while (tried < back) tried += refusedSeconds;
-    return tried;
+    let retryAt = retries.find((at) => at >= detectedAt + addressSeconds) ?? stallSeconds;
+    while (retryAt < serviceBackAt) retryAt += retryAfterRefusalSeconds;
+    return retryAt;
   };
   const stalls = Array.from({ length: sampleCount }, (_, i) => {
-    const detected = leastSeconds + ((i + 0.5) / sampleCount) * (mostSeconds - leastSeconds) - lateSeconds;
-    return Math.min(stallSeconds, stallFor(Math.min(detected, detectSeconds)));
+    const detectedAt =
+      leastSeconds + ((i + 0.5) / sampleCount) * (mostSeconds - leastSeconds) - faultToStallSeconds;
+    return Math.min(stallSeconds, stallFor(Math.min(detectedAt, detectSeconds)));
   });
   return stallSeconds - sum(stalls) / sampleCount;
 }

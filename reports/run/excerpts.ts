@@ -9,14 +9,14 @@ import { wrap } from '../shared/terminal-text.ts';
 import { mainOutage } from './stall-sentences.ts';
 
 /**
- * Renders the user's resources and scripts that the story or the phases of the main outage mention, in at most `most` lines. `lab` cannot see inside a
- * running script, so it shows the code and blames no line of it.
+ * Quotes the user's scripts and resource definitions that the main outage's story or the phases mention, in up to `height`
+ * lines. `lab` cannot see inside a running script, so it shows the code without blaming a particular line.
  */
-export function excerptLines(record: RunRecord, scripts: Script[], most: number, width: number): string[] {
+export function excerptLines(record: RunRecord, scripts: Script[], height: number, width: number): string[] {
   const { story = happeningsOf(record).happenings, startMs = Infinity } = mainOutage(record) ?? {};
   const resources = story.flatMap(({ resource }) => resource ?? []);
   const definitions = [...new Set(resources.flatMap((each) => definitionOf(record, each) ?? []))];
-  // A later command is usually the repair.
+  // Ignore commands run after the outage began: they are usually repairs, not causes.
   const commands = story.filter(({ weight, atMs }) => weight === 'trigger' && atMs < startMs + 1000);
   const names = [
     ...story.flatMap(({ setting = '' }) => namesIn({ text: setting })),
@@ -25,14 +25,14 @@ export function excerptLines(record: RunRecord, scripts: Script[], most: number,
     ...resources,
     ...record.phases.flatMap(({ governedBy = '' }) => governedBy.match(/[\w.-]+(?=:\d+\))/g) ?? []),
   ];
-  const named = (name: string): Script[] =>
+  const scriptsNamed = (name: string): Script[] =>
     scripts.filter(([first]) => first && basename(first.file, '.service') === name);
-  const mentioned = [...new Set(names)].flatMap(named);
-  const called = [...new Set(mentioned.flat().flatMap(namesIn))].flatMap(named);
+  const mentioned = [...new Set(names)].flatMap(scriptsNamed);
+  const called = [...new Set(mentioned.flat().flatMap(namesIn))].flatMap(scriptsNamed);
   const excerpts = [...new Set([...mentioned, ...called]), ...definitions.map((each) => [each])];
   return excerpts.reduce<string[]>((lines, code, n) => {
-    const left = most - lines.length;
-    // A long script leaves two lines for the next one.
+    const left = height - lines.length;
+    // Reserve two output lines for the next excerpt, if there is room.
     return [...lines, ...fitted(code, story, n < excerpts.length - 1 && left > 5 ? left - 2 : left, width)];
   }, []);
 }
@@ -45,24 +45,24 @@ const namesIn = ({ text }: { text: string }): string[] =>
  * Renders as much code as fits, around the line that the story cites or whose message it quotes. Without such a line, a script is left out
  * unless at least half of it fits.
  */
-function fitted(code: Script, story: readonly Happening[], most: number, width: number): string[] {
+function fitted(code: Script, story: readonly Happening[], height: number, width: number): string[] {
   const notes = story.map(({ setting }) => setting).join();
-  // The middle of a message often comes from a variable, so look for its ends.
+  // Search the code for the first and last 15 characters of each logged message, because the middle is often a variable.
   const ends = story
     .flatMap(({ quotes = [], weight }) => (weight === 'trigger' ? [] : quotes))
     .flatMap(({ text }) => (text.length > 15 ? [text.slice(0, 15), text.slice(-15)] : []));
   const centre = code.findIndex(
     ({ text, file, line }) => notes.includes(`(${file}:${line})`) || ends.some((end) => text.includes(end)),
   );
-  const least = centre < 0 ? code.length / 2 : 1;
-  for (let length = Math.min(code.length, 10 * most); length >= least; length--) {
+  const minLength = centre < 0 ? code.length / 2 : 1;
+  for (let length = Math.min(code.length, 10 * height); length >= minLength; length--) {
     const from = Math.max(0, Math.min(centre - Math.floor(length / 2), code.length - length));
     const numbered = code
       .slice(from, from + length)
       .map(({ text, line }) => `${line}│ ${withoutTokens(text)}`);
     const title = `${code[0]?.file ?? ''}${length < code.length ? ' (part)' : ''}`;
     const lines = packed([title, ...numbered], width - 4);
-    if (lines.length <= most) return lines.map((line, n) => (n === 0 ? '  ' : '    ') + line);
+    if (lines.length <= height) return lines.map((line, n) => (n === 0 ? '  ' : '    ') + line);
   }
   return [];
 }

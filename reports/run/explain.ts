@@ -5,14 +5,26 @@ import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { confirmedFindings, preventionSentence, type ConfirmedFinding } from './findings.ts';
 import { rowsOf, storiesOf, type Story } from './story.ts';
 import { outagesOf } from '../../lab/results/state/story/outages.ts';
-import { changesOf, trialSentence, ungovernedIn, type Change, type Ungoverned } from './changes.ts';
+import {
+  changesOf,
+  trialSentence,
+  phasesWithoutAdvice,
+  type Change,
+  type PhasesWithoutAdvice,
+} from './changes.ts';
 import { budgetSentences } from './explain/budget.ts';
 import { networkSentences, clientSentences, errorSentences, hostSentences } from './explain/meanwhile.ts';
 import { lockPartsOf, partsOf, type ExplainedPart } from './explain/parts.ts';
 import { isSurprising, predictionSentences } from './explain/prediction.ts';
 import { throughoutSentences } from './explain/throughout.ts';
 import { exactSeconds, moment, aboutSeconds, capitalised } from '../shared/figures.ts';
-import { blamelessSentence, openChecks, shownVerdict, stillOpen, verdictSentence } from './verdict.ts';
+import {
+  unavoidableStallSentence,
+  checksNotPassed,
+  shownVerdict,
+  isStallUnfinished,
+  verdictSentence,
+} from './verdict.ts';
 import { counted } from '../../lab/util/counted.ts';
 
 /** A run in sentences, derived only from its record. It contains unescaped text from guests, so escape it before showing it. */
@@ -26,7 +38,7 @@ export interface Explanation {
   verdict: Verdict;
   /** What happened, in a few short sentences. */
   summary: string;
-  /** What to know before reading the figures. */
+  /** Caveats for the figures, the modelled hardware, and the checks that did not pass. */
   conditions: string[];
   /** Observations over the whole run, such as who held the service or a lock. */
   throughout: string[];
@@ -39,7 +51,7 @@ export interface Explanation {
   locking: { seconds: number; open: boolean; parts: ExplainedPart[] } | null;
   /** What could be changed to shorten the stalls, most effective first. */
   changes: Change[];
-  ungoverned: Ungoverned;
+  ungoverned: PhasesWithoutAdvice; // The phases for which there is no advice.
   /** How to prevent two active servers, or a takeover with old data; empty if neither happened, or if no further advice applies. */
   prevention: string;
   /** Settings that people often blame, but that had no effect on this run. */
@@ -83,8 +95,9 @@ export function explain(record: RunRecord): Explanation {
     conditions: [
       ...cautionsOf(record),
       ...hardwareOf(record),
-      ...openChecks(record).map(
-        ({ name, verdict, message, isTold }) => `Check ${name}: ${verdict}${isTold ? '' : `, ${message}`}.`,
+      ...checksNotPassed(record).map(
+        ({ name, verdict, message, isInSummary }) =>
+          `Check ${name}: ${verdict}${isInSummary ? '' : `, ${message}`}.`,
       ),
     ],
     throughout: throughoutSentences(record),
@@ -93,7 +106,7 @@ export function explain(record: RunRecord): Explanation {
     windows: record.windows.map((window) => explainWindow(window, record)),
     locking: wait === undefined ? null : { seconds: wait.seconds, open: wait.open, parts: lockPartsOf(wait) },
     changes: changesOf(record),
-    ungoverned: ungovernedIn(record),
+    ungoverned: phasesWithoutAdvice(record),
     prevention: preventionSentence(record),
     ineffective: ineffectiveIn(record),
   };
@@ -125,13 +138,13 @@ function explainWindow(window: Window, record: RunRecord): ExplainedWindow {
     stallSeconds: window.stallSeconds,
     beganAfterSeconds:
       stall === undefined ? null : Math.max(0, Math.round(stall.startMs - window.startMs)) / 1000,
-    lead: leadOf(window, stall),
+    lead: longestStallSentence(window, stall),
     parts: partsOf(window, record),
     faults: rowsOf(outage?.story ?? [], outage?.startMs ?? 0).map(({ at, event }) => ({
       afterSeconds: at,
       text: event,
     })),
-    blameless: blamelessSentence(window, record),
+    blameless: unavoidableStallSentence(window, record),
     isUnexpected: isSurprising(window),
     budget: budgetSentences(window),
     prediction: predictionSentences(window),
@@ -143,11 +156,11 @@ function explainWindow(window: Window, record: RunRecord): ExplainedWindow {
   };
 }
 
-function leadOf(window: Window, stall: Window['stalls'][number] | undefined): string {
+function longestStallSentence(window: Window, stall: Window['stalls'][number] | undefined): string {
   if (window.stallSeconds === null || stall === undefined) return 'No write was acknowledged in this window.';
   if (window.stallSeconds === 0) return 'No write stalled.';
   const length = exactSeconds(window.stallSeconds);
-  return stillOpen(window)
+  return isStallUnfinished(window)
     ? `${stall.client} stalled longest: at least ${length}, from ${moment(stall.startMs)} to the end of the window.`
     : `${stall.client} stalled longest: ${length}, from ${moment(stall.startMs)} to ${moment(stall.endMs)}.`;
 }
@@ -160,7 +173,7 @@ function hardwareOf({ accelerator, host }: RunRecord): string[] {
   ];
 }
 
-/** What to know before reading the figures: emulation, late heartbeats, a fault without effect. */
+/** Returns caveats for the figures: emulation, late heartbeats, and faults that may not have taken effect. */
 export function cautionsOf(record: RunRecord): string[] {
   const { accelerator, faults } = record;
   const emulated =
@@ -174,7 +187,6 @@ export function cautionsOf(record: RunRecord): string[] {
   ];
 }
 
-/** What could be changed to shorten the stalls of some windows. */
 function adviceSentences(record: Pick<RunRecord, 'windows' | 'settings' | 'locks' | 'events'>): string[] {
   return changesOf(record).map(({ phase, change, savesSeconds, risk, source, trial }) => {
     const saves = savesSeconds === null ? '' : ` saves about ${aboutSeconds(savesSeconds)}`;
@@ -184,7 +196,7 @@ function adviceSentences(record: Pick<RunRecord, 'windows' | 'settings' | 'locks
 
 /** Reports heartbeats that were late while nothing was broken. They suggest that a shorter timer would cause false failovers. */
 export function lateHeartbeats({ events, faults }: Pick<RunRecord, 'events' | 'faults'>): string[] {
-  // Count only heartbeats before the first operator command, fencing or crash, after which a server may be down without a fault.
+  // Stop counting at the first operator command (`order`), fencing or crash: a server may then be down without an injected fault.
   const untilMs = events.find(({ kind }) =>
     /^(?:order|fenced|reset-itself|halted-itself|kernel-crashed)$/.test(kind),
   )?.atMs;

@@ -2,7 +2,7 @@ import type { ClientResult } from '../../lab/results/record.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 
 /** Errors that follow each other within this time count as one period. */
-const togetherMs = 1000;
+const maxGapMs = 1000;
 
 /** A period in which a client got errors instead of blocking, from the first error to the last. */
 export interface ErrorStretch {
@@ -20,7 +20,7 @@ export function errorStretchesOf({ samples }: Pick<ClientResult, 'samples'>): Er
   const stretches: ErrorStretch[] = [];
   for (const { error, endMs } of [...groupBy(failures, (each) => each.error).values()].flat()) {
     const last = stretches.at(-1);
-    if (last?.error !== error || endMs - last.toMs > togetherMs)
+    if (last?.error !== error || endMs - last.toMs > maxGapMs)
       stretches.push({ error, fromMs: endMs, toMs: endMs, operations: 1 });
     else Object.assign(last, { toMs: endMs, operations: last.operations + 1 });
   }

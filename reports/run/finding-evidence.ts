@@ -11,24 +11,25 @@ const crashes = ['power-off', 'halt', 'reset'];
 const reactionMs = 10_000;
 
 /**
- * Extracts the facts from a run that are needed to confirm audit findings. `split` is the first period with two DRBD primaries. If the run
- * has exactly one fault, `sole` is that fault, `crashed` is the node that it took down, and `during` only returns events while it lasted.
+ * Extracts the facts that are needed to confirm audit findings. `split` is the first period with two DRBD primaries, and `moves`
+ * lists the moves of service addresses. If the run has exactly one fault, `sole` is that fault, `crashed` is the node that it
+ * took down, and `during` returns the events while it lasted. `all` returns events from the whole run.
  */
 export function factsOf(record: RunRecord) {
-  const { events, faults, tenures, clients, windows } = record;
+  const { events, faults, tenures: holdingPeriods, clients, windows } = record;
   const history = historyOf(record);
   const all = (...kinds: EventKind[]) => events.filter(({ kind }) => kinds.includes(kind));
-  const held = (what: HoldingPeriod['of']): HoldingPeriod[] => tenures.filter(({ of }) => of === what);
+  const held = (what: HoldingPeriod['of']): HoldingPeriod[] => holdingPeriods.filter(({ of }) => of === what);
   const [split] = overlapsOf(held('replica'));
   const isLost = clients.some(({ lost }) => (lost ?? 0) > 0);
   const stale = isLost && split === undefined ? history.find(promotesOldData) : undefined;
-  const { node: taker = '', atMs: takenMs = 0 } = stale?.event ?? {};
+  const { node: promoted = '', atMs: promotedMs = 0 } = stale?.event ?? {};
   const joining = history.findLast(
     ({ event, state }) =>
-      event.atMs <= takenMs &&
-      (state.servers[taker]?.joining === 'alone' ||
-        (event.kind === 'replication-connected' && event.node === taker)),
-  )?.state.servers[taker]?.joining;
+      event.atMs <= promotedMs &&
+      (state.servers[promoted]?.joining === 'alone' ||
+        (event.kind === 'replication-connected' && event.node === promoted)),
+  )?.state.servers[promoted]?.joining;
   // Each service has its own address, so only periods of the same address (`subject`) are compared.
   const addresses = held('address');
   const moves = addresses.flatMap((to, n) => {
@@ -43,7 +44,7 @@ export function factsOf(record: RunRecord) {
     ...{ record, history, all, held, split, isLost, moves, sole, during, crashed },
     isFenced: all('fence-asked', 'fence-failed', 'fenced', 'fence-confirmed').length > 0,
     /** Set if a server took over with old data, and writes were lost. `isAlone` is true if it had not seen its peer since booting. */
-    stale: stale && { node: taker, server: stale.before.servers[taker], isAlone: joining === 'alone' },
+    stale: stale && { node: promoted, server: stale.before.servers[promoted], isAlone: joining === 'alone' },
     /** True if the only fault took the active server down, and no other server took over its address. */
     isStranded:
       addresses.some((each) => each.node === crashed && each.fromMs < fromMs) &&
@@ -57,14 +58,14 @@ export function factsOf(record: RunRecord) {
 }
 type Facts = ReturnType<typeof factsOf>;
 
-/** Returns a clause that describes the harm, if the run shows that harm and the finding is its cause. */
+/** Describes the harm if the run shows that the finding caused it. `about` lists the finding's servers, resources or values. */
 type Evidence = (facts: Facts, about: readonly string[]) => string | false | undefined;
 
 const hasFinding = ({ record }: Facts, id: FindingId): boolean =>
   record.twin?.findings?.some((each) => each.id === id) === true;
 
-/** Returns true if the run overrode such a setting with `--set`. The user's files are then not to blame for its effect. */
-const isChanged = ({ record }: Facts, settings: RegExp): boolean =>
+/** Returns true if the run overrode a matching setting with `--set`, so that the user's files are not to blame. */
+const isOverridden = ({ record }: Facts, settings: RegExp): boolean =>
   record.twin?.set?.some((each) => settings.test(each)) === true;
 
 export const lostByCrash = (
@@ -99,7 +100,7 @@ const lockLost: Evidence = ({ record: { locks, faults }, moves, split }) =>
   moves.some(({ to }) => to.fromMs < (locks.lostMs ?? 0)) &&
   'a file lock was lost at the failover';
 
-/** Requires a single service, because with several services the record does not show which daemon ended. */
+/** Confirms that nothing restarted a dead service. Requires a single service, as the record does not show whose daemon died. */
 const staysDown: Evidence = ({ record, sole, stalledMs, during, unnoticed }, about) =>
   about.length > 0 &&
   record.clients.every(({ service }) => service === undefined) &&
@@ -122,16 +123,16 @@ function addressWithoutData({ held, split }: Facts): HoldingPeriod | undefined {
   );
 }
 
-/** How a run confirms each finding. Findings that are not listed keep a twin from starting, or have a cause that the twin lacks. */
+/** How a run confirms each finding. Unlisted findings either prevent a twin from starting, or cannot occur in a twin. */
 export const evidence: Partial<Record<FindingId, Evidence>> = {
   'no-fencing': (facts, about) =>
     facts.split !== undefined
-      ? !facts.isFenced && !isChanged(facts, /-enabled=/) && 'both servers were active'
+      ? !facts.isFenced && !isOverridden(facts, /-enabled=/) && 'both servers were active'
       : facts.all('fence-asked').length === 0 && notFenced(facts, about),
   'fence-delay-eats-timeout': notFenced,
-  // Two fencings within two seconds are a race, because no server boots that fast.
+  // Count it as a race if the servers fence each other within 2 s, because neither can have rebooted in between.
   'fence-race': (facts) =>
-    !isChanged(facts, /delay\w*=/) &&
+    !isOverridden(facts, /delay\w*=/) &&
     facts
       .all('fenced')
       .some((one, _, each) =>
@@ -166,7 +167,7 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     'the export acknowledges writes before they are on the disk',
   // Not confirmed if there is also an async export, because that export alone would have lost the writes.
   'async-replication': (facts, about) =>
-    about.includes('A') &&
+    about.includes('A') && // DRBD protocol A
     lostByCrash(facts, 'delay', 'rate', 'port-cut', 'link-cut') &&
     !hasFinding(facts, 'async-export') &&
     'DRBD acknowledges writes before its peer has them',
@@ -197,18 +198,19 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
   'discards-writes': ({ split, isLost, all }) =>
     split !== undefined &&
     isLost &&
+    // The resync must start before any operator command (`order`), or the operator may have discarded the data.
     all('resync-started', 'order').find(({ atMs }) => atMs > split.fromMs)?.kind === 'resync-started' &&
     'DRBD discarded the writes to one server',
   'not-tied-to-data': ({ history, all }, [id = '']) => {
-    const own = all('resource-starting', 'resource-started', 'resource-failed').filter(
+    const resourceEvents = all('resource-starting', 'resource-started', 'resource-failed').filter(
       ({ subject }) => subject === id,
     );
     const { node } =
-      own.find(({ kind, node = '', atMs }, n) => {
+      resourceEvents.find(({ kind, node = '', atMs }, n) => {
         const server = history.findLast(({ event }) => event.atMs <= atMs)?.state.servers[node];
         return (
           kind === 'resource-starting' &&
-          own[n + 1]?.kind === 'resource-failed' &&
+          resourceEvents[n + 1]?.kind === 'resource-failed' &&
           server &&
           !isPrimary(server)
         );
@@ -237,7 +239,8 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     !isBlocked &&
     'the service stopped instead of moving',
   'fails-back': ({ record: { faults }, moves, split, all }) => {
-    const back = moves.find(({ from, to }) => {
+    // Find a move back to the server that had all the faults, which no command and no failure of the other server explains.
+    const failback = moves.find(({ from, to }) => {
       const earlier = faults.filter(({ injectedMs }) => (injectedMs ?? 0) < to.fromMs);
       return (
         moves.some((away) => away.to === from && away.from.node === to.node) &&
@@ -250,7 +253,7 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
         )
       );
     });
-    return back && split === undefined && `the service moved back when ${back.to.node} returned`;
+    return failback && split === undefined && `the service moved back when ${failback.to.node} returned`;
   },
   'not-restarted': ({ record, all }, [id = '']) => {
     const failure = record.events.find(

@@ -29,17 +29,17 @@ export function confirmedFindings(record: RunRecord): ConfirmedFinding[] {
   });
   const settings = new Set([twin, ...confirmed].flatMap(({ set = [] }) => set));
   const limit = record.windows[0]?.budget;
-  const words = [
+  const args = [
     twin.scenarioFile ?? scenario,
     '--stack',
     twin.path,
     ...(limit?.terms[0]?.name === 'max-stall' ? ['--max-stall', String(limit.seconds)] : []),
     ...[...settings].flatMap((each) => ['--set', each]),
   ];
-  const last = confirmed.findLastIndex(({ set = [] }) => set.length > 0);
+  const lastWithSetting = confirmed.findLastIndex(({ set = [] }) => set.length > 0);
   return confirmed.map(({ id, file, line, harm, message, remedy }, n) => ({
     ...{ id, place: `${file}:${line}`, harm, message, remedy },
-    ...(n === last && { tryIt: `lab scenario ${words.map(shellQuote).join(' ')}` }),
+    ...(n === lastWithSetting && { tryIt: `lab scenario ${args.map(shellQuote).join(' ')}` }),
   }));
 }
 
@@ -59,10 +59,10 @@ export function findingLines(found: readonly ConfirmedFinding[], width: number):
 export function preventionSentence(record: RunRecord): string {
   const { twin, settings } = record;
   const { split, isFenced, stale } = factsOf(record);
-  const hasOwnRemedy =
+  const idsWithSameAdvice =
     /^(?:no-fencing|stale-takeover|handler-never-called|forced-promotion|boots-alone|ignores-quorum)$/;
-  if (confirmedFindings(record).some(({ id }) => hasOwnRemedy.test(id))) return '';
-  const advice = advices[twin === undefined ? 'builtIn' : (managerOf(record) ?? 'keepalived')];
+  if (confirmedFindings(record).some(({ id }) => idsWithSameAdvice.test(id))) return '';
+  const advice = preventionAdvice[twin === undefined ? 'builtIn' : (managerOf(record) ?? 'keepalived')];
   if (split !== undefined) return isFenced ? '' : advice.split;
   if (stale === undefined) return '';
   const isProtected =
@@ -70,7 +70,7 @@ export function preventionSentence(record: RunRecord): string {
   return isProtected ? '' : advice.stale;
 }
 
-const advices = {
+const preventionAdvice = {
   builtIn: {
     split: 'Fencing prevents two active servers: --stack pacemaker-nfs',
     stale: 'A fencing policy in DRBD prevents a takeover with old data: --stack pacemaker-nfs',

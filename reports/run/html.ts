@@ -1,5 +1,5 @@
 import type { RunRecord } from '../../lab/results/record.ts';
-import { circumstances, standInSection } from './html/circumstances.ts';
+import { environmentSection, standInSection } from './html/circumstances.ts';
 import { h, raw, type Html } from '../shared/html.ts';
 import { eventSection } from './html/events.ts';
 import { checkSection, clientSection, faultSection, finalSection } from './html/facts.ts';
@@ -7,9 +7,15 @@ import { changeSection } from './html/changes.ts';
 import { latencySection } from './html/latency.ts';
 import { script } from './html/script.ts';
 import { stallSections, storySection } from './html/stalls.ts';
-import { brokenDetail, lockWaitSentence, openChecks, shownVerdict, verdictSentences } from './verdict.ts';
+import {
+  brokenDetail,
+  lockWaitSentence,
+  checksNotPassed,
+  shownVerdict,
+  verdictSentences,
+} from './verdict.ts';
 import { holderSection } from './html/lanes.ts';
-import { renderPage, unbroken, verdictBadge, wallTime } from '../shared/page.ts';
+import { renderPage, nonBreaking, verdictBadge, wallTime } from '../shared/page.ts';
 import { cautionsOf } from './explain.ts';
 import { shortSeconds } from '../shared/figures.ts';
 
@@ -26,7 +32,7 @@ ${eventSection(record)}
 ${checkSection(record)}
 ${faultSection(record)}
 ${finalSection(record)}
-${circumstances(record)}
+${environmentSection(record)}
 </main>
 <footer class="note"><p>Run ${record.id}, record schema ${record.schema}.</p></footer>
 <script>${raw(script)}</script>`;
@@ -35,29 +41,28 @@ ${circumstances(record)}
   });
 }
 
-/** Renders the summary, every check that did not pass, the details of the run, and what to know before reading the figures. */
 function header(record: RunRecord): Html {
   const verdict = shownVerdict(record);
   const detail = brokenDetail(record);
   const [first = '', ...rest] = verdictSentences(record);
   const more = [...rest, record.broken === null ? lockWaitSentence(record) : ''].join(' ').trim();
   const cautions = record.clients.length === 0 ? [] : cautionsOf(record);
-  const notPassed = openChecks(record);
+  const notPassed = checksNotPassed(record);
   const accelerator = record.accelerator === 'virtual' ? 'in virtual time' : `with ${record.accelerator}`;
   return h`<header class="top ${verdict}">
 <p class="what">${verdictBadge(verdict)} <b>${record.scenario}</b> on <b>${record.stack}</b></p>
-<h1>${unbroken(first, record.faults[0]?.name)}</h1>
-${more !== '' && h`<p class="also">${unbroken(more)}</p>`}
+<h1>${nonBreaking(first, record.faults[0]?.name)}</h1>
+${more !== '' && h`<p class="also">${nonBreaking(more)}</p>`}
 ${detail.length > 0 && h`<pre class="more" tabindex="0">${detail.join('\n')}</pre>`}
 ${
   notPassed.length > 0 &&
   h`<ul class="against">${notPassed.map(
     (check) =>
-      h`<li>${verdictBadge(check.verdict)} <span><b>${check.name}</b> ${!check.isTold && check.message}</span></li>`,
+      h`<li>${verdictBadge(check.verdict)} <span><b>${check.name}</b> ${!check.isInSummary && check.message}</span></li>`,
   )}</ul>`
 }
 <p class="meta">${record.title} · ${record.edition} edition · ${record.provider} ${accelerator} · <time
 datetime="${record.startedAt}">${wallTime(record.startedAt)}</time> · ran ${shortSeconds(record.durationMs / 1000)}</p>
-${cautions.length > 0 && h`<ul class="cautions">${cautions.map((caution) => h`<li>${unbroken(caution)}</li>`)}</ul>`}
+${cautions.length > 0 && h`<ul class="cautions">${cautions.map((caution) => h`<li>${nonBreaking(caution)}</li>`)}</ul>`}
 </header>`;
 }

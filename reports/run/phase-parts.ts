@@ -38,7 +38,7 @@ export function phaseParts({ phases, stallSeconds }: Pick<Window, 'phases' | 'st
     const beforeMs = Math.round(elapsedMs);
     elapsedMs += (phase.seconds ?? 0) * 1000;
     const ms = phase.seconds === null ? null : Math.round(elapsedMs) - beforeMs;
-    const holder = phases.find((other) => other.includes.includes(phase.name));
+    const includingPhase = phases.find((other) => other.includes.includes(phase.name));
     return {
       number: i + 1,
       name: phase.name,
@@ -47,7 +47,7 @@ export function phaseParts({ phases, stallSeconds }: Pick<Window, 'phases' | 'st
       endsAfterMs: ms === null ? null : Math.round(elapsedMs),
       share: share(ms ?? 0),
       observed: phase.observed && phase.seconds !== null,
-      insideOf: phase.seconds === null && holder ? phaseLabel(holder.name) : undefined,
+      insideOf: phase.seconds === null && includingPhase ? phaseLabel(includingPhase.name) : undefined,
       includes: phase.includes.map(phaseLabel),
       evidence: phase.evidence,
       uncertaintyMs: phase.uncertaintyMs,

@@ -6,9 +6,10 @@ import { outagesOf, type Outage } from '../../lab/results/state/story/outages.ts
 import { counted } from '../../lab/util/counted.ts';
 import { listed, moment, shortSeconds } from '../shared/figures.ts';
 
+/** The checks that limit a stall. `stall-when-owed` does not count the time in which no server could have served safely. */
 export const stallChecks = ['stall-within-budget', 'stall-when-owed'];
 
-export const isTooLong = ({ checks }: RunRecord): boolean =>
+export const failedStallCheck = ({ checks }: RunRecord): boolean =>
   checks.some(({ name, verdict }) => verdict === 'fail' && stallChecks.includes(name));
 
 /** Returns the outage that a report is mainly about: the longest one that exceeded its limit, or else the longest. */
@@ -19,14 +20,14 @@ export function mainOutage(record: RunRecord): Outage | undefined {
 
 /** Returns the budget of an outage; undefined outside all windows. */
 function budgetOf({ client, startMs, endMs }: Outage, { windows }: RunRecord): Window['budget'] | undefined {
-  const isOwn = (stall: Window['stalls'][number]): boolean =>
+  const overlapsOutage = (stall: Window['stalls'][number]): boolean =>
     stall.client === client && stall.startMs < endMs && stall.endMs > startMs;
-  const window = windows.find((each) => each.stalls.some(isOwn));
-  return window?.stalls.find(isOwn)?.budget ?? window?.budget;
+  const window = windows.find((each) => each.stalls.some(overlapsOutage));
+  return window?.stalls.find(overlapsOutage)?.budget ?? window?.budget;
 }
 
 export const isOverLimit = (outage: Outage, record: RunRecord): boolean =>
-  isTooLong(record) && outage.seconds > (budgetOf(outage, record)?.seconds ?? unnoticedSeconds);
+  failedStallCheck(record) && outage.seconds > (budgetOf(outage, record)?.seconds ?? unnoticedSeconds);
 
 export function stallSentences(record: RunRecord): string[] {
   const [outages, main] = [outagesOf(record), mainOutage(record)];
@@ -37,49 +38,50 @@ export function stallSentences(record: RunRecord): string[] {
   }
   const length = ({ open, seconds }: Outage): string => `${open ? 'at least ' : ''}${shortSeconds(seconds)}`;
   const clauses = (toList: readonly Outage[]): string =>
-    listed(toList.slice(0, 3).map((each, n) => length(each) + occasionOf(each, toList[n - 1], record))) +
+    listed(toList.slice(0, 3).map((each, n) => length(each) + whenClause(each, toList[n - 1], record))) +
     (toList.length > 3 ? `, and ${counted(toList.length - 3, 'more time')}` : '');
-  if (outages.every(({ isClean }) => isClean) && !isTooLong(record))
+  if (outages.every(({ isClean }) => isClean) && !failedStallCheck(record))
     return [`Writes stall for ${outages[0]?.open === true ? '' : 'up to '}${clauses(outages)}.`];
   const others = outages.filter((each) => each !== main);
   const services = [...new Set(others.flatMap(({ service }) => service ?? []))];
   const toOthers = services.length === 0 ? '' : ` to ${listed(services)}`;
-  const isAlike =
+  const sameCause =
     main.causes.length > 0 && others.every(({ causes }) => causes.join() === main.causes.join());
   return [
-    `Writes${main.service === undefined ? '' : ` to ${main.service}`} stall for ${clauses([main])}${reasonOf(main)}.`,
+    `Writes${main.service === undefined ? '' : ` to ${main.service}`} stall for ${clauses([main])}${becauseClause(main)}.`,
     ...(main.open ? ['They have not resumed when the run ends.'] : []),
     ...(others.length === 0
       ? []
-      : [`Writes${toOthers} also stall for ${clauses(others)}${isAlike ? ', for the same reason' : ''}.`]),
+      : [`Writes${toOthers} also stall for ${clauses(others)}${sameCause ? ', for the same reason' : ''}.`]),
   ];
 }
 
 /** Returns a clause such as ` when nfs01 is halted`. The title of a window is used only if it is a clause about a machine. */
-function occasionOf(
+function whenClause(
   { windows: [window], trigger, startMs, story, isClean }: Outage,
   previous: Outage | undefined,
   record: RunRecord,
 ): string {
-  const [who = '', ...rest] = window?.title.split(' ') ?? [];
+  const [subject = '', ...rest] = window?.title.split(' ') ?? [];
   const machines = ['both', ...Object.keys(record.versions), ...record.faults.map(({ node }) => node)];
   const isClause =
-    rest.length > 0 && [who, ...rest].some((word) => machines.includes(word) || /[a-z]\d+$/.test(word));
-  const isSame = /\d$/.test(who) && previous?.windows[0]?.title.startsWith(`${who} `) === true;
-  if (isClause && window !== previous?.windows[0]) return ` when ${[isSame ? 'it' : who, ...rest].join(' ')}`;
+    rest.length > 0 && [subject, ...rest].some((word) => machines.includes(word) || /[a-z]\d+$/.test(word));
+  const isSameNode = /\d$/.test(subject) && previous?.windows[0]?.title.startsWith(`${subject} `) === true;
+  if (isClause && window !== previous?.windows[0])
+    return ` when ${[isSameNode ? 'it' : subject, ...rest].join(' ')}`;
   const occasion = trigger ?? (isClean ? story.find(({ isFailback }) => isFailback) : undefined);
   return occasion === undefined ? ` from ${moment(startMs)} of the run` : ` when ${occasion.text}`;
 }
 
-function reasonOf({ causes, unexplainedSeconds, windows, seconds }: Outage): string {
+function becauseClause({ causes, unexplainedSeconds, windows, seconds }: Outage): string {
   const unknown =
     unexplainedSeconds > 0
       ? `; lab cannot explain ${unexplainedSeconds <= seconds - 1 ? `${shortSeconds(unexplainedSeconds)} of it` : causes.length > 0 ? 'its length' : 'it'}`
       : '';
   const phases = windows.at(-1)?.phases ?? [];
-  const lastOther = phases.findLastIndex((each) => !isClientPhase(each.name) && (each.seconds ?? 0) > 0);
+  const lastNonClient = phases.findLastIndex((each) => !isClientPhase(each.name) && (each.seconds ?? 0) > 0);
   const retrySeconds = sum(
-    phases.slice(lastOther + 1).map((each) => (each.name === 'reconnect' && each.seconds) || 0),
+    phases.slice(lastNonClient + 1).map((each) => (each.name === 'reconnect' && each.seconds) || 0),
   );
   const retries =
     retrySeconds > Math.max(seconds / 4, unnoticedSeconds)
@@ -102,9 +104,9 @@ export function limitSentence(record: RunRecord): string {
   );
   if (record.windows.length === 0) return '';
   if (budget?.terms[0]?.name === 'max-stall' && (hasBudgetCheck === true || hasStallWhenOwedCheck === true))
-    return `The limit for a stall is ${shortSeconds(budget.seconds)} (--max-stall)${hasBudgetCheck === true ? '' : ', while a server can serve'}.`;
+    return `The limit for a stall is ${shortSeconds(budget.seconds)} (--max-stall)${hasBudgetCheck === true ? '' : ', not counting time when no server could safely run the service'}.`;
   if (hasBudgetCheck !== true)
-    return `This scenario has no limit for a stall${hasStallWhenOwedCheck === true ? '; --max-stall sets one' : '; add the check stallWithinBudget for one'}.`;
+    return `This scenario has no limit for a stall${hasStallWhenOwedCheck === true ? '; --max-stall sets one' : '; to set one, add the check stallWithinBudget'}.`;
   if (budget === undefined) return 'Outside the windows of the scenario, the limit for a stall is 5 s.';
   const source =
     budget.terms[0]?.name === 'no takeover'

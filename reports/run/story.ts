@@ -1,4 +1,4 @@
-import { shapeOf, type Reason } from '../../lab/results/log-lines.ts';
+import { withoutNumbers, type Reason } from '../../lab/results/log-lines.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 import { isSame, isTrouble, longWaitMs, type Happening } from '../../lab/results/state/story/happening.ts';
 import { happeningsOf } from '../../lab/results/state/story/happenings.ts';
@@ -6,7 +6,7 @@ import { outagesOf } from '../../lab/results/state/story/outages.ts';
 import { printable } from '../../lab/util/printable.ts';
 import { moment, shortSeconds } from '../shared/figures.ts';
 import { hanging, type Paint } from '../shared/terminal-text.ts';
-import { isTooLong, mainOutage } from './stall-sentences.ts';
+import { failedStallCheck, mainOutage } from './stall-sentences.ts';
 
 /** The story of an outage: its timeline of events, as reports show it. */
 export interface Story {
@@ -35,8 +35,8 @@ export interface StoryRow {
 export function storiesOf(record: RunRecord): Story[] {
   const outages = outagesOf(record);
   const { happenings } = happeningsOf(record);
-  const isLost = happenings.length > 0 && record.clients.some(({ lost }) => (lost ?? 0) > 0);
-  if (outages.length === 0 && (isLost || happenings.some(isTrouble))) {
+  const hasLostWrites = happenings.length > 0 && record.clients.some(({ lost }) => (lost ?? 0) > 0);
+  if (outages.length === 0 && (hasLostWrites || happenings.some(isTrouble))) {
     const title = 'What happened, since the run began';
     return [{ title, seconds: 0, windows: [], isMain: true, rows: rowsOf(happenings, 0) }];
   }
@@ -45,7 +45,7 @@ export function storiesOf(record: RunRecord): Story[] {
     (each) =>
       !each.isClean ||
       (each === worstOutage &&
-        isTooLong(record) &&
+        failedStallCheck(record) &&
         (each.causes.length > 0 || each.windows[0]?.phases.length === 1)),
   );
   const main =
@@ -71,7 +71,7 @@ export function storiesOf(record: RunRecord): Story[] {
  */
 export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] {
   const seen = new Set<string>();
-  const isNew = (text: string): boolean => seen.size < seen.add(shapeOf(text)).size;
+  const isNew = (text: string): boolean => seen.size < seen.add(withoutNumbers(text)).size;
   const at = (ms: number): number => Math.round(ms - zeroMs) / 1000;
   const quoted = ({ node, program, text, times, atMs }: Reason, row: Happening): string => {
     const source = [row.text.includes(node) ? '' : node, program].filter(Boolean).join(' ');
@@ -85,22 +85,22 @@ export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] 
     if (same.length > 2 && same[0] !== happening) return [];
     const count =
       same.length > 2 ? ` (${same.length} times, until ${at(same.at(-1)?.atMs ?? 0).toFixed(1)} s)` : '';
-    const lines = inOrder(quotes)
+    const lines = topTwoByTime(quotes)
       .filter((each) => weight === 'trigger' || isNew(each.text))
       .map((each) => quoted(each, happening));
     return { at: at(atMs), event: text + count, note: isNew(setting) ? setting : '', quotes: lines, weight };
   });
 }
 
-/** Quotes are ranked by importance, but the first two would mislead if they were from one program and not in its order. */
-function inOrder(quotes: readonly Reason[]): readonly Reason[] {
+/** Quotes arrive ranked by importance. Puts the top two in time order if they share their program and `isTrouble`. */
+function topTwoByTime(quotes: readonly Reason[]): readonly Reason[] {
   const [first, second, ...rest] = quotes;
   const isAlike = first && second?.program === first.program && second.isTrouble === first.isTrouble;
   return isAlike && (second.atMs ?? Infinity) < (first.atMs ?? 0) ? [second, first, ...rest] : quotes;
 }
 
 /** If less room than this is left beside an event, its note moves to the next line. */
-const leastNoteWidth = 40;
+const minNoteWidth = 40;
 
 /** Renders rows with their times, notes and quotes. @param wraps if false, each quote is cut to one line */
 export function timelineLines(
@@ -115,36 +115,36 @@ export function timelineLines(
     ...noted.map(({ event }) => printable(event).length).filter((each) => each < width / 2),
   );
   const dim = (lines: readonly string[]): string[] => lines.map((line) => paint('dim', line));
-  const below = ' '.repeat(13);
+  const indent = ' '.repeat(13);
   return rows.flatMap(({ at, event, note, quotes = [], weight }) => {
     const time = `${`${(Math.abs(at) < 0.05 ? 0 : at).toFixed(1)} s`.padStart(9)}  `;
     const lead = `${time}${printable(event).padEnd(eventWidth)}   `;
     const [command] = weight === 'trigger' ? quotes.map(printable) : [];
     if (command !== undefined && lead.length + command.length <= width) return lead + paint('dim', command);
-    const proof = quotes.flatMap((quote) => {
-      const line = below + printable(quote);
-      if (wraps) return hanging(below, quote, width);
-      // A message often ends with the reason, so cut it in the middle.
+    const quoteLines = quotes.flatMap((quote) => {
+      const line = indent + printable(quote);
+      if (wraps) return hanging(indent, quote, width);
+      // Shorten a long log line in the middle, because its end often gives the reason. Shorten a command at its end.
       const tail = command === undefined ? line.slice(-width / 4) : '';
       return line.length > width ? `${line.slice(0, width - tail.length - 1)}…${tail}` : line;
     });
-    if (note === '' || lead.length + Math.min(note.length, leastNoteWidth) > width)
+    if (note === '' || lead.length + Math.min(note.length, minNoteWidth) > width)
       return [
         ...hanging(time, event, width),
-        ...(note === '' ? [] : dim(hanging(below, note, width))),
-        ...dim(proof),
+        ...(note === '' ? [] : dim(hanging(indent, note, width))),
+        ...dim(quoteLines),
       ];
     const [first = '', ...rest] = hanging(lead, note, width);
-    return [lead + paint('dim', first.slice(lead.length)), ...dim(rest), ...dim(proof)];
+    return [lead + paint('dim', first.slice(lead.length)), ...dim(rest), ...dim(quoteLines)];
   });
 }
 
 /** Which rows a shortened story keeps, with how many quotes each. The weight `noted` stands for all rows that have a note. */
-type Cut = [quotes: number, weights: string, wraps?: boolean];
+type DetailLevel = [quotes: number, weights: string, wraps?: boolean];
 
-const essentials: Cut = [2, 'trigger repair serious trouble noted', true];
-/** The first cut that fits is used. */
-const cuts: Cut[] = [
+const essentials: DetailLevel = [2, 'trigger repair serious trouble noted', true];
+/** From the most detailed to the least. The first level whose lines fit is used. */
+const detailLevels: DetailLevel[] = [
   [2, 'trigger repair serious trouble step detail', true],
   [2, 'trigger repair serious trouble step', true],
   essentials,
@@ -154,14 +154,14 @@ const cuts: Cut[] = [
   [1, 'trigger serious trouble'],
 ];
 
-function cutLines(
+function linesAt(
   rows: StoryRow[],
-  [most, weights, wraps = false]: Cut,
+  [maxQuotes, weights, wraps = false]: DetailLevel,
   width: number,
   paint: Paint,
 ): string[] {
   const kept = rows
-    .map((row) => ({ ...row, quotes: row.quotes?.slice(0, most) ?? [] }))
+    .map((row) => ({ ...row, quotes: row.quotes?.slice(0, maxQuotes) ?? [] }))
     .filter(
       ({ quotes, weight = '', note }, n) =>
         n === rows.length - 1 ||
@@ -174,13 +174,13 @@ function cutLines(
 
 /** Returns how many lines a story needs without the steps that went normally. */
 export const essentialHeight = ({ rows }: Story, width: number, paint: Paint): number =>
-  1 + cutLines(rows, essentials, width, paint).length;
+  1 + linesAt(rows, essentials, width, paint).length;
 
-/** Renders a story in about `most` lines, by leaving out the least important rows. If that is not enough, it refers to `lab explain`. */
-export function storyLines({ title, rows }: Story, most: number, width: number, paint: Paint): string[] {
-  const versions = cuts.map((cut) => cutLines(rows, cut, width, paint));
+/** Fits a story into about `maxLines` lines by dropping minor rows. If it is still too long, refers to `lab explain`. */
+export function storyLines({ title, rows }: Story, maxLines: number, width: number, paint: Paint): string[] {
+  const versions = detailLevels.map((level) => linesAt(rows, level, width, paint));
   const [room, shortest = []] = [
-    Math.max(most - 1, Math.min(6, cutLines(rows, essentials, width, paint).length)),
+    Math.max(maxLines - 1, Math.min(6, linesAt(rows, essentials, width, paint).length)),
     versions.at(-1),
   ];
   // Keep the last command, because it may be what ended the outage.

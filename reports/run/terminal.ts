@@ -22,14 +22,14 @@ import { changesOf } from './changes.ts';
 import { excerptLines } from './excerpts.ts';
 import { isSurprising, predictionLine } from './explain/prediction.ts';
 import { confirmedFindings, findingLines, preventionSentence } from './findings.ts';
-import { isTooLong, stallIn } from './stall-sentences.ts';
+import { failedStallCheck, stallIn } from './stall-sentences.ts';
 import { essentialHeight, storiesOf, storyLines, type Story } from './story.ts';
 import { phaseParts, type PhasePart } from './phase-parts.ts';
 import {
   brokenDetail,
   hasLoss,
   lockWaitSentence,
-  openChecks,
+  checksNotPassed,
   shownVerdict,
   verdictSentences,
 } from './verdict.ts';
@@ -45,7 +45,7 @@ export function renderTerminal(record: RunRecord, options: Layout, scripts: Scri
   const findings =
     record.verdict === 'pass' && story === undefined ? [] : findingLines(confirmedFindings(record), width);
   const advice = [...findings, ...adviceLines(record, width, story === undefined)];
-  const surprises = story === undefined ? predictionLines(record, width, paint) : [];
+  const surprises = story === undefined ? missedPredictionLines(record, width, paint) : [];
   const room =
     screenLines -
     [head, advice, surprises].reduce((lines, { length }) => lines + length + Math.sign(length), 0);
@@ -53,10 +53,11 @@ export function renderTerminal(record: RunRecord, options: Layout, scripts: Scri
     story === undefined
       ? [clientLines(record, paint), stallLines(record, width, paint)]
       : storyAndExcerpts(record, story, scripts, room, { width, paint });
-  // Drop the table or the bars if a failed run needs the room. The bars matter only if the stall was too long.
+  // If a run did not pass and its report overflows the screen, drop the phase bars first, then the client table. If a stall was
+  // too long, drop the table first, because the bars explain that stall.
   const isCrowded = (): boolean => middle.flat().length + middle.length - 1 > Math.max(room, 0);
   while (story === undefined && record.verdict !== 'pass' && isCrowded())
-    middle.splice(isTooLong(record) ? 0 : -1, 1);
+    middle.splice(failedStallCheck(record) ? 0 : -1, 1);
   return paragraphs([head, ...middle, surprises, advice]);
 }
 
@@ -81,7 +82,7 @@ function storyAndExcerpts(
 function headLines(record: RunRecord, width: number, paint: Paint): string[] {
   const verdict = shownVerdict(record);
   // In a broken run, omit the checks that the summary has already explained.
-  const checks = openChecks(record).filter(({ isTold }) => !isTold || record.broken === null);
+  const checks = checksNotPassed(record).filter(({ isInSummary }) => !isInSummary || record.broken === null);
   const [first = '', ...rest] = verdictSentences(record);
   const name = printable(`${record.scenario} on ${record.stack}`);
   return [
@@ -89,11 +90,13 @@ function headLines(record: RunRecord, width: number, paint: Paint): string[] {
     ...[first, rest.join(' ')].filter(Boolean).flatMap((text) => wrap(text, width)),
     ...brokenDetail(record).flatMap((line) => hanging('  ', line, width)),
     ...(['fail', 'unknown'] as const).flatMap((each) => {
-      const names = checks.filter((check) => check.isTold && check.verdict === each).map(({ name }) => name);
+      const names = checks
+        .filter((check) => check.isInSummary && check.verdict === each)
+        .map(({ name }) => name);
       return names.length === 0 ? [] : paint(verdictStyle[each], `${each}: `) + names.join(', ');
     }),
     ...checks
-      .filter(({ isTold }) => !isTold)
+      .filter(({ isInSummary }) => !isInSummary)
       .flatMap((check) => {
         const lead = `${check.verdict}: `;
         const [first = '', second, third] = hanging(lead, `${check.name}: ${check.message}`, width - 2);
@@ -108,7 +111,6 @@ interface Column {
   cell: (client: ClientResult) => string;
 }
 
-/** The columns of the table of clients. */
 function columnsOf({ clients, windows, twin }: RunRecord): Column[] {
   const missing = (writes: number | null): string => (writes === null ? 'unread' : count(writes));
   return [
@@ -135,16 +137,16 @@ function clientLines(record: RunRecord, paint: Paint): string[] {
   return [paint('dim', head), ...lines];
 }
 
-const longestBar = 20;
+const maxBarWidth = 20;
 
 /** The setting that shortens the longest stall most, and how long file locks were unavailable. */
 function adviceLines(record: RunRecord, width: number, hasNoStory: boolean): string[] {
   const { name, stallSeconds } = worstOf(record.windows) ?? {};
-  // If data was lost, advice on a shorter stall would distract.
+  // Give no advice on the stall if data was lost, because it would distract from the loss.
   const changes = hasLoss(record.clients) ? [] : changesOf(record);
-  // Beside a story or a stall that is too long, a small saving would distract from the cause.
-  const least = (stallSeconds ?? 0) * (!hasNoStory ? 0.25 : isTooLong(record) ? 0.1 : 0);
-  // Advice on over 60 % of the stall comes first, even though it has no --set option.
+  // Hide savings that would distract from the cause: under 25 % of the stall if a story is shown, under 10 % if it was too long.
+  const minSavingSeconds = (stallSeconds ?? 0) * (!hasNoStory ? 0.25 : failedStallCheck(record) ? 0.1 : 0);
+  // Prefer advice without a --set option if its phase took over 60 % of the stall. Otherwise take the best --set option.
   const change =
     changes.find(
       ({ option, seconds }) =>
@@ -152,7 +154,7 @@ function adviceLines(record: RunRecord, width: number, hasNoStory: boolean): str
     ) ??
     changes.find(
       ({ window, savesSeconds, option }) =>
-        option !== null && window === name && (savesSeconds ?? 0) >= least,
+        option !== null && window === name && (savesSeconds ?? 0) >= minSavingSeconds,
     );
   const advice = change?.option
     ? `${change.option} saves about ${aboutSeconds(change.savesSeconds ?? 0)}`
@@ -187,10 +189,10 @@ function stallLines(record: RunRecord, width: number, paint: Paint): string[] {
       `Where the ${shortSeconds(window.stallSeconds ?? 0)}${window === record.windows[0] ? '' : ` of “${printable(window.name)}”`} went`,
     ),
     ...rows.flatMap(({ part, length, label }) => {
-      const bar = '█'.repeat(Math.max(1, Math.round((length / longest) * longestBar)));
+      const bar = '█'.repeat(Math.max(1, Math.round((length / longest) * maxBarWidth)));
       const seconds = `${(length / 10).toFixed(1)} s`.padStart(7);
       const lead = `  ${label.padEnd(labelWidth)}  ${seconds}  `;
-      const [first = '', ...rest] = hanging(`${lead}${bar.padEnd(longestBar)}   `, noteOf(part), width);
+      const [first = '', ...rest] = hanging(`${lead}${bar.padEnd(maxBarWidth)}   `, noteOf(part), width);
       const line = lead + paint(styleOf(part), bar) + first.slice(lead.length + bar.length).trimEnd();
       return [line, ...rest];
     }),
@@ -219,8 +221,7 @@ function styleOf(part: PhasePart): Style {
   return part.observed ? (colours[phaseColour(part.name) - 1] ?? 'white') : 'dim';
 }
 
-/** Predictions that did not come true. */
-function predictionLines({ windows }: RunRecord, width: number, paint: Paint): string[] {
+function missedPredictionLines({ windows }: RunRecord, width: number, paint: Paint): string[] {
   return windows.filter(isSurprising).flatMap((window) => {
     const text = `Unexpected: ${window.name} took ${shortSeconds(window.stallSeconds ?? 0)}; ${predictionLine(window)}`;
     return wrap(text, width).map((line) => paint(verdictStyle.unknown, line));

@@ -21,7 +21,7 @@ import { storiesOf } from './story.ts';
 import { confirmedFindings } from './findings.ts';
 import {
   isOverLimit,
-  isTooLong,
+  failedStallCheck,
   limitSentence,
   mainOutage,
   stallChecks,
@@ -61,23 +61,24 @@ export function verdictSentences(record: RunRecord): string[] {
   const main = mainOutage(record);
   // Unless data is in danger, begin with the stall if it failed the run, or if its sentence gives the cause.
   const hasCause = main?.isClean === false && main.causes.length > 0;
-  const isDataSafe = !hasLoss(record.clients) && splitSeconds(record) === 0;
+  const isDataSafe = !hasLoss(record.clients) && twoPrimariesSeconds(record) === 0;
   const isStallFirst =
     check === undefined
-      ? harms.length === 0 || (isDataSafe && (isTooLong(record) || hasCause))
+      ? harms.length === 0 || (isDataSafe && (failedStallCheck(record) || hasCause))
       : hasCause && ['no-failed-operation', 'served-when-owed'].includes(check.name);
   const results = [...harms, ...incidents, ...(check ? [sentence(check.message)] : [])];
   const unchecked = uncheckedSentence(record);
   const isFailed = record.verdict === 'fail';
   const applications = record.checks.filter(isApplicationCheck);
   const leading = applications.filter(
-    ({ verdict }) => verdict !== 'pass' && harms.length === 0 && check === undefined && !isTooLong(record),
+    ({ verdict }) =>
+      verdict !== 'pass' && harms.length === 0 && check === undefined && !failedStallCheck(record),
   );
   return [
     ...leading.map(({ message }) => sentence(message)),
     isFailed ? '' : unchecked,
     ...(isStallFirst ? [...stalls, ...results] : [...results, ...stalls]),
-    silenceSentence(record.clients),
+    neverWroteSentence(record.clients),
     record.checks.some(({ name, verdict }) => name === 'no-failed-operation' && verdict === 'fail')
       ? ''
       : failureSentence(record.clients),
@@ -100,40 +101,41 @@ const sentence = (clause: string): string =>
 
 /** Returns the failed check that a summary begins with, if neither a stall nor a loss explains the verdict. */
 function leadingCheck(record: RunRecord): CheckResult | undefined {
-  if (record.broken !== null || isTooLong(record) || harmSentences(record).length > 0) return undefined;
+  if (record.broken !== null || failedStallCheck(record) || harmSentences(record).length > 0)
+    return undefined;
   const failed = record.checks.filter((each) => each.verdict === 'fail' && !isApplicationCheck(each));
   return failed.find(({ name }) => name === 'no-failed-operation') ?? failed[0];
 }
 
-/** Returns the checks that did not pass. `isTold` is true if the summary already explains the result of that check. */
-export function openChecks(record: RunRecord): (CheckResult & { isTold: boolean })[] {
+/** Returns the checks that did not pass. `isInSummary` is true if the summary already explains the result of that check. */
+export function checksNotPassed(record: RunRecord): (CheckResult & { isInSummary: boolean })[] {
   const explained = new Map<string | undefined, boolean>([
     ...stallChecks.map(
       (name) => [name, outagesOf(record).some((each) => isOverLimit(each, record))] as const,
     ),
     ['no-acknowledged-write-lost', record.clients.some(({ acknowledged }) => acknowledged > 0)],
-    ['never-two-active', splitSeconds(record) > 0],
+    ['never-two-active', twoPrimariesSeconds(record) > 0],
     ['locks-kept', record.locks?.outcome === 'lost'],
     [leadingCheck(record)?.name, true],
   ]);
-  const isTold = (check: CheckResult): boolean =>
+  const isInSummary = (check: CheckResult): boolean =>
     record.broken === null
       ? explained.get(check.name) === true || isApplicationCheck(check)
       : check.verdict === 'unknown';
   return record.checks
     .filter(({ verdict }) => verdict !== 'pass')
-    .map((check) => ({ ...check, isTold: isTold(check) }))
+    .map((check) => ({ ...check, isInSummary: isInSummary(check) }))
     .sort((a, b) => a.verdict.localeCompare(b.verdict));
 }
 
 /** Reports the serious events, the first problem if no other sentence gives a cause, and any fencing that the story does not show. */
 function incidentSentences(record: RunRecord, summarySoFar: string): string[] {
-  const needsFirst =
+  const needsFirstProblem =
     (record.verdict !== 'pass' && summarySoFar === '') ||
     leadingCheck(record) !== undefined ||
     mainOutage(record) === undefined;
   const { happenings } = happeningsOf(record);
-  const first = needsFirst ? happenings.find(isTrouble) : undefined;
+  const first = needsFirstProblem ? happenings.find(isTrouble) : undefined;
   const shown = storiesOf(record).find(({ isMain }) => isMain)?.rows ?? [];
   const texts = [
     ...happenings.filter((each) => each.weight === 'serious' || each === first),
@@ -152,25 +154,26 @@ function incidentSentences(record: RunRecord, summarySoFar: string): string[] {
 function harmSentences(record: RunRecord): string[] {
   const were = (n: number, what: string): string[] =>
     n === 0 ? [] : [`${counted(n, 'acknowledged write')} ${n === 1 ? 'was' : 'were'} ${what}`];
-  const readable = sum(record.clients.map(lostOnlyOnDisk));
+  const missingOnDisk = sum(record.clients.map(lostOnlyOnDisk));
   const loss = [
-    ...were(sum(record.clients.map(({ lost }) => lost ?? 0)) - readable, 'lost'),
-    ...were(readable, 'still readable but missing on the disk of a server'),
+    ...were(sum(record.clients.map(({ lost }) => lost ?? 0)) - missingOnDisk, 'lost'),
+    ...were(missingOnDisk, 'still readable but missing on the disk of a server'),
     ...were(sum(record.clients.map(({ damaged }) => damaged ?? 0)), 'damaged'),
   ].join(', and ');
-  const seconds = splitSeconds(record);
+  const seconds = twoPrimariesSeconds(record);
   const isFenced = record.events.some(({ kind }) => kind.startsWith('fence'));
   const split = `both servers were active for ${shortSeconds(seconds)}${isFenced ? '' : ', and neither was fenced'}`;
-  const stale = historyOf(record).find(promotesOldData)?.event.node;
+  const staleNode = historyOf(record).find(promotesOldData)?.event.node;
   const findings =
     record.verdict === 'fail'
-      ? confirmedFindings(record).filter(({ id }) => id !== 'fails-back' || failsByFailback(record))
+      ? confirmedFindings(record).filter(({ id }) => id !== 'fails-back' || wasFailbackHarmful(record))
       : [];
-  const early = findings.find(({ id }) => id === 'async-export' || id === 'async-replication')?.harm;
-  const cause = seconds > 0 ? split : stale === undefined ? early : `${stale} took over with old data`;
+  const asyncCause = findings.find(({ id }) => id === 'async-export' || id === 'async-replication')?.harm;
+  const cause =
+    seconds > 0 ? split : staleNode === undefined ? asyncCause : `${staleNode} took over with old data`;
   const why =
     cause === undefined ? (findings.length > 0 ? '' : `; ${lossHint(record)}`) : `, because ${cause}`;
-  // A failed fencing has its own sentence.
+  // Leave out the findings whose harm is a failed fencing, because a separate sentence reports that.
   const predicted = findings.flatMap(({ id, harm }) => (/^(?:no-fencing|fence-delay)/.test(id) ? [] : harm));
   return [
     ...(loss === '' ? (seconds > 0 ? [split] : []) : [loss + why]),
@@ -202,15 +205,18 @@ function lossHint(record: RunRecord): string {
   return `the events do not show why${hint}`;
 }
 
-/** A failback does no harm unless it leaves the service on the wrong server, or its stall is too long. */
-const failsByFailback = (record: RunRecord): boolean =>
+/** Returns true if the service ended up on the wrong server, or if the stall of a failback exceeded its limit. */
+const wasFailbackHarmful = (record: RunRecord): boolean =>
   record.checks.some(({ name, verdict }) => name === 'service-on-expected-node' && verdict === 'fail') ||
   outagesOf(record).some(
     (each) => isOverLimit(each, record) && each.story.some(({ isFailback }) => isFailback),
   );
 
 /** Says for how long during a stall no server could have served safely, which is not the cluster's fault; empty if under a second. */
-export function blamelessSentence(window: Window | undefined, record: Pick<RunRecord, 'events'>): string {
+export function unavoidableStallSentence(
+  window: Window | undefined,
+  record: Pick<RunRecord, 'events'>,
+): string {
   const stall = window?.stalls.find(({ client }) => client === window.worst);
   const seconds = stall === undefined ? 0 : secondsWithoutSafeServer(historyOf(record), stall);
   return seconds < 1 ? '' : `For ${shortSeconds(seconds)} of it, no server could have served safely.`;
@@ -222,7 +228,7 @@ export function brokenDetail(record: RunRecord): string[] {
 }
 
 /** Returns true if the client with the longest stall had not resumed writing when the window ended. */
-export function stillOpen(window: Window): boolean {
+export function isStallUnfinished(window: Window): boolean {
   return window.stalls.some((stall) => stall.client === window.worst && stall.open);
 }
 
@@ -237,7 +243,7 @@ export function lockWaitSentence(record: RunRecord): string {
   return `File locks were unavailable for ${wait.open ? 'at least ' : ''}${shortSeconds(wait.seconds)}${why}.`;
 }
 
-function silenceSentence(clients: readonly ClientResult[]): string {
+function neverWroteSentence(clients: readonly ClientResult[]): string {
   const silent = clients.filter((client) => client.acknowledged === 0).map((client) => client.name);
   if (silent.length === 0 || silent.length === clients.length) return '';
   return `${listed(silent)} could not write at all.`;
@@ -249,8 +255,8 @@ function failureSentence(clients: readonly ClientResult[]): string {
   return failed === 0 ? '' : `${counted(failed, 'write')} failed with ${Object.keys(errors).join(', ')}.`;
 }
 
-function splitSeconds({ tenures }: RunRecord): number {
-  const splits = overlapsOf(tenures.filter(({ of }) => of === 'replica'));
+function twoPrimariesSeconds({ tenures: holdingPeriods }: RunRecord): number {
+  const splits = overlapsOf(holdingPeriods.filter(({ of }) => of === 'replica'));
   return Math.max(0, ...splits.map(({ fromMs, toMs }) => toMs - fromMs)) / 1000;
 }
 

@@ -5,7 +5,7 @@ import { reasonsOf, runsSentence, stallText, worstVerdict, type ListedRun } from
 import { groupBy } from '../../lab/util/group-by.ts';
 import { renderJunit, withoutAttachments, type Problem, type TestCase } from '../shared/junit.ts';
 import { shownVerdict, verdictSentence } from '../run/verdict.ts';
-import { plain, tableLine } from '../shared/markdown.ts';
+import { escapeMarkdown, tableLine } from '../shared/markdown.ts';
 import { sum } from '../../lab/results/figures.ts';
 import { assignments, verdictSigns } from '../shared/figures.ts';
 
@@ -75,29 +75,29 @@ function problemOf(record: ListedRun['record']): Problem | undefined {
 }
 
 /** Limits the table, because GitHub accepts at most 1 MiB for a job summary. */
-const mostRuns = 500;
+const maxRuns = 500;
 
 /** Renders runs as the summary of a CI job, in GitHub's Markdown. */
 export function renderRunsMarkdown(runs: readonly ListedRun[]): string {
   const verdict = worstVerdict(runs);
-  const shown = runs.slice(0, mostRuns);
+  const shown = runs.slice(0, maxRuns);
   const rows = shown.map(({ record }) => [
-    plain(record.scenario),
-    plain(record.stack),
+    escapeMarkdown(record.scenario),
+    escapeMarkdown(record.stack),
     `${verdictSigns[shownVerdict(record)]} ${shownVerdict(record)}`,
-    plain(stallText(record)),
-    plain(record.id),
+    escapeMarkdown(stallText(record)),
+    escapeMarkdown(record.id),
   ]);
   const head = ['Scenario', 'Stack', 'Verdict', 'Longest stall', 'Run'];
   const notPassed = shown.filter(({ record }) => shownVerdict(record) !== 'pass');
   const reasons = notPassed.flatMap(({ record }) => [
-    `- **${plain(`${record.scenario} on ${record.stack}`)}**`,
-    ...reasonsOf(record).map((reason) => `  - ${plain(reason)}`),
+    `- **${escapeMarkdown(`${record.scenario} on ${record.stack}`)}**`,
+    ...reasonsOf(record).map((reason) => `  - ${escapeMarkdown(reason)}`),
   ]);
   const parts = [
-    `## ${verdictSigns[verdict]} ${verdict}: ${plain(runsSentence(runs))}`,
+    `## ${verdictSigns[verdict]} ${verdict}: ${escapeMarkdown(runsSentence(runs))}`,
     [head, head.map(() => '---'), ...rows].map(tableLine).join('\n'),
-    ...(runs.length > mostRuns ? [`and ${runs.length - mostRuns} more runs`] : []),
+    ...(runs.length > maxRuns ? [`and ${runs.length - maxRuns} more runs`] : []),
     ...(reasons.length === 0 ? [] : [`### Not passed\n\n${reasons.join('\n')}`]),
   ];
   return `${parts.join('\n\n')}\n`;

@@ -11,7 +11,7 @@ import { aboutSeconds, capitalised, shortSeconds } from '../shared/figures.ts';
 import { h, type Content, type Html } from '../shared/html.ts';
 import { reasonsOf, runsSentence, stallText, worstVerdict, type ListedRun } from './listed-run.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
-import { relativeUrl, renderPage, table, unbroken, verdictBadge } from '../shared/page.ts';
+import { relativeUrl, renderPage, table, nonBreaking, verdictBadge } from '../shared/page.ts';
 
 const runsStyle = `
 @media (min-width:46rem){.stalls td:last-child{width:55%}}
@@ -23,7 +23,7 @@ const runsStyle = `
 export function renderRunsHtml(runs: readonly ListedRun[]): string {
   const verdict = worstVerdict(runs);
   const body = h`<header class="top ${verdict}"><p class="what">${verdictBadge(verdict)} ${[...new Set(runs.map(({ record }) => record.stack))].join(', ')}</p>
-<h1>${unbroken(runsSentence(runs))}</h1></header>
+<h1>${nonBreaking(runsSentence(runs))}</h1></header>
 <main>
 ${runSection(runs)}
 ${changeSection(runs)}
@@ -33,7 +33,7 @@ ${summariseRepeats(runs.map(({ record }) => record)).map(distributionSection)}
   return renderPage(`${verdict}: ${counted(runs.length, 'run')}`, body, { ownStyle: runsStyle });
 }
 
-/** A bar for the longest stall of each run, and why it did not pass. */
+/** Renders a row for each run, with a bar for its longest stall, and the reasons if the run did not pass. */
 function runSection(runs: readonly ListedRun[]): Html {
   const longest = Math.max(...runs.map(({ record }) => worstOf(record.windows)?.stallSeconds ?? 0), 0.001);
   return h`<section aria-labelledby="runs" class="stalls"><h2 id="runs">Longest stall of each run</h2>${table(
@@ -47,7 +47,7 @@ function runSection(runs: readonly ListedRun[]): Html {
         verdictBadge(shownVerdict(record)),
         [
           worst !== undefined &&
-            h`<span class="stall-bar" style="${`width:${(((worst.stallSeconds ?? 0) / longest) * 100).toFixed(2)}%`}"></span>${unbroken(stallText(record))}`,
+            h`<span class="stall-bar" style="${`width:${(((worst.stallSeconds ?? 0) / longest) * 100).toFixed(2)}%`}"></span>${nonBreaking(stallText(record))}`,
           reasons.length > 0 && h`<ul>${reasons.map((reason) => h`<li>${reason}</li>`)}</ul>`,
         ],
       ];
@@ -71,7 +71,7 @@ function changeSection(runs: readonly ListedRun[]): Html {
   if (rows.length === 0) return h``;
   return h`<section aria-labelledby="changes"><h2 id="changes">What to change</h2>${changeTable(
     rows.map(({ option, own, mean }) => ({
-      saves: h`<b>${unbroken(aboutSeconds(mean))}</b><span>in ${counted(own.length, 'run')}</span>`,
+      saves: h`<b>${nonBreaking(aboutSeconds(mean))}</b><span>in ${counted(own.length, 'run')}</span>`,
       reason: capitalised(own[0].reason),
       risk: capitalised(own[0].risk),
       change: h`<code>${option}</code>`,

@@ -10,7 +10,6 @@ export interface ListedRun {
   page: string;
 }
 
-/** The verdict of several runs: the worst one. */
 export function worstVerdict(runs: readonly ListedRun[]): Verdict {
   const counts = countVerdicts(runs.map(({ record }) => record));
   return (['fail', 'unknown', 'pass'] as const).find((verdict) => counts[verdict] > 0) ?? 'unknown';

@@ -1,10 +1,10 @@
-/** Round distances between the ticks of a time axis, in seconds. */
+/** The allowed distances between the ticks of a time axis, in seconds. */
 const timeSteps = [0.1, 0.2, 0.5, 1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 1200, 1800, 3600, 7200, 14_400];
 
-/** Returns the ticks in milliseconds from 0 to `endMs`, with at most `most` steps. */
-export function timeTicks(endMs: number, most: number): number[] {
+/** Returns the ticks in milliseconds from 0 to `endMs`, with at most `maxSteps` steps. */
+export function timeTicks(endMs: number, maxSteps: number): number[] {
   const last = timeSteps.at(-1) ?? 1;
-  const step = 1000 * (timeSteps.find((seconds) => endMs / (seconds * 1000) <= most) ?? last);
+  const step = 1000 * (timeSteps.find((seconds) => endMs / (seconds * 1000) <= maxSteps) ?? last);
   const ticks: number[] = [];
   for (let i = 0; i * step <= endMs; i++) ticks.push(i * step);
   return ticks;

@@ -4,7 +4,6 @@ import { assignments } from './figures.ts';
 type Value = string | number | null;
 export type Column<Item> = readonly [name: string, value: (item: Item) => Value];
 
-/** The columns with the stalls, errors and losses of a run. */
 export const summaryColumns: readonly Column<RunSummary>[] = [
   ['stall_seconds', ({ stallSeconds }) => stallSeconds],
   ['phases_seconds', ({ phases }) => phases.map(({ name, seconds }) => `${name}=${seconds ?? ''}`).join(';')],

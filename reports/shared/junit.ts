@@ -1,4 +1,4 @@
-/** `time` is in seconds, and is written as it is given. */
+/** `time` is in seconds, and goes into the XML without rounding. */
 interface Timed {
   name: string;
   time: string | number;
@@ -86,7 +86,6 @@ const entities: Readonly<Record<string, string>> = {
 /** Lines of escaped markup. Only `element` creates them. */
 type Xml = readonly string[];
 
-/** Creates an element that contains text or other elements. */
 function element(
   name: string,
   attributes: Readonly<Record<string, string | number>>,

@@ -9,7 +9,7 @@ export function tableLine(cells: readonly string[]): string {
  * Escapes untrusted text so that it stays plain text. Markdown punctuation gets a backslash; angle brackets and `&` become entities. A
  * zero-width space breaks what GitHub would turn into links: `@name`, `#12`, `www.`, `http://`.
  */
-export function plain(text: string): string {
+export function escapeMarkdown(text: string): string {
   return printable(text)
     .replace(/\p{Cs}/gu, '\ufffd')
     .replace(/[\\`*_{}[\]()!|~$]/g, '\\$&')

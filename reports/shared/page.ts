@@ -50,8 +50,7 @@ export function valueTable(label: string, head: string, values: RunRecord['setti
   return table(label, [head, 'Value'], rows);
 }
 
-/** A part of a page that the reader can close. */
-export function fold(title: string, body: Html): Html {
+export function collapsible(title: string, body: Html): Html {
   return h`<details open><summary><h3>${title}</h3></summary>${body}</details>`;
 }
 
@@ -64,13 +63,13 @@ export function verdictBadge(verdict: Verdict): Html {
   return badge(verdict, { word: verdict, sign: verdictSigns[verdict] });
 }
 
-/** Returns the address of a file. It starts with a dot, so that no name can be read as a scheme or a host. */
+/** Returns a URL that starts with `./`, so that a browser cannot mistake a file name for a scheme or a host. */
 export function relativeUrl(path: string): string {
   return `./${path.split('/').map(encodeURIComponent).join('/')}`;
 }
 
 /** Prevents line breaks between a number and its unit, and within `name`, the name of a fault. */
-export function unbroken(sentence: string, name?: string): Content {
+export function nonBreaking(sentence: string, name?: string): Content {
   const text = sentence.replace(/(\d) (?=(?:s|ms)\b|%)/g, '$1\u00a0');
   if (name === undefined || name === '') return text;
   const [before = '', ...after] = text.split(name);

@@ -4,7 +4,6 @@ import { printable } from '../../lab/util/printable.ts';
 
 export type Style = Parameters<typeof styleText>[0];
 
-/** How a terminal shows a report. */
 export interface Layout {
   colour: boolean;
   width: number;
@@ -12,7 +11,6 @@ export interface Layout {
 
 export type Paint = (style: Style, text: string) => string;
 
-/** What the parts of a report need to render their lines. */
 export interface Screen {
   width: number;
   paint: Paint;
@@ -35,7 +33,7 @@ export const verdictStyle: Readonly<Record<Verdict, Style>> = {
 export function wrap(text: string, width: number): string[] {
   const lines: string[] = [];
   let line = '';
-  for (const word of unitsKept(printable(text)).split(/ +/)) {
+  for (const word of withNoBreakSpaces(printable(text)).split(/ +/)) {
     if (line !== '' && line.length + 1 + word.length > width) {
       lines.push(line);
       line = '';
@@ -52,7 +50,7 @@ export function wrap(text: string, width: number): string[] {
 const noBreakSpace = '\u00a0';
 
 /** Prevents line breaks between a number and its unit, and between an option and its value. */
-function unitsKept(text: string): string {
+function withNoBreakSpaces(text: string): string {
   return text
     .replace(/(\d) (?=(?:s|ms|%)(?:\W|$))/g, `$1${noBreakSpace}`)
     .replace(/(--(?:set|stack)) (?=\S)/g, `$1${noBreakSpace}`);

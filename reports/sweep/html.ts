@@ -8,7 +8,6 @@ import { timeTicks } from '../shared/chart-axis.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { chartHeight, chartWidth, renderPage, table, valueAxis, valueTable } from '../shared/page.ts';
 
-/** Renders a sweep as a self-contained page that links to the pages of its runs. */
 export function renderSweepHtml(sweep: Sweep): string {
   const runs = sweep.cells.flatMap((cell) => cell.runs);
   const unknown = runs.filter((run) => run.verdict === 'unknown').length;
@@ -72,13 +71,11 @@ const halfBar = 11;
 interface Point {
   cell: SweptCell;
   window: SweptWindow;
-  /** 0 to 1. */
+  /** The position on the x axis, from 0 to 1. */
   x: number;
 }
 
-/**
- * Plots the stall against a setting, with one chart for each combination of the other settings. Shows runs, medians and predictions.
- */
+/** Plots runs, medians and predictions against one setting, with a chart for each combination of the other settings. */
 function sweepCharts(sweep: Sweep, window: string): Html[] {
   const axis =
     sweep.axes.find(({ values }) => values.every((value) => typeof value === 'number')) ?? sweep.axes[0];
@@ -143,7 +140,7 @@ function chart(
 <div class="row panel"><div class="label">${levels.map(
     (seconds) => h`<span class="level" style="${`top:${y(seconds)}%`}">${roundSeconds(seconds)}</span>`,
   )}</div>
-<div class="plot"><svg role="img" aria-label="${inWords(setting, points)}" viewBox="0 0 ${chartWidth} ${chartHeight}" preserveAspectRatio="none">
+<div class="plot"><svg role="img" aria-label="${screenReaderText(setting, points)}" viewBox="0 0 ${chartWidth} ${chartHeight}" preserveAspectRatio="none">
 <path class="grid" d="${levels.map((seconds) => `M0 ${y(seconds)}H${chartWidth}`).join('')}"/>
 ${points.map(({ x: at, window }) => {
   const band = window.predicted?.band ?? null;
@@ -160,7 +157,7 @@ ${points.map(({ x: at, window }) => {
 ${valueAxis(values)}<p class="note axis-name">${setting}</p></figure>`;
 }
 
-function inWords(setting: string, points: readonly Point[]): string {
+function screenReaderText(setting: string, points: readonly Point[]): string {
   return points
     .map(({ cell, window }) => {
       const { distribution, predicted } = window;

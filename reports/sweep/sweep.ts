@@ -3,7 +3,7 @@ import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { standingOf, type Standing } from '../run/explain/prediction.ts';
 import { UsageError } from '../../lab/util/errors.ts';
 import { distributionOf, type Distribution } from '../../lab/util/statistics.ts';
-import { countVerdicts, shownVerdict, stillOpen } from '../run/verdict.ts';
+import { countVerdicts, shownVerdict, isStallUnfinished } from '../run/verdict.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { seedsOf } from '../repeats/repeats.ts';
 
@@ -24,7 +24,7 @@ export interface Sweep extends Pick<RunRecord, 'stack' | 'edition' | 'scenario'>
 
 /** All runs of one combination of settings. */
 export interface SweptCell {
-  /** Values of the axes. */
+  /** This cell's value for each setting that varies, e.g. `{ deadtime: 5 }`. */
   at: Record<string, Value>;
   verdicts: Record<Verdict, number>;
   runs: { id: string; verdict: Verdict }[];
@@ -65,20 +65,20 @@ export function sweepOf(records: readonly RunRecord[]): Sweep {
     );
   const names = [...new Set(records.flatMap((record) => Object.keys(record.settings)))];
   const valuesOf = (name: string): Value[] =>
-    [...new Set(records.map((record) => settingOf(record, name)))].sort(inOrder);
+    [...new Set(records.map((record) => settingOf(record, name)))].sort(ascending);
   const axes = names
     .map((name) => ({ name, values: valuesOf(name) }))
     .filter(({ values }) => values.length > 1);
   const constant = Object.fromEntries(
     Object.entries(first.settings).filter(([name]) => !axes.some((axis) => axis.name === name)),
   );
-  const atOf = (record: RunRecord): SweptCell['at'] =>
+  const axisValuesOf = (record: RunRecord): SweptCell['at'] =>
     Object.fromEntries(axes.map(({ name }) => [name, settingOf(record, name)]));
-  const cells = [...groupBy(records, (record) => JSON.stringify(atOf(record))).values()]
-    .map((runs) => cellOf(atOf(runs[0]), runs))
+  const cells = [...groupBy(records, (record) => JSON.stringify(axisValuesOf(record))).values()]
+    .map((runs) => cellOf(axisValuesOf(runs[0]), runs))
     .sort((a, b) => {
       const differing = axes.find(({ name }) => a.at[name] !== b.at[name]);
-      return differing === undefined ? 0 : inOrder(a.at[differing.name] ?? '', b.at[differing.name] ?? '');
+      return differing === undefined ? 0 : ascending(a.at[differing.name] ?? '', b.at[differing.name] ?? '');
     });
   return {
     stack: first.stack,
@@ -111,7 +111,7 @@ function windowOf(name: string, own: readonly { run: RunRecord; window: Window }
     .map(({ run, window }) => ({
       id: run.id,
       seconds: window.stallSeconds ?? 0,
-      open: stillOpen(window),
+      open: isStallUnfinished(window),
       verdict: shownVerdict(run),
       standing: standingOf(window),
     }));
@@ -129,7 +129,7 @@ function settingOf({ settings }: RunRecord, name: string): Value {
   return withImplied(settings)[name] ?? '';
 }
 
-function inOrder(a: Value, b: Value): number {
+function ascending(a: Value, b: Value): number {
   if (typeof a === 'number' && typeof b === 'number') return a - b;
   return String(a) < String(b) ? -1 : String(a) > String(b) ? 1 : 0;
 }

@@ -73,7 +73,7 @@ export async function serverResumes(
   });
 }
 
-/** Heals a cut that was injected on the node `on`, and measures the stall until one server keeps the service. `server` was active. */
+/** Heals a cut on the node `on`, and measures the stall until the cluster settles. `server` was active before the cut. */
 export async function networkReturns(stage: Stage, cut: Fault, server: string, on = server): Promise<void> {
   await stage.window(
     { name: 'return', title: 'the network works again', from: server, cause: 'none' },
@@ -86,7 +86,7 @@ export async function networkReturns(stage: Stage, cut: Fault, server: string, o
   );
 }
 
-type Titled = Pick<ServiceStays, 'name' | 'title'>;
+type WindowLabel = Pick<ServiceStays, 'name' | 'title'>;
 
 /** Returns how long writes can wait for a lost standby: until DRBD has dropped the connection and the standby is fenced. */
 function withoutStandbyMs(stage: Stage, standby: string): number {
@@ -107,7 +107,7 @@ export async function loseReplica(
   stage: Stage,
   fault: Fault,
   standby: string,
-  titled: Titled,
+  label: WindowLabel,
 ): Promise<void> {
   const { replication, fenceLevels } = stage.faultTargets();
   const waitsForFencing =
@@ -115,7 +115,7 @@ export async function loseReplica(
   const outageMs = waitsForFencing ? withoutStandbyMs(stage, standby) : replication.silenceMs;
   const from = stage.peerOf(standby);
   await stage.window(
-    { ...titled, from, cause: 'none', outageMs, outageEnds: 'replication-lost' },
+    { ...label, from, cause: 'none', outageMs, outageEnds: 'replication-lost' },
     async () => {
       await stage.inject(fault, standby);
       await writersRecover(stage);
@@ -128,9 +128,9 @@ export async function resyncReplica(
   stage: Stage,
   fault: Fault,
   standby: string,
-  titled: Titled,
+  label: WindowLabel,
 ): Promise<void> {
-  await stage.window({ ...titled, from: stage.peerOf(standby), cause: 'none' }, async () => {
+  await stage.window({ ...label, from: stage.peerOf(standby), cause: 'none' }, async () => {
     await stage.heal(fault, standby);
     await stage.redundant();
     await writersRecover(stage);
@@ -172,20 +172,18 @@ export async function measureDuringFault(
   await stage.serviceOn(server);
 }
 
-/**
- * Blocks writes to the standby for a while, although it still answers heartbeats. Clients should wait no longer than for a dead standby.
- */
+/** Blocks writes to a standby that still answers heartbeats. Clients should wait no longer than for a dead standby. */
 export async function whileStandbyHangs(
   stage: Stage,
   fault: Fault,
   forMs: number,
-  what: string,
+  symptom: string,
 ): Promise<void> {
   const server = await stage.active();
   const standby = stage.peerOf(server);
   const outage = standbyLossOutage(stage, standby);
   await stage.baseline(3000);
-  await stage.window({ name: 'hang', title: `${standby} ${what}`, from: server, ...outage }, async () => {
+  await stage.window({ name: 'hang', title: `${standby} ${symptom}`, from: server, ...outage }, async () => {
     await stage.observe(Math.max(0, forMs - (await stage.inject(fault, standby)).elapsedMs));
     await stage.heal(fault, standby);
     await stage.redundant();
@@ -198,11 +196,11 @@ export async function whileStandbyHangs(
 export async function cutOffFromClients(
   stage: Stage,
   fault: (nic: string) => Fault,
-  what: string,
+  symptom: string,
 ): Promise<void> {
   const victim = await stage.active();
   await stage.baseline(3000);
-  const cables = stage.nicsOf(victim, stage.faultTargets().networks.service).map((nic) => fault(nic));
-  await serverFails(stage, cables, victim, `${victim} ${what}`);
-  await serverResumes(stage, cables.toReversed(), victim, `${victim} is back`);
+  const nicFaults = stage.nicsOf(victim, stage.faultTargets().networks.service).map((nic) => fault(nic));
+  await serverFails(stage, nicFaults, victim, `${victim} ${symptom}`);
+  await serverResumes(stage, nicFaults.toReversed(), victim, `${victim} is back`);
 }

@@ -3,21 +3,21 @@ import type { Scenario } from '../../lab/scenario.ts';
 
 type Cluster = Parameters<NonNullable<Scenario['unsuited']>>[0];
 
-export function withoutFaultTargets({ stack, edition, settings }: Cluster): string | undefined {
-  return stack.anatomy(edition, settings) === undefined ? noFaultTargetsMessage(stack, edition) : undefined;
-}
-
-/** Rejects clusters without fault targets, and those for which `reason` returns a text. */
+/** Builds a scenario's `unsuited` function, which returns why the scenario is skipped on a cluster, or undefined to run it. */
 export function skippedWhere(
   reason: (targets: FaultTargets, cluster: Cluster) => string | undefined,
 ): NonNullable<Scenario['unsuited']> {
   return (cluster) => {
-    const targets = cluster.stack.anatomy(cluster.edition, cluster.settings);
-    return targets === undefined ? withoutFaultTargets(cluster) : reason(targets, cluster);
+    const { stack, edition, settings } = cluster;
+    // `anatomy` returns the networks, daemons and disks that faults can act on. Without them, the scenario is always skipped.
+    const faultTargets = stack.anatomy(edition, settings);
+    return faultTargets === undefined ? noFaultTargetsMessage(stack, edition) : reason(faultTargets, cluster);
   };
 }
 
-/** Rejects clusters with a shared disk or no disk. For scenarios that test replication. */
+export const withoutFaultTargets = skippedWhere(() => undefined);
+
+/** Skips clusters with a shared disk or no disk. For scenarios that test replication. */
 export const withoutReplicas = skippedWhere((targets) =>
   hasReplicas(targets)
     ? undefined
@@ -26,7 +26,7 @@ export const withoutReplicas = skippedWhere((targets) =>
       : 'it has a shared disk instead of replicas',
 );
 
-/** Also rejects clusters whose clients write nothing. For scenarios that test the clients' data or a disk. */
+/** Skips clusters without replicas, and those whose clients write nothing. For scenarios that test the data or a disk. */
 export function withoutReplicatedWrites(cluster: Cluster): string | undefined {
   const onlyConnects = (): boolean => cluster.stack.workload(cluster.settings).kind === 'connect';
   return withoutReplicas(cluster) ?? (onlyConnects() ? 'its clients write nothing' : undefined);

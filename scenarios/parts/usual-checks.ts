@@ -12,7 +12,7 @@ import { stallWithinBudget } from '../../lab/checks/stall-within-budget.ts';
 import type { Scenario } from '../../lab/scenario.ts';
 
 /** The checks for a scenario that injects no fault. */
-export const withoutFault: readonly Check[] = [
+export const checksWithoutFault: readonly Check[] = [
   measurementSound,
   stallWithinBudget,
   noAcknowledgedWriteLost,
@@ -24,8 +24,8 @@ export const withoutFault: readonly Check[] = [
   redundancyRestored,
 ];
 
-/** The checks for a scenario with faults, which must also have taken effect. */
-export const usualChecks: readonly Check[] = [faultsProven, ...withoutFault];
+/** The checks for a scenario that injects faults. They also verify that each fault took effect. */
+export const usualChecks: readonly Check[] = [faultsProven, ...checksWithoutFault];
 
 /** Completes a scenario with the usual checks. Without `needs`, it runs on every provider. */
 export function usualScenario(

@@ -2,8 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { judge } from '../../lab/check.ts';
-import { finishedKernel } from '../../lab/machines/host/findings.ts';
-import { proveAccelerator } from '../../lab/providers/qemu/accelerator.ts';
+import { kernelOfCachedImage } from '../../lab/machines/host/findings.ts';
+import { detectAccelerator } from '../../lab/providers/qemu/accelerator.ts';
 import { cacheDirectory } from '../../lab/providers/qemu/paths.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 import { hardHalt } from '../../scenarios/hard-halt.ts';
@@ -28,7 +28,7 @@ describe('lab scenario hard-halt --stack heartbeat-sarge, on a cluster that it b
   });
 
   it('has a kernel that passes the test of the accelerator', async () => {
-    const proven = await proveAccelerator(finishedKernel(cacheDirectory()) ?? '', { again: true });
+    const proven = await detectAccelerator(kernelOfCachedImage(cacheDirectory()) ?? '', { again: true });
     expect(proven, proven.why).to.include({ threads: 'multi' });
   });
 

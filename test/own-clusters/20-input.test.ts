@@ -85,7 +85,7 @@ describe('the files of a cluster', () => {
       ),
     );
     expect(findings.map(({ message }) => message)).to.include(
-      'Your Pacemaker is 1.1.23, that of the twin 2.1.5.',
+      'Your Pacemaker is 1.1.23; the twin runs 2.1.5.',
     );
   });
 
@@ -120,7 +120,7 @@ describe('the files of a cluster', () => {
     [{ 'ha.cf': 'node one' }, /a node is missing: found only one/],
     [{ 'ha.cf': 'node one t/wo' }, /does not allow the host name 't\/wo'/],
     [edited(cluster, 'ha.cf', 'ens18', 'a-name-of-16-chr'), /ha.cf:5: .*does not allow the name/],
-    [{ 'ha.cf': 'deadtime soon' }, /ha.cf:1: 'soon' is no time/],
+    [{ 'ha.cf': 'deadtime soon' }, /ha.cf:1: 'soon' is not a valid time/],
     [
       { 'home.res': cluster['drbd.d/home.res']?.replace('meta-disk', 'metadisk') ?? '' },
       /home.res:4: drbdadm.*metadisk/,

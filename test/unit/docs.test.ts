@@ -108,8 +108,25 @@ const literalFiles = [
   ),
 ];
 
+/** Files that only lab itself uses. The manual describes the folder in which they are. */
+const internalFiles = {
+  '.lab/<name>/': ['dirty'],
+  'nodes/': ['disk.qcow2', 'saved'],
+  'snapshots/': ['complete'],
+  'fencing/': ['order.json', 'fencing.log'],
+  'images/': ['disk.raw', 'vmlinuz', 'initrd', 'image.json'],
+  'bases/': ['memory'],
+  'boxes/': ['box.json', 'metadata.json', 'partition.raw'],
+  '~/.cache/lab': ['apt.lock'],
+  'lab-<uid>/': [
+    ...['state-folder', 'fabric.sock', 'fabric.json', 'fabric.pid'],
+    ...['qmp', 'switch', 'pid', '<nic>', 'fence'].map((end) => `<node>.${end}`),
+  ],
+};
+
 function isDescribed(page: string, file: string): boolean {
-  return new RegExp(`\`(?:[^\`\\s]*/)?${file.replaceAll('.', '\\.')}\``).test(page);
+  const name = Object.entries(internalFiles).find(([, names]) => names.includes(file))?.[0] ?? file;
+  return new RegExp(`\`(?:[^\`\\s]*/)?${name.replaceAll('.', '\\.')}\``).test(page);
 }
 
 const schemas = { 'lab.schema.json': labJsonSchema, 'nightly.schema.json': nightlyJsonSchema };
@@ -203,7 +220,7 @@ describe('the readers of the documentation', () => {
   }).timeout(60_000);
 
   it('tell a described file from one whose name is a part of another', () => {
-    expect(isDescribed('| `images/<id>/disk.raw` |', 'disk.raw')).to.equal(true);
+    expect(isDescribed('| `images/<id>/build.log` |', 'build.log')).to.equal(true);
     expect(isDescribed('| `not-a-lock` |', 'lock')).to.equal(false);
   });
 });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { cacheFolder } from '../../lab/machines/host/folders.ts';
 import { thisHost } from '../../lab/machines/host/programs.ts';
 import type { Platform } from '../../lab/machines/platforms/platform.ts';
-import { ownNamespace } from '../../lab/providers/qemu/namespaces.ts';
+import { unsharePrefix } from '../../lab/providers/qemu/namespaces.ts';
 import { packageArchive } from '../../lab/providers/qemu/package-archive.ts';
 import { cachedBuild } from '../../lab/util/cached-build.ts';
 import { silent } from '../../lab/util/progress.ts';
@@ -39,7 +39,7 @@ export async function debianServer({ name, image }: Platform): Promise<string> {
       build: async ({ work, out }) => {
         const { sources = [], configuration } = await packageArchive({}, suite, thisHost(process.env));
         await writeFile(join(work, 'apt.conf'), `${configuration.join('\n')}\n`);
-        const [program, ...words] = [...ownNamespace(true), 'sh', script, work, suite, packages.join(' ')];
+        const [program, ...words] = [...unsharePrefix(true), 'sh', script, work, suite, packages.join(' ')];
         await execa(program, [...words, '--aptopt=apt.conf', ...sources], {
           timeout: timeoutMs,
           stdin: 'ignore',

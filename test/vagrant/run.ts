@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { missingRequirements, thisHost } from '../../lab/machines/host/programs.ts';
-import { mendCommand } from '../../lab/machines/host/requirements.ts';
+import { installRequirementsCommand } from '../../lab/machines/host/requirements.ts';
 import { ensureTools } from '../../lab/own-cluster/tools/build.ts';
 import { twinSystem } from '../../lab/machines/platforms/twin-system.ts';
 import { debian12 } from '../../lab/machines/platforms/debian-12.ts';
@@ -30,7 +30,7 @@ async function outside(args: string[]): Promise<number> {
   const missing = missingRequirements(thisHost(process.env), vagrantNeeds);
   if (process.platform !== 'linux' || process.getuid?.() !== 0)
     return unavailable('the test needs Linux and root, for namespaces');
-  if (missing.length > 0) return unavailable(mendCommand(missing, 'apt', { root: true }));
+  if (missing.length > 0) return unavailable(installRequirementsCommand(missing, 'apt', { root: true }));
   // There is no network inside.
   if (args[0] !== '--no-guests') {
     const signal = AbortSignal.timeout(runTimeoutMs);

@@ -8,7 +8,7 @@ import { debian12 } from '../../lab/machines/platforms/debian-12.ts';
 import { kernelArguments } from '../../lab/providers/qemu/arguments.ts';
 import { ensureImage } from '../../lab/providers/qemu/image.ts';
 import { rubyString } from '../../lab/providers/vagrantfile/ruby.ts';
-import { ownBox } from '../../lab/providers/vagrant/source-box.ts';
+import { addPackedBox } from '../../lab/providers/vagrant/source-box.ts';
 import { resolveSettings } from '../../lab/stack/settings.ts';
 import { guestProgram, perlCommand } from '../../lab/util/guest-program.ts';
 import { silent } from '../../lab/util/progress.ts';
@@ -45,7 +45,7 @@ export async function standaloneCluster(
   const cwd = join(workFolder(), `standalone ${stack}, ${box}`);
   const packed =
     box === 'packed'
-      ? await ownBox(debian12, 'libvirt', silent, AbortSignal.timeout(20 * 60_000))
+      ? await addPackedBox(debian12, 'libvirt', silent, AbortSignal.timeout(20 * 60_000))
       : undefined;
   const write = async (...more: string[]): Promise<void> => {
     const { status, stderr } = await lab(

@@ -40,7 +40,7 @@ describe("a client of one's own, under load", () => {
       /^client\.verify on sv01 ended with status 1: "wrong sum"; your client failed in 1 of \d+ calls; call 2 on sv02 ended with status 7: "planted"; /,
     );
     expect(load?.message).to.match(
-      /\d KiB\/s before, .* afterwards; in a write at the first fault: sv01, sv02$/,
+      /\d KiB\/s before, .* afterwards; writing when the first fault was injected: sv01, sv02$/,
     );
     expect(digestOf(await run())).to.equal(digestOf(record));
   });

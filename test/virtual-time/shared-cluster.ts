@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect } from 'chai';
 import type { RunRecord } from '../../lab/results/record.ts';
-import { partingOf } from '../../reports/compare/parting.ts';
+import { firstDifferenceOf } from '../../reports/compare/parting.ts';
 import { lab, removeWorkFolder, workFolder, type Outcome } from '../e2e/rig.ts';
 import { lend, quickCluster, setOptions } from '../frozen-clusters.ts';
 
@@ -32,7 +32,7 @@ export async function expectUnchanged(record: RunRecord): Promise<void> {
   const usual = recordsIn((await undisturbedRuns()).stdout).find(
     ({ blow }) => blow?.run === record.blow?.run,
   );
-  const parting = partingOf(usual ?? null, record);
+  const parting = firstDifferenceOf(usual ?? null, record);
   expect(parting, JSON.stringify(parting)).to.equal('identical');
 }
 

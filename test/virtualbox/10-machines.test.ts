@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'chai';
 import { HostError, InfrastructureError, UsageError } from '../../lab/util/errors.ts';
 import { virtualboxHypervisor } from '../../lab/providers/virtualbox/hypervisor.ts';
-import { knownInfo } from '../../lab/providers/virtualbox/machines.ts';
+import { requireInfo } from '../../lab/providers/virtualbox/machines.ts';
 import { VBoxManageRefusal } from '../../lab/providers/virtualbox/refusal.ts';
 import { installedTools } from '../../lab/providers/virtualbox/tools.ts';
 import { waitFor } from '../../lab/util/wait.ts';
@@ -118,7 +118,7 @@ describe('a machine of VirtualBox, through the real VBoxManage', () => {
       expect(await hypervisor.linkState(machine, 'eth1'), `${situation}, then off`).to.equal('down');
       await hypervisor.powerOn(id);
       expect(await hypervisor.linkState(machine, 'eth1'), `${situation}, then on`).to.equal('down');
-      expect((await knownInfo(tools, id)).cables.get(1), 'the cable of Vagrant').to.equal('on');
+      expect((await requireInfo(tools, id)).cables.get(1), 'the cable of Vagrant').to.equal('on');
       await hypervisor.link(machine, 'eth1', 'up');
       expect(await hypervisor.linkState(machine, 'eth1')).to.equal('up');
       await hypervisor.powerOff(id);

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { InfrastructureError } from '../../lab/util/errors.ts';
 import { virtualboxHypervisor } from '../../lab/providers/virtualbox/hypervisor.ts';
-import { knownInfo } from '../../lab/providers/virtualbox/machines.ts';
+import { requireInfo } from '../../lab/providers/virtualbox/machines.ts';
 import { installedTools } from '../../lab/providers/virtualbox/tools.ts';
 import { failureOf } from '../fakes/failure.ts';
 import { counted, countsOf, makeMachine, placeOf, saveState, type TestMachine } from './harness/machine.ts';
@@ -71,7 +71,7 @@ describe('snapshots of four VirtualBox machines, through the real VBoxManage', (
     await allCounted(early + 40);
     await hypervisor.takeSnapshot(machines, 'again');
     for (const { id } of machines) {
-      const names = (await knownInfo(tools, id)).snapshots.map(({ name }) => name);
+      const names = (await requireInfo(tools, id)).snapshots.map(({ name }) => name);
       expect(names.filter((name) => name === 'again')).to.have.lengthOf(1);
     }
     await hypervisor.restoreSnapshot(machines, 'again');
@@ -87,7 +87,7 @@ describe('snapshots of four VirtualBox machines, through the real VBoxManage', (
     await hypervisor.restoreSnapshot(machines, 'base');
     await hypervisor.takeSnapshot(machines, 'base');
     for (const { id } of machines) {
-      const names = (await knownInfo(tools, id)).snapshots.map(({ name }) => name);
+      const names = (await requireInfo(tools, id)).snapshots.map(({ name }) => name);
       expect(names.filter((name) => name === 'base')).to.have.lengthOf(1);
     }
     for (const name of ['one', 'two', 'base', 'base']) await hypervisor.restoreSnapshot(machines, name);

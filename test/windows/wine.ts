@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { execa, execaSync } from 'execa';
 import pRetry from 'p-retry';
 import { findProgram, missingRequirements, thisHost } from '../../lab/machines/host/programs.ts';
-import { mendCommand } from '../../lab/machines/host/requirements.ts';
+import { installRequirementsCommand } from '../../lab/machines/host/requirements.ts';
 import { wineNeeds } from '../needs.ts';
 
 /** Only ends what hangs. Most commands take a few seconds on a quiet host. */
@@ -31,7 +31,10 @@ export interface Wine {
 function ensureNeeds(): void {
   const host = thisHost(process.env);
   const missing = missingRequirements(host, wineNeeds);
-  const lacks = missing.length === 0 ? [] : [`Wine and its compiler: ${mendCommand(missing, 'apt', host)}`];
+  const lacks =
+    missing.length === 0
+      ? []
+      : [`Wine and its compiler: ${installRequirementsCommand(missing, 'apt', host)}`];
   if (!process.env['LAB_TEST_WINDOWS_NODE'] && findProgram('micromamba', host.path) === undefined)
     lacks.push(
       'Node for Windows: install micromamba, or set LAB_TEST_WINDOWS_NODE to a folder with node.exe',

@@ -63,11 +63,15 @@ export function actionsFor(targets: FaultTargets): string[] {
   return [...new Set(actions.map((each) => each.do))].filter((name) => !unsupported.includes(name));
 }
 
-/** Returns true if an action makes sense after these steps, at this moment. */
-export function fits(action: Step, before: readonly Step[], { down, servers }: Moment): boolean {
+/** Returns true if an action can be the next step. `active` and `standby` mean the servers' roles at the start of the run. */
+export function canBeNextStep(
+  action: Step,
+  earlierSteps: readonly Step[],
+  { down, servers }: Moment,
+): boolean {
   const targets: Role[] = action.on === 'both' ? ['active', 'standby'] : [action.on];
-  const lastHeal = before.findLastIndex((each) => each.do === 'heal' && each.on === action.on);
-  const unhealed = before.filter(
+  const lastHeal = earlierSteps.findLastIndex((each) => each.do === 'heal' && each.on === action.on);
+  const unhealed = earlierSteps.filter(
     (each, n) =>
       n > lastHeal &&
       (each.on === action.on || each.on === 'both') &&
@@ -76,14 +80,14 @@ export function fits(action: Step, before: readonly Step[], { down, servers }: M
   if (action.do === 'heal') return unhealed.length > 0;
   if (action.do === 'reattach')
     return targets.every((role) => servers.diskless.includes(role)) && unhealed.length === 0;
-  // A cluster manager that is not running can neither be stopped nor accept a command.
+  // Do not stop, kill or send commands to a cluster manager that an earlier step has already taken down.
   const managerFaults = ['stop-service', 'kill-daemon', 'slow-start'];
   if (
     [...managerFaults, 'move'].includes(action.do) &&
     unhealed.some((each) => managerFaults.includes(each.do))
   )
     return false;
-  // These actions need the file system to be mounted on the first server. In the situation `whole`, that server is active and healthy.
+  // These actions need the file system mounted on the `active` server, so require a healthy cluster (the situation `whole`).
   if (/^(?:move|busy-)/.test(action.do) && !servers.situations.includes('whole')) return false;
   return targets.every((role) => !down.includes(role)) && !unhealed.some((each) => each.do === action.do);
 }

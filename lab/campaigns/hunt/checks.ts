@@ -14,7 +14,7 @@ export const faultsWindow = 'faults';
 /** Clients count as blocked after this long without an acknowledgement. */
 const blockedMs = 10_000;
 
-/** Returns when the last step ended and the wait for rest began, or undefined if the run never got that far. */
+/** Returns the time of the event labelled `rest`, which follows the last step; undefined if the run never got that far. */
 export function stepsEndedMs({ events }: RunRecord): number | undefined {
   return events.find(({ shows }) => shows === 'rest')?.atMs;
 }
@@ -30,25 +30,28 @@ export const stepsTaken: Check = {
     stepsEndedMs(record) === undefined
       ? {
           verdict: 'unknown',
-          message: `a step was not taken: ${record.events.find(({ kind }) => kind === 'not-recovered')?.text ?? 'the run ended before'}`,
+          message: `a step was not taken: ${record.events.find(({ kind }) => kind === 'not-recovered')?.text ?? 'the run ended early'}`,
         }
       : skippedStep(record)
         ? { verdict: 'unknown', message: 'a step was not taken: its server went down first' }
         : { verdict: 'pass', message: 'every step was taken' },
 };
 
-/** The service is "owed" if fencing works and a cluster member has no fault and all acknowledged writes. It must then run before the repair. */
+/**
+ * Fails if a client is still blocked just before the repair although the service is "owed": fencing works, and some cluster
+ * member has no fault and holds all acknowledged writes.
+ */
 export const servedWhenOwed: Check = {
   name: 'served-when-owed',
   judge(record) {
     const window = record.windows.find(({ name }) => name === faultsWindow);
     if (window === undefined || stepsEndedMs(record) === undefined)
       return { verdict: 'unknown', message: 'not all steps were taken' };
-    const lastMs = record.clients.map(
+    const lastAckMs = record.clients.map(
       ({ samples: { endMs, error } }) =>
         endMs.findLast((ms, n) => ms <= window.endMs && error[n] === null) ?? 0,
     );
-    const sinceMs = Math.min(...lastMs);
+    const sinceMs = Math.min(...lastAckMs);
     if (window.endMs - sinceMs < blockedMs)
       return { verdict: 'pass', message: 'the clients wrote while the faults lasted' };
     const state = periodsOf(historyOf(record), window.startMs, window.endMs).at(-1)?.state;
@@ -58,12 +61,12 @@ export const servedWhenOwed: Check = {
         message: 'the clients were blocked, and the states of the servers were not recorded',
       };
     // A fence device that is only slow does not justify an outage, so `faultsOf` leaves that fault out.
-    const isOnlySlow = record.events.every(
+    const isFencingOnlySlow = record.events.every(
       ({ kind, subject, shows }) =>
         kind !== 'fault-injected' || subject !== 'fence-device' || shows === 'only-slow',
     );
     const faultsOf = ({ faults }: ServerState): string[] =>
-      faults.filter((name) => name !== 'fence-device' || !isOnlySlow);
+      faults.filter((name) => name !== 'fence-device' || !isFencingOnlySlow);
     const canFence = Object.values(state.servers).every(
       (server) => !faultsOf(server).includes('fence-device'),
     );
@@ -72,8 +75,10 @@ export const servedWhenOwed: Check = {
       (server) =>
         canFence && faultsOf(server).length === 0 && server.joining === null && isCurrent(server, sinceMs),
     );
-    const isAll = lastMs.every((ms) => window.endMs - ms >= blockedMs);
-    const who = isAll ? 'the clients were' : `${record.clients[lastMs.indexOf(sinceMs)]?.name ?? ''} was`;
+    const allBlocked = lastAckMs.every((ms) => window.endMs - ms >= blockedMs);
+    const who = allBlocked
+      ? 'the clients were'
+      : `${record.clients[lastAckMs.indexOf(sinceMs)]?.name ?? ''} was`;
     const blocked = `${who} blocked for ${Math.round((window.endMs - sinceMs) / 1000)} s`;
     return healthyServer === undefined
       ? {
@@ -88,14 +93,14 @@ export const servedWhenOwed: Check = {
 };
 
 /**
- * No stall exceeds --max-stall, not counting the time in which no server could have served safely. Only this limit of the user applies,
- * because no budget can be calculated for an arbitrary sequence of faults.
+ * Fails if a stall exceeds the user's limit (--max-stall), not counting the time in which no server could have served safely.
+ * Always passes without such a limit, because no budget can be calculated for an arbitrary sequence of faults.
  */
 export const stallWhenOwed: Check = {
   name: 'stall-when-owed',
   judge(record) {
     const history = historyOf(record);
-    const over = record.windows.flatMap(({ budget, stalls }) =>
+    const violations = record.windows.flatMap(({ budget, stalls }) =>
       budget.terms[0]?.name === 'max-stall'
         ? stalls.flatMap((stall) => {
             const seconds = stall.seconds - secondsWithoutSafeServer(history, stall);
@@ -105,8 +110,8 @@ export const stallWhenOwed: Check = {
           })
         : [],
     );
-    return over[0] === undefined
-      ? { verdict: 'pass', message: 'no stall was over a limit of --max-stall' }
-      : { verdict: 'fail', message: over[0] };
+    return violations[0] === undefined
+      ? { verdict: 'pass', message: 'no stall exceeded --max-stall' }
+      : { verdict: 'fail', message: violations[0] };
   },
 };

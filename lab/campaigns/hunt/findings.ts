@@ -10,8 +10,8 @@ import {
 import type { CauseId } from '../../results/hunt-ids.ts';
 import type { RunRecord } from '../../results/record.ts';
 
-/** Returns one finding for each cause, with the shortest sequence of steps that triggered it. The worst finding comes first. */
-export function grouped(findings: readonly HuntFinding[]): HuntFinding[] {
+/** Merges findings whose violation (`harm`) has the same kind and cause, keeping the fewest steps. Sorts the worst first. */
+export function mergeByCause(findings: readonly HuntFinding[]): HuntFinding[] {
   const groups = new Map<string, HuntFinding>();
   for (const each of findings) {
     const known = groups.get(causeKey(each.harm));
@@ -29,31 +29,31 @@ export function grouped(findings: readonly HuntFinding[]): HuntFinding[] {
 }
 
 export function findingsIn(tries: readonly Try[]): HuntFinding[] {
-  return grouped(
+  return mergeByCause(
     tries.flatMap(({ steps, outcome: { harm, timeline } }, n) =>
       harm === undefined ? [] : { harm, steps, timeline, seen: 1, firstTry: n + 1, windows: [] },
     ),
   );
 }
 
-/** Each step is delayed by these numbers of seconds in turn, until the violation occurs again. */
-const delays = [20, 1];
+/** Extra delays that test how much the timing of a step matters. The second is used only if the first avoids the violation. */
+const extraDelaysSeconds = [20, 1];
 
 /** Minimises a finding: removes the steps that it does not need, then tests how long each remaining step can be delayed. */
-export async function shrunk(
+export async function minimiseFinding(
   finding: HuntFinding,
   run: (steps: Step[]) => Promise<Outcome>,
 ): Promise<HuntFinding> {
   let best = finding;
   const withSameViolation = async (steps: Step[]): Promise<HuntFinding | undefined> => {
     const { harm, timeline } = await run(steps);
-    // If the cause is unknown, its description lists the steps, so removing one alters it. So only the kind is compared.
+    // Without a known cause, compare only the kind: the text of such a cause lists the steps, and changes when one is removed.
     const isSame =
       harm?.kind === finding.harm.kind &&
       (harm.causeId === finding.harm.causeId || finding.harm.causeId === undefined);
     return isSame ? { ...finding, harm, steps, timeline } : undefined;
   };
-  // The search only extends tries without a violation, so the last step is needed.
+  // Try to remove each step except the last: the search has already run the sequence without it and found no violation.
   for (let n = best.steps.length - 2; n >= 0; n--) {
     const [first, ...rest] = best.steps.toSpliced(n, 1);
     if (first === undefined || first.do === 'heal') continue;
@@ -63,11 +63,11 @@ export async function shrunk(
         ...rest,
       ])) ?? best;
   }
-  // For each step, `holds` is a delay that still does the harm, and `fails` is one that avoids it.
+  // For each step, `holds` is a delay at which the violation still occurs, and `fails` is one at which it no longer does.
   const windows: HuntFinding['windows'] = [];
   for (const [n, step] of [...best.steps.entries()].slice(1)) {
     const window: HuntFinding['windows'][number] = { step: n + 1, holds: 0, fails: null };
-    for (const delay of delays) {
+    for (const delay of extraDelaysSeconds) {
       if (await withSameViolation(best.steps.with(n, { ...step, wait: (step.wait ?? 0) + delay }))) {
         window.holds = delay;
         break;

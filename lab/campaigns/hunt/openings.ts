@@ -9,7 +9,7 @@ interface Opening {
   situation?: Situation;
 }
 
-const cut: Opening = { steps: [{ do: 'partition', on: 'active', with: { peer: 'standby' } }] };
+const partition: Opening = { steps: [{ do: 'partition', on: 'active', with: { peer: 'standby' } }] };
 const crash: Step = { do: 'power-off', on: 'active' };
 const move: Step = { do: 'move', on: 'active' };
 /** Delays a step until 5 s after replication was lost, so that only one replica has the latest writes. */
@@ -17,8 +17,8 @@ const afterReplicationLost = { after: 'replication-lost', wait: 5 };
 
 /** Findings of the audit name scenarios that would show the problem. This table has the equivalent steps for each scenario. */
 const openingsByScenario: Readonly<Record<string, Opening>> = {
-  'split-brain': cut,
-  'cluster-link-cut': cut,
+  'split-brain': partition,
+  'cluster-link-cut': partition,
   'hard-halt': { steps: [crash] },
   'power-cut': { steps: [crash] },
   'planned-switchover': { steps: [move] },
@@ -41,7 +41,7 @@ const openingsByScenario: Readonly<Record<string, Opening>> = {
 };
 
 /** The most common causes in public reports of failed failovers: a resource that fails to stop, or a slow disk, network or CPU. */
-const common: readonly Opening[] = [
+const commonOpenings: readonly Opening[] = [
   { steps: [{ do: 'busy-mount', on: 'active' }, move] },
   { steps: [{ do: 'slow-disk', on: 'standby', with: { ms: 2000 } }] },
   { steps: [{ do: 'large-frames', on: 'standby' }] },
@@ -50,13 +50,13 @@ const common: readonly Opening[] = [
 ];
 
 /** Returns the names of the scenarios that the findings of an audit predict will fail, in the order of the findings (worst first). */
-export function suspectsOf(findings: readonly { id: string }[]): string[] {
+export function scenariosExpectedToFail(findings: readonly { id: string }[]): string[] {
   return [...new Set(findings.flatMap(({ id }) => (isFindingId(id) ? (catalogue[id].scenario ?? []) : [])))];
 }
 
 /** Returns the openings for the suspect scenarios, then the common openings. Skips those that use an action that is not allowed. */
 export function openingsFor(suspects: readonly string[], allowed: readonly string[]): Opening[] {
-  const all = [...suspects.flatMap((name) => openingsByScenario[name] ?? []), ...common];
+  const all = [...suspects.flatMap((name) => openingsByScenario[name] ?? []), ...commonOpenings];
   return [...new Map(all.map((each) => [JSON.stringify(each.steps), each])).values()].filter(({ steps }) =>
     steps.every((step) => allowed.includes(step.do)),
   );

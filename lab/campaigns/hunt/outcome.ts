@@ -46,18 +46,19 @@ const failureIn = ({ checks }: RunRecord, kind: Violation['kind']): string | und
   )?.message;
 
 /** A step that is timed relative to an event runs this long before or after the event. */
-const nearSeconds = 0.05;
+const eventMarginSeconds = 0.05;
 /** After the cluster has settled, the clients write for this long before the next step, so that a disconnected replica falls behind. */
-const aheadSeconds = 5;
+const divergeSeconds = 5;
 
 /** Summarises a run for the hunt: its violation, if any, and the moments at which another step could be added. */
 export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
   const history = historyOf(record);
-  const waitedInVain = record.events.some(({ shows }) => shows === 'event-missed');
-  const isMissed = record.broken === null && stepsEndedMs(record) === undefined && waitedInVain;
-  const harm = record.broken === null ? violationOf(record, history, steps) : undefined;
-  const doubt = record.broken ?? (harm === undefined ? whyInconclusive(record, isMissed) : undefined);
-  const excused = onlyIfServiceWasPossible.flatMap((kind) => failureIn(record, kind) ?? []).join('; ');
+  const eventNeverCame = record.events.some(({ shows }) => shows === 'event-missed');
+  const isMissed = record.broken === null && stepsEndedMs(record) === undefined && eventNeverCame;
+  const violation = record.broken === null ? violationOf(record, history, steps) : undefined;
+  const inconclusiveReason =
+    record.broken ?? (violation === undefined ? whyInconclusive(record, isMissed) : undefined);
+  const unavoidable = onlyIfServiceWasPossible.flatMap((kind) => failureIn(record, kind) ?? []).join('; ');
   const zeroMs = record.windows[0]?.startMs ?? 0;
   const lines = history
     .filter(({ event }) => event.atMs >= zeroMs)
@@ -72,12 +73,12 @@ export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
     run: record.id,
     digest: digestOf(record),
     recordSchema: record.schema,
-    ...(harm && { harm }),
-    ...(doubt !== undefined && { doubt }),
-    ...((harm ?? doubt) === undefined && excused !== '' && { excused }),
+    ...(violation && { harm: violation }),
+    ...(inconclusiveReason !== undefined && { doubt: inconclusiveReason }),
+    ...((violation ?? inconclusiveReason) === undefined && unavoidable !== '' && { excused: unavoidable }),
     isMissed: isMissed || skippedStep(record),
-    moments: harm === undefined && !skippedStep(record) ? momentsOf(record, history) : [],
-    timeline: harm === undefined ? [] : lines.slice(0, 60),
+    moments: violation === undefined && !skippedStep(record) ? momentsOf(record, history) : [],
+    timeline: violation === undefined ? [] : lines.slice(0, 60),
   };
 }
 
@@ -89,12 +90,12 @@ function whyInconclusive(record: RunRecord, isMissed: boolean): string | undefin
     : skippedStep(record)
       ? [stepsTaken, faultsProven]
       : [];
-  const doubtful = checks.find(({ name, verdict }) =>
+  const inconclusiveCheck = checks.find(({ name, verdict }) =>
     verdict === 'fail'
       ? !Object.values(checkByViolation).includes(name)
       : verdict === 'unknown' && !mayBeUnknown.some((check) => check.name === name),
   );
-  if (doubtful !== undefined) return `${doubtful.name}: ${doubtful.message}`;
+  if (inconclusiveCheck !== undefined) return `${inconclusiveCheck.name}: ${inconclusiveCheck.message}`;
   return isMissed ? undefined : events.find(({ kind }) => kind === 'not-recovered')?.text;
 }
 
@@ -107,6 +108,7 @@ function violationOf(
   const couldAlwaysServe = history.every(
     ({ state, event }) => serversThat(state, (server) => couldServe(server, event.atMs)).length > 0,
   );
+  // Ignore differing replicas in a cluster that needs an operator, and report `needs-operator` instead.
   const counts = (kind: Violation['kind']): boolean =>
     kind === 'replicas-differ'
       ? failure('needs-operator') === undefined
@@ -119,7 +121,7 @@ function violationOf(
   if (kind === undefined) return undefined;
   const causeId = failure('two-active') === undefined ? causeOf(record, history, kind) : 'both-active';
   const because = kind === 'no-service' || kind === 'long-stall' ? becauseIn(record) : '';
-  // If the cause is unknown, tries count as the same finding only if they have the same actions.
+  // If the cause is unknown, list the actions instead, so that only runs with the same actions are merged into one finding.
   return {
     kind,
     cause: causeId ? causes[causeId] : `after ${[...new Set(steps.map((step) => step.do))].join(' and ')}`,
@@ -141,7 +143,7 @@ function causeOf(
   history: readonly StateChange[],
   kind: Violation['kind'],
 ): CauseId | undefined {
-  const seen = history.flatMap((change): CauseId | CauseId[] => {
+  const causesFromStates = history.flatMap((change): CauseId | CauseId[] => {
     const { event, state } = change;
     const { kind: what, node = '', atMs } = event;
     if (promotesOldData(change)) {
@@ -159,10 +161,10 @@ function causeOf(
   const logged = loggedCauses.find(([sign]) =>
     events.some(({ kind: each, shows }) => (shows ?? each) === sign),
   );
-  return (kind === 'needs-operator' ? logged?.[1] : undefined) ?? seen[0];
+  return (kind === 'needs-operator' ? logged?.[1] : undefined) ?? causesFromStates[0];
 }
 
-/** Pairs of a logged event and its cause. They explain why a cluster needs an operator when the states of the servers do not. */
+/** Pairs of [event label or kind, cause]. For `needs-operator`, these take priority over causes derived from server states. */
 const loggedCauses = [
   ['split-brain', 'split-brain'],
   ['heard-of-own-fencing', 'back-too-soon'],
@@ -184,23 +186,25 @@ function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[]
         [state.servers[names[role]]].some((server) => server !== undefined && test(server)),
       );
     const pair = roles.flatMap((role) => state.servers[names[role]] ?? []);
+    const words = describePair(state);
     return {
       when,
-      state: wordsFor(state) + remark,
-      servers: { words: wordsFor(state), situations: situationsOf(pair), diskless: rolesWhere(lacksDisk) },
+      state: words + remark,
+      servers: { words, situations: situationsOf(pair), diskless: rolesWhere(lacksDisk) },
       isAtRest,
       down: rolesWhere(({ power }) => power !== 'up'),
       behind: rolesWhere((server) => !isCurrent(server, Infinity)),
     };
   };
-  const wordsFor = ({ servers }: ClusterState): string =>
+  const describePair = ({ servers }: ClusterState): string =>
     roles
       .flatMap((role) => servers[names[role]] ?? [])
-      .map(situationOf)
+      .map(describeServer)
       .join(' | ');
   const later = changes.filter(
-    ({ event, before, state }) => event.atMs > fromMs && wordsFor(before) !== wordsFor(state),
+    ({ event, before, state }) => event.atMs > fromMs && describePair(before) !== describePair(state),
   );
+  // The time of the last step. An `order` event records an operator's command, e.g. a move.
   const stepMs = Math.max(
     0,
     ...record.events
@@ -210,22 +214,22 @@ function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[]
   const seconds = (atMs: number, plus: number): number =>
     Math.max(0, Math.round(atMs - fromMs + 1000 * plus) / 1000);
   return [
-    moment(last, { wait: Math.ceil(seconds(later.at(-1)?.event.atMs ?? fromMs, aheadSeconds)) }, true),
+    moment(last, { wait: Math.ceil(seconds(later.at(-1)?.event.atMs ?? fromMs, divergeSeconds)) }, true),
     ...later.flatMap(({ event, before, state }) => {
-      const isFirst =
+      const isFirstOfItsKind =
         record.events.find(({ kind, atMs }) => kind === event.kind && atMs >= stepMs)?.atMs === event.atMs;
       return [
         moment(
           state,
-          event.kind !== 'log' && isFirst
-            ? { after: event.kind, wait: nearSeconds }
-            : { wait: seconds(event.atMs, nearSeconds) },
+          event.kind !== 'log' && isFirstOfItsKind
+            ? { after: event.kind, wait: eventMarginSeconds }
+            : { wait: seconds(event.atMs, eventMarginSeconds) },
         ),
         moment(
           before,
-          { wait: seconds(event.atMs, -nearSeconds) },
+          { wait: seconds(event.atMs, -eventMarginSeconds) },
           false,
-          `, just before ${event.kind === 'log' ? wordsFor(state) : event.kind}`,
+          `, just before ${event.kind === 'log' ? describePair(state) : event.kind}`,
         ),
       ];
     }),
@@ -254,7 +258,7 @@ function situationsOf(pair: readonly ServerState[]): Situation[] {
 const isUntroubled = (server: ServerState): boolean =>
   defectOf(server) === undefined && !server.declaredDead && server.fencing === null && !server.lostQuorum;
 
-function situationOf(server: ServerState): string {
+function describeServer(server: ServerState): string {
   const { power, joining, declaredDead, fencing, lostQuorum } = server;
   return [
     stateInWords(server),

@@ -25,13 +25,12 @@ import {
 import { faultsWindow, servedWhenOwed, stallWhenOwed, stepsTaken } from './checks.ts';
 import { slowStart } from './slow-start.ts';
 
-/** Actions of an operator, which are not faults. */
 const operatorActions = ['heal', 'move', 'reattach', 'run'];
 export const actionNames = [...operatorActions, 'slow-start', ...namedFaults.map(({ name }) => name)];
 
 /** These faults stop a server until they are healed. */
 const stoppingFaults = ['power-off', 'halt', 'freeze'];
-/** After these faults a server boots without help. `lab` only resumes monitoring the server once the fault is marked as healed. */
+/** The server reboots after these faults. They are healed at once, because `lab` does not resume monitoring it until then. */
 const rebootingFaults = ['reset', 'reboot'];
 
 type Servers = Record<Role, string>;
@@ -49,6 +48,7 @@ export function scenarioOf({ name, title, steps }: NamedSteps): Scenario {
     title: title ?? steps.map(stepInWords).join('; '),
     question: 'Is data lost, or is the service down although a server could provide it?',
     needs: ['power', 'pause', 'network-rules'],
+    // Returns why the steps cannot run on this stack, if so. The faults are built here only to validate their options.
     unsuited: ({ stack, edition, settings }) => {
       const targets = stack.anatomy(edition, settings);
       if (targets === undefined) return noFaultTargetsMessage(stack, edition);
@@ -60,7 +60,7 @@ export function scenarioOf({ name, title, steps }: NamedSteps): Scenario {
       try {
         for (const step of steps)
           for (const node of targetsOf(step, servers)) {
-            ensureFits(step.do, named('machine', node, topology.nodes), targets);
+            ensureActionApplies(step.do, named('machine', node, topology.nodes), targets);
             if (!operatorActions.includes(step.do)) faultOf(step, servers, { node, topology, targets });
           }
       } catch (error) {
@@ -68,7 +68,7 @@ export function scenarioOf({ name, title, steps }: NamedSteps): Scenario {
       }
       return undefined;
     },
-    run: (stage) => perform(stage, steps),
+    run: (stage) => runStepsAndRepair(stage, steps),
     checks: [
       stepsTaken,
       ...(steps.every((each) => operatorActions.includes(each.do)) ? [] : [faultsProven]),
@@ -88,16 +88,15 @@ const targetsOf = ({ on }: Step, servers: Servers): string[] =>
  * Throws if an action does not apply to a machine. Only servers are monitored and repaired, so steps on other machines can only run
  * commands. The host of a shared disk also accepts disk faults.
  */
-function ensureFits(
+function ensureActionApplies(
   action: string,
   { name, role }: { name: string; role: string },
   { sharedDisk }: FaultTargets,
 ): void {
   const diskActions = name === sharedDisk ? ['disk-error', 'disk-stall', 'slow-disk', 'heal'] : [];
-  if (role !== 'server' && !['run', ...diskActions].includes(action))
-    throw new UsageError(
-      `${name} is no server, so a step on it can only do ${['run', ...diskActions].join(', ')}`,
-    );
+  const allowed = ['run', ...diskActions];
+  if (role !== 'server' && !allowed.includes(action))
+    throw new UsageError(`${name} is not a server, so it supports only these actions: ${allowed.join(', ')}`);
 }
 
 function faultOf(step: Step, servers: Servers, site: FaultSite): Fault {
@@ -109,7 +108,7 @@ function faultOf(step: Step, servers: Servers, site: FaultSite): Fault {
   return faultNamed(step.do).make(Object.fromEntries(options), site, { ttlMs: 4 * defaultTtlMs });
 }
 
-async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
+async function runStepsAndRepair(stage: Stage, steps: readonly Step[]): Promise<void> {
   const targets = stage.faultTargets();
   const active = await stage.active();
   const servers = { active, standby: stage.peerOf(active) };
@@ -118,9 +117,9 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
 
   /** Heals the faults on these nodes. Servers are booted together, so that none of them starts alone unless a step says so. */
   const heal = async (nodes: readonly string[]): Promise<void> => {
-    const own = activeFaults.filter(({ node }) => nodes.includes(node));
-    activeFaults = activeFaults.filter((each) => !own.includes(each));
-    const stopping = own.filter(({ fault }) => stoppingFaults.includes(fault.name));
+    const toHeal = activeFaults.filter(({ node }) => nodes.includes(node));
+    activeFaults = activeFaults.filter((each) => !toHeal.includes(each));
+    const stopping = toHeal.filter(({ fault }) => stoppingFaults.includes(fault.name));
     await Promise.all(stopping.map(({ fault, node }) => stage.heal(fault, node)));
     // Also power on any server that halted itself, or that was fenced and left off.
     const states = stage.state().servers;
@@ -131,14 +130,14 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
         what: 'the servers to run',
         state: (state) => nodes.every((each) => state.servers[each]?.power === 'up'),
       });
-    for (const { fault, node } of own.filter((each) => !stopping.includes(each)))
+    for (const { fault, node } of toHeal.filter((each) => !stopping.includes(each)))
       await stage.heal(fault, node);
   };
   const restart = async (fault: Fault, node: string): Promise<void> => {
     await stage.inject(fault, node);
     await stage.heal(fault, node);
   };
-  const act = async (step: Step, node: string): Promise<void> => {
+  const runStep = async (step: Step, node: string): Promise<void> => {
     if (step.command !== undefined)
       await stage.runCommand({
         node,
@@ -162,14 +161,14 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
   };
   /** Removes the bans that moves left on servers without a fault. @returns false if there were no such bans */
   const removeBans = async (): Promise<boolean> => {
-    const { forget } = targets.moves;
+    const { forget: removeBan } = targets.moves;
     const nodes = serversThat(stage.state(), ({ faults }) => faults.length === 0).filter((node) =>
       moved.has(node),
     );
-    if (forget === undefined) return false;
+    if (removeBan === undefined) return false;
     for (const node of nodes) {
       await stage.until({ what: `${node} to join`, state: (state) => state.servers[node]?.joining === null });
-      await runWithRetries(stage, forget(node));
+      await runWithRetries(stage, removeBan(node));
       moved.delete(node);
     }
     return nodes.length > 0;
@@ -192,7 +191,7 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
         ? heal(nodes)
         : Promise.all(
             nodes.map((node) =>
-              act(step, node).catch((error: unknown) => rethrowUnlessServerDown(stage, node, error)),
+              runStep(step, node).catch((error: unknown) => rethrowUnlessServerDown(stage, node, error)),
             ),
           ));
     }
@@ -233,7 +232,7 @@ async function perform(stage: Stage, steps: readonly Step[]): Promise<void> {
   });
 }
 
-/** Rethrows the error of a step, unless the cluster fenced the server just as the step acted on it. The try then skips that step. */
+/** Rethrows the error of a step, unless its server went down without a fault (e.g. it was fenced). The step is then skipped. */
 async function rethrowUnlessServerDown(stage: Stage, node: string, error: unknown): Promise<void> {
   if (!(error instanceof InfrastructureError)) throw error;
   const isGone = ({ servers: { [node]: server } }: ClusterState): boolean =>

@@ -1,11 +1,11 @@
 import type { Step } from '../../results/hunt-steps.ts';
 import { healthyStart, type Hunt, type Moment, type Outcome, type Try } from '../../results/hunt.ts';
 import { seededRandom } from '../../util/seeded-random.ts';
-import { actions, fits } from './actions.ts';
+import { actions, canBeNextStep } from './actions.ts';
 import { openingsFor } from './openings.ts';
 
-const mostSteps = 4;
-/** One try in this many is chosen at random. */
+const maxSteps = 4;
+/** Every nth try (one run of a hunt) is chosen at random instead of by score. */
 const randomEvery = 5;
 
 type Planned = Omit<Try, 'outcome'>;
@@ -14,7 +14,7 @@ export type Setup = Pick<Hunt, 'seed' | 'actions' | 'lag' | 'shard' | 'isRandom'
 interface SearchWork {
   run: (steps: Step[]) => Promise<Outcome>;
   /** Called before each try, with its steps and its number (from 1). Returns false to end the search. */
-  goesOn: (steps: Step[], number: number) => Promise<boolean>;
+  shouldContinue: (steps: Step[], number: number) => Promise<boolean>;
 }
 
 /**
@@ -24,7 +24,7 @@ interface SearchWork {
  */
 export async function search(
   setup: Setup,
-  { run, goesOn }: SearchWork,
+  { run, shouldContinue }: SearchWork,
   tries: (Try | undefined)[],
 ): Promise<void> {
   const planned: Planned[] = [];
@@ -39,7 +39,8 @@ export async function search(
       known += 1; // There is no candidate yet, but the next result may offer one.
       continue;
     }
-    if (next === undefined || !(await goesOn(next.steps, planned.length + 1)) || failures.length > 0) break;
+    if (next === undefined || !(await shouldContinue(next.steps, planned.length + 1)) || failures.length > 0)
+      break;
     const n = planned.push(next) - 1;
     running.push(
       run(next.steps).then(
@@ -58,7 +59,7 @@ function nextTry(
   planned: readonly Planned[],
 ): Planned | undefined {
   const isInThisShard = (n: number): boolean => n % shard.of === shard.index - 1;
-  // A hunt opens with a fixed list of tries, beginning with the scenarios that the audit suggests (`suspects`).
+  // Run the predefined sequences ("openings") first, starting with the scenarios that the audit expects to fail (`suspects`).
   const openings = isRandom === true ? [] : openingsFor(suspects, allowed);
   const opening = openings.filter((_, n) => isInThisShard(n))[planned.length];
   if (opening !== undefined) {
@@ -87,7 +88,7 @@ function nextTry(
   const starts = [
     { steps: [], moments: [healthyStart] },
     ...known.flatMap((each) =>
-      each === undefined || each.steps.length >= mostSteps
+      each === undefined || each.steps.length >= maxSteps
         ? []
         : { steps: each.steps, moments: each.outcome.moments },
     ),
@@ -97,7 +98,8 @@ function nextTry(
       allowedActions.flatMap((action, n) => {
         const isInOtherShard = steps.length === 0 && !isInThisShard(n);
         const all = [...steps, { ...moment.when, ...action }];
-        if (isInOtherShard || !fits(action, steps, moment) || tried.has(keyOf(moment.state, all))) return [];
+        if (isInOtherShard || !canBeNextStep(action, steps, moment) || tried.has(keyOf(moment.state, all)))
+          return [];
         // The highest score is tried next. A step that extends an earlier try is scored by `danger`, and a single fault by its position in
         // `actions`, which lists the most promising faults first. After 20 tries, the score of single faults rises,
         // so that long sequences do not crowd them out.

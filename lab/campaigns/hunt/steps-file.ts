@@ -40,11 +40,11 @@ export async function readStepsFile(file: string, builtIn: readonly Scenario[]):
 
 /** Names a scenario after its file. A scenario.yaml is named after its folder, if that name is valid and no built-in scenario has it. */
 function nameOf(file: string, builtIn: readonly Scenario[]): string {
-  const [own = '', folder = ''] = [basename(file).replace(/\.ya?ml$/i, ''), basename(dirname(file))].map(
+  const [fileName = '', folder = ''] = [basename(file).replace(/\.ya?ml$/i, ''), basename(dirname(file))].map(
     (each) => each.toLowerCase().replace(/[^a-z0-9]+/g, '-'),
   );
-  const isFree = /^\w.{0,40}$/.test(folder) && !builtIn.some(({ name }) => name === folder);
-  return own === 'scenario' && isFree ? folder : own;
+  const isFolderNameUsable = /^\w.{0,40}$/.test(folder) && !builtIn.some(({ name }) => name === folder);
+  return fileName === 'scenario' && isFolderNameUsable ? folder : fileName;
 }
 
 /** Returns the YAML text of a steps file, with one line for each step. */

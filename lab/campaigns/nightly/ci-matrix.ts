@@ -4,7 +4,7 @@ import { shellQuote } from '../../util/shell-quote.ts';
 import { variantNameOf } from './lab-name.ts';
 import { shardSeconds, splitCells, type Shard } from './shard.ts';
 
-/** A shard as a job of a CI system. */
+/** The CI job that runs one shard (part) of a night. */
 interface CiJob {
   shard: Shard;
   name: string;
@@ -58,7 +58,7 @@ const overheadMinutes = 15;
 /** Minutes that a night may need beyond its budget: to install missing packages, to finish its last run and to write the report. */
 const afterBudgetMinutes = 45;
 
-/** A child pipeline for GitLab with a job for each shard. */
+/** Returns the YAML of a GitLab child pipeline with one job per shard. */
 export function gitlabPipeline(
   jobs: readonly CiJob[],
   { command, out, budgetSeconds }: PipelineOptions,
@@ -71,7 +71,7 @@ export function gitlabPipeline(
       `nightly ${name}`,
       {
         stage: 'nightly',
-        // Exit codes 1 and 2 are verdicts of this shard. Only the verdict of the merged night counts.
+        // Do not fail the job on exit code 1 or 2 (fail, unknown): the verdict is decided after the shards are merged.
         script: [`${command} nightly ${args} || test $? -le 2`],
         timeout: `${scriptMinutes + overheadMinutes} minutes`,
         variables: {

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { acceptNight } from './regressions/accept.ts';
 import { gatherNight, judgedNight } from './regressions/gather-night.ts';
 import { judgeNight } from './regressions/judge-night.ts';
-import { keepJudgement, readJudgement, readSources, versionsOf } from './regressions/read-nights.ts';
+import { saveJudgement, readJudgement, readSources, versionsOf } from './regressions/read-nights.ts';
 import { Rules, type Judgement } from '../../results/judgement.ts';
 import type { NightReport } from '../../results/night-report.ts';
 import { changeBaseline } from '../../results/store/baseline-file.ts';
@@ -28,7 +28,7 @@ export interface FinishRequest {
   /** Another folder for the reports, where a CI system collects them. */
   reports?: string | undefined;
   /** True if the night ended earlier and only its reports are regenerated. The stored judgement is not replaced. */
-  again?: boolean;
+  reportsOnly?: boolean;
 }
 
 export interface FinishedNight {
@@ -37,13 +37,11 @@ export interface FinishedNight {
   report: NightReport;
 }
 
-/** Where the result of a night goes. */
 export interface NightOutputs {
   /** One entry for each report file that is written next to night.json. */
   writers: readonly { file: string; render: (report: NightReport) => string }[];
   /** Posts the verdict. Never throws. @returns a one-line error message, or undefined on success */
   notify: typeof notify;
-  /** Prints a line. */
   note: (text: string) => void;
   signal: AbortSignal;
 }
@@ -56,7 +54,7 @@ export const nightPage = 'night.html';
  * @throws UsageError if there is no such night; HostError if the results folder cannot be read
  */
 export async function concludeNight(
-  { out, nightId, rules, accept, notifyUrl, reports, again = false }: FinishRequest,
+  { out, nightId, rules, accept, notifyUrl, reports, reportsOnly = false }: FinishRequest,
   { writers, notify, note, signal }: NightOutputs,
 ): Promise<FinishedNight> {
   const store = openStore(out);
@@ -67,15 +65,16 @@ export async function concludeNight(
   const judgement = judgeNight({ ...gathered, rules, versionsOf: (run) => versions.get(run) });
   const report = judgedNight(gathered, judgement);
 
-  const attempt = (failure: string, work: () => Promise<void>): Promise<void> =>
+  const noteIfFails = (failure: string, work: () => Promise<void>): Promise<void> =>
     work().catch((error: unknown) => {
       note(`note: ${failure}: ${messageOf(error)}`);
     });
   const directory = nightDirectory(out, nightId);
-  if (!again) await attempt('the judgement could not be saved', () => keepJudgement(out, judgement));
-  if (reports !== undefined) await attempt(`${reports} could not be created`, () => makeFolder(reports));
+  if (!reportsOnly)
+    await noteIfFails('the judgement could not be saved', () => saveJudgement(out, judgement));
+  if (reports !== undefined) await noteIfFails(`${reports} could not be created`, () => makeFolder(reports));
   for (const { file, render } of writers)
-    await attempt(`${file} of ${nightId} could not be written`, async () => {
+    await noteIfFails(`${file} of ${nightId} could not be written`, async () => {
       const text = render(report);
       await replaceFile(join(directory, file), text);
       if (reports !== undefined) await replaceOwnFile(join(reports, file), text, isReport);
@@ -83,14 +82,14 @@ export async function concludeNight(
   if (baselineProblem !== null)
     note(`note: the night was not compared or accepted: baseline.json cannot be read: ${baselineProblem}`);
   else if (accept === 'unchanged' && judgement.verdict !== 'regressed')
-    await attempt('the night could not be added to the accepted history', async () => {
+    await noteIfFails('the night could not be added to the accepted history', async () => {
       await changeBaseline(out, (baseline) => {
         const { night, runs } = report;
         return acceptNight({ baseline, night, runs, judgement, by: 'unchanged' }).baseline;
       });
     });
   if (notifyUrl !== undefined)
-    await attempt('the webhook could not be notified', async () => {
+    await noteIfFails('the webhook could not be notified', async () => {
       const body = notificationOf(report.night, judgement, join(directory, nightPage));
       const problem = await notify(notifyUrl, body, { signal });
       if (problem !== undefined) note(`note: ${problem}`);
@@ -103,14 +102,13 @@ function isReport(text: string): boolean {
   return /night-\d{8}T\d{6}Z/.test(text);
 }
 
-/** A night that could not be compared does not pass. */
+/** If baseline.json is unreadable, the night was not compared with anything, so exit with `unknown` instead of `pass`. */
 function exitCodeOfNight({ verdict }: Judgement, baselineProblem: string | null): number {
   if (verdict === 'regressed') return exitCode.fail;
   return verdict === 'incomplete' || baselineProblem !== null ? exitCode.unknown : exitCode.pass;
 }
 
 export interface MergeRequest extends Pick<FinishRequest, 'accept' | 'notifyUrl' | 'reports'> {
-  /** Results folders to merge. */
   folders: readonly string[];
   /** The results folder that they are merged into. */
   out: string;
@@ -123,36 +121,38 @@ export interface MergeRequest extends Pick<FinishRequest, 'accept' | 'notifyUrl'
  * @throws UsageError if the folders do not fit together; nothing is copied then
  */
 export async function mergeNights(
-  asked: MergeRequest,
+  request: MergeRequest,
   outputs: NightOutputs,
 ): Promise<{ merged: Merged; nights: FinishedNight[] }> {
-  const { folders, out } = asked;
-  const rulesOf = asked.rules === undefined ? await rulesOfShards(folders) : undefined;
+  const { folders, out } = request;
+  const rulesOf = request.rules === undefined ? await rulesOfShards(folders) : undefined;
   const merged = await mergeFolders(out, folders);
   const nights: FinishedNight[] = [];
   for (const night of merged.joined) {
-    const rules = asked.rules ?? rulesOf?.(night) ?? Rules.parse({});
-    nights.push(await concludeNight({ ...asked, nightId: night.id, rules }, outputs));
+    const rules = request.rules ?? rulesOf?.(night) ?? Rules.parse({});
+    nights.push(await concludeNight({ ...request, nightId: night.id, rules }, outputs));
   }
   return { merged, nights };
 }
 
 /** Finds the rules with which the shards of a night were judged. @throws UsageError if they differ */
 async function rulesOfShards(folders: readonly string[]): Promise<(night: Night) => Rules | undefined> {
-  const kept: { rules: Rules; runs: ReadonlySet<string>; night: Night }[] = [];
+  const shards: { rules: Rules; runs: ReadonlySet<string>; night: Night }[] = [];
   for (const folder of folders)
     for (const night of (await readNights(folder)).nights) {
       const judged = night.shard === null ? undefined : await readJudgement(folder, night.id);
       if (judged === undefined) continue;
-      kept.push({ rules: judged.rules, runs: new Set(night.attempts.map(({ run }) => run)), night });
+      shards.push({ rules: judged.rules, runs: new Set(night.attempts.map(({ run }) => run)), night });
     }
-  for (const group of nightsOfShards(kept.map(({ night }) => night))) {
-    const rules = kept.filter(({ night }) => group.includes(night)).map((each) => JSON.stringify(each.rules));
+  for (const group of nightsOfShards(shards.map(({ night }) => night))) {
+    const rules = shards
+      .filter(({ night }) => group.includes(night))
+      .map((each) => JSON.stringify(each.rules));
     if (new Set(rules).size > 1)
       throw new UsageError(
         `${group.map(({ id }) => id).join(' and ')} were judged with different rules`,
         'run all shards with the same nightly.yaml, or name the file whose rules apply with --config',
       );
   }
-  return ({ attempts }) => kept.find(({ runs }) => attempts.some(({ run }) => runs.has(run)))?.rules;
+  return ({ attempts }) => shards.find(({ runs }) => attempts.some(({ run }) => runs.has(run)))?.rules;
 }

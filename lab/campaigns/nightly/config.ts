@@ -87,26 +87,25 @@ export interface LoadedNightConfig {
 export const defaultNight: LoadedNightConfig = { config: NightConfig.parse({}), lineOf: () => nightlyFile };
 
 /**
- * Reads a file of settings for nights.
- * @param named the file that the user named (default: nightly.yaml, if it exists)
+ * Reads the configuration of `lab nightly`.
+ * @param explicitFile the file that the user named (default: nightly.yaml, if it exists)
  * @returns undefined if there is no nightly.yaml
  * @throws UsageError if the named file is missing, or if the file has a mistake; the message names the line
  */
 export async function readNightConfig(
   cwd: string,
-  named: string | undefined,
+  explicitFile: string | undefined,
 ): Promise<LoadedNightConfig | undefined> {
-  const file = named ?? nightlyFile;
+  const file = explicitFile ?? nightlyFile;
   const text = await readConfigFile(resolve(cwd, file), file);
   if (text !== undefined) return parseNightConfig(text, file);
-  if (named === undefined) return undefined;
+  if (explicitFile === undefined) return undefined;
   throw new UsageError(
-    `there is no file ${named}`,
+    `there is no file ${explicitFile}`,
     'docs/nightly.example.yaml is an example; without a file, every scenario runs once on every stack',
   );
 }
 
-/** @throws UsageError unless the text is an http or https URL */
 export function checkedUrl(text: string, flag: string): string {
   const parsed = WebhookUrl.safeParse(text);
   if (parsed.success) return parsed.data;

@@ -2,8 +2,8 @@ import { InterruptedError } from '../../util/errors.ts';
 import type { Attempt, Night } from '../../results/night.ts';
 import type { Verdict } from '../../results/record.ts';
 import type { Task } from './order.ts';
-import { mostAttempts, nextAttempt } from './outcome.ts';
-import { nextStep, readyLabs, countSkipped, type Fits } from './schedule.ts';
+import { maxAttempts, nextAttempt } from './outcome.ts';
+import { nextStep, readyLabs, countSkipped, type HasCapacity } from './schedule.ts';
 
 /** The result of an attempt whose record is on disk. */
 export interface AttemptResult {
@@ -13,7 +13,6 @@ export interface AttemptResult {
   stallSeconds: number | null;
   /** The kind of host that the run was made on; null if no machine ever ran. */
   hostClass: string | null;
-  /** False if the lab did not start. */
   labUp: boolean;
   /** True if the lab did not start, for a reason that would also stop its other runs. */
   isLabBroken: boolean;
@@ -28,20 +27,16 @@ export interface NightWork {
   runOne(task: Task, attempt: number, signal: AbortSignal): Promise<AttemptResult>;
   /** Returns additional runs that are needed to judge the night. Called each time all tasks are done, until it returns an empty list. */
   confirm?(night: Night): Promise<readonly Task[]>;
-  /** Stops the machines of a lab. */
-  endLab(lab: string): Promise<void>;
-  /** Writes the night to disk. */
-  keep(night: Night): Promise<void>;
-  fits: Fits;
-  /** Time limit of the night; undefined if there is none. */
+  stopLab(lab: string): Promise<void>;
+  save(night: Night): Promise<void>;
+  fits: HasCapacity;
   budgetSeconds?: number | undefined;
-  /** Shows the progress. */
-  watch?: NightWatch;
+  watch?: NightListener;
   /** Reads a monotonic clock. */
   nowMs?: () => number;
 }
 
-export interface NightWatch {
+export interface NightListener {
   begun?(task: Task, attempt: number): void;
   ended?(task: Task, attempt: number, result: AttemptResult): void;
   leftOut?(task: Task, why: string): void;
@@ -49,7 +44,7 @@ export interface NightWatch {
   pending?(tasks: readonly Task[]): void;
 }
 
-/** Returns false for an extra run that only confirms a suspected regression. A night is complete even if such runs are skipped. */
+/** False for an extra run that confirms a suspected regression. Skipping such a run does not make the night incomplete. */
 function isPlanned({ task: { cell, repeat } }: { task: Task }): boolean {
   return repeat <= cell.repeats;
 }
@@ -67,10 +62,10 @@ interface Ended {
  * because idle clusters would take CPU time from the measurement.
  * @throws InterruptedError when the signal fires, after all faults are healed and the labs are stopped; the night can be resumed
  */
-export async function runNight(begun: Night, work: NightWork, signal: AbortSignal): Promise<Night> {
+export async function runNight(initialNight: Night, work: NightWork, signal: AbortSignal): Promise<Night> {
   const { nowMs = () => performance.now(), watch = {} } = work;
   const startedMs = nowMs();
-  let night: Night = { ...begun, endedAt: null, leftOut: [] };
+  let night: Night = { ...initialNight, endedAt: null, leftOut: [] };
   const pending = work.tasks.filter(({ cell, repeat }) => nextAttempt(night, cell.key, repeat) !== null);
   const skipped: { task: Task; why: string }[] = [];
   const ready = readyLabs(work.tasks);
@@ -90,7 +85,7 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
   const isSkipped = ({ cell, repeat }: Task): boolean =>
     skipped.some(({ task }) => task.cell.key === cell.key && task.repeat === repeat);
   /** Returns the tasks that can start now, and removes them from `pending`. */
-  const due = (): Task[] => {
+  const takeStartableTasks = (): Task[] => {
     const starting: Task[] = [];
     for (;;) {
       const usedSeconds = (nowMs() - startedMs) / 1000;
@@ -106,7 +101,7 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
     }
   };
   const begin = (task: Task): void => {
-    const attempt = nextAttempt(night, task.cell.key, task.repeat) ?? mostAttempts;
+    const attempt = nextAttempt(night, task.cell.key, task.repeat) ?? maxAttempts;
     watch.begun?.(task, attempt);
     const ended = work.runOne(task, attempt, combinedSignal).then(
       (result) => ({ task, attempt, result }),
@@ -133,32 +128,32 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
     else if (result.isLabBroken)
       for (const each of pending.filter(({ lab }) => lab === task.lab))
         skip(each, `its cluster did not start: ${result.why ?? 'unknown reason'}`);
-    await work.keep(night);
+    await work.save(night);
     watch.ended?.(task, attempt, result);
   };
-  const end = async (lab: string): Promise<void> => {
+  const stopLab = async (lab: string): Promise<void> => {
     idle.delete(lab);
-    await work.endLab(lab);
+    await work.stopLab(lab);
   };
 
-  await work.keep(night);
+  await work.save(night);
   try {
     for (;;) {
       // After a failure, the runs that are under way still finish, and their results are saved.
-      const isOver = combinedSignal.aborted || failure !== undefined;
-      const starting = isOver ? [] : due();
+      const isStopping = combinedSignal.aborted || failure !== undefined;
+      const starting = isStopping ? [] : takeStartableTasks();
       watch.pending?.([...pending, ...starting]);
       const used = labsOf([...running.keys(), ...starting]);
-      for (const lab of [...idle]) if (!used.includes(lab)) await end(lab);
+      for (const lab of [...idle]) if (!used.includes(lab)) await stopLab(lab);
       for (const task of starting) begin(task);
       idle.clear();
       if (running.size === 0) {
-        if (isOver) break;
-        const further = ((await work.confirm?.(night)) ?? []).filter(
+        if (isStopping) break;
+        const confirmingTasks = ((await work.confirm?.(night)) ?? []).filter(
           (task) => nextAttempt(night, task.cell.key, task.repeat) !== null && !isSkipped(task),
         );
-        if (further.length === 0) break;
-        pending.push(...further);
+        if (confirmingTasks.length === 0) break;
+        pending.push(...confirmingTasks);
         continue;
       }
       await recordEnd(await Promise.race(running.values()));
@@ -168,20 +163,20 @@ export async function runNight(begun: Night, work: NightWork, signal: AbortSigna
     stop.abort(new InterruptedError());
     await Promise.allSettled(running.values());
   } finally {
-    for (const lab of new Set([...idle, ...labsOf(running.keys())])) await end(lab);
+    for (const lab of new Set([...idle, ...labsOf(running.keys())])) await stopLab(lab);
   }
   if (failure !== undefined || signal.aborted) {
-    const rest = countSkipped([
+    const leftOut = countSkipped([
       ...skipped.filter(isPlanned),
       ...pending.map((task) => ({ task, why: 'the night was interrupted' })),
     ]);
-    await work.keep({ ...night, leftOut: rest }).catch((error: unknown) => {
+    await work.save({ ...night, leftOut }).catch((error: unknown) => {
       failure ??= { error };
     });
     if (signal.aborted) throw new InterruptedError();
     throw failure?.error;
   }
   night = { ...night, endedAt: new Date().toISOString(), leftOut: countSkipped(skipped.filter(isPlanned)) };
-  await work.keep(night);
+  await work.save(night);
   return night;
 }

@@ -5,14 +5,13 @@ import { counted } from '../../util/counted.ts';
 import type { Durations } from '../../util/durations.ts';
 import { median } from '../../util/statistics.ts';
 
-/** Times that were measured on this host. */
-export interface TimesKnown {
+export interface MeasuredTimes {
   /** Runs on this kind of host, oldest first. */
   runs: readonly RunSummary[];
   /** The times that earlier nights have stored under `durationKeys`. */
   durations: Pick<Durations, 'expectedMs'>;
   isVirtual: boolean;
-  /** True if the lab of the cell only has to be restored. */
+  /** True if the cell's cluster already has a snapshot, so it needs no provisioning. */
   isFrozen(cell: CellToEstimate): boolean;
 }
 
@@ -23,13 +22,13 @@ type CellToEstimate = Pick<NightCell, 'stack' | 'edition' | 'label' | 'scenario'
 
 export type Times = Omit<NightCell['estimate'], 'from'>;
 
-/** Names of these times in durations.json. */
+/** The keys under which measured times are stored in durations.json. */
 export const durationKeys = {
   /** How long it took to provision a lab of this stack the last time. */
   provision: (stack: string): string => `nightly > provision ${stack}`,
   /** The overhead of a run: how long it took to restore the lab, read the data back and stop the lab. */
   around: (stack: string): string => `nightly > around a run of ${stack}`,
-  /** For virtual time: the total real time that the last such run took on this host. Its length in virtual time is no guide to that. */
+  /** The wall-clock time of the last such run in virtual time. The duration in its record is virtual, so it cannot be used. */
   virtualRun: (stack: string, scenario: string): string =>
     `nightly > run ${scenario} on ${stack} in virtual time`,
 };
@@ -60,7 +59,7 @@ export function typicalSeconds({ scenario }: Pick<NightCell, 'scenario'>): Times
  * Estimates how long one run of a cell takes, from the median of its newest runs on this kind of host. If there are none, falls back to
  * runs with other settings, then to runs on other stacks, then to a typical time. Broken runs ended early and do not count.
  */
-export function estimateOf(cell: CellToEstimate, known: TimesKnown): NightCell['estimate'] {
+export function estimateOf(cell: CellToEstimate, known: MeasuredTimes): NightCell['estimate'] {
   const completeRuns = known.runs.filter((run) => run.broken === null && run.durationMs > 0);
   const sameScenario = completeRuns.filter((run) => run.scenario === cell.scenario);
   const found = [
@@ -73,23 +72,25 @@ export function estimateOf(cell: CellToEstimate, known: TimesKnown): NightCell['
     return ms === undefined ? undefined : ms / 1000;
   };
   const typical = typicalSeconds(cell);
-  const around = seconds(durationKeys.around(cell.stack)) ?? typicalOverheadSeconds;
-  const provisioned = seconds(durationKeys.provision(cell.stack));
+  const overhead = seconds(durationKeys.around(cell.stack)) ?? typicalOverheadSeconds;
+  const lastProvisionSeconds = seconds(durationKeys.provision(cell.stack));
   const frozen = known.isFrozen(cell);
   const lengths = (found?.runs ?? []).slice(-newestRuns).map((run) => run.durationMs / 1000);
-  const virtual = known.isVirtual ? seconds(durationKeys.virtualRun(cell.stack, cell.scenario)) : undefined;
+  const wallTime = known.isVirtual ? seconds(durationKeys.virtualRun(cell.stack, cell.scenario)) : undefined;
   const run =
-    virtual !== undefined
+    wallTime !== undefined
       ? 'last run'
       : found === undefined
         ? 'typical times'
         : `${counted(lengths.length, 'earlier run')}${found.where}`;
-  const lab = frozen
+  const provisionSource = frozen
     ? 'lab already built'
-    : `${provisioned === undefined ? 'typical' : 'last'} provisioning time`;
+    : `${lastProvisionSeconds === undefined ? 'typical' : 'last'} provisioning time`;
   return {
-    runSeconds: Math.round(virtual ?? (found === undefined ? typical.runSeconds : median(lengths) + around)),
-    provisionSeconds: frozen ? 0 : Math.round(provisioned ?? typical.provisionSeconds),
-    from: `${run}, ${lab}`,
+    runSeconds: Math.round(
+      wallTime ?? (found === undefined ? typical.runSeconds : median(lengths) + overhead),
+    ),
+    provisionSeconds: frozen ? 0 : Math.round(lastProvisionSeconds ?? typical.provisionSeconds),
+    from: `${run}, ${provisionSource}`,
   };
 }

@@ -29,7 +29,7 @@ export interface Matrix {
 }
 
 /** Options from the command line. They override nightly.yaml. */
-export interface NightChoice {
+export interface NightOverrides {
   /** Stacks, or variants from the file, e.g. `heartbeat-sarge+slow`. */
   stacks?: readonly string[] | undefined;
   scenarios?: readonly string[] | undefined;
@@ -53,10 +53,10 @@ interface Variant {
 }
 
 /**
- * Combines stacks and scenarios. A combination that does not apply is skipped, but is an error if the stack's own entry lists the scenario.
+ * Pairs each stack with each scenario. Skips pairs that do not apply, but throws if the stack's own entry asks for one.
  * @throws UsageError with the line of the mistake; HostError if the provider cannot run a stack that the user named
  */
-export function nightMatrix(loaded: LoadedNightConfig, choice: NightChoice, known: KnownParts): Matrix {
+export function nightMatrix(loaded: LoadedNightConfig, choice: NightOverrides, known: KnownParts): Matrix {
   const { config, lineOf } = loaded;
   const variants = chosenVariants(loaded, choice, known);
   refuseUnusedSettings(loaded, choice, variants, chosenVariants(loaded, {}, known));
@@ -82,24 +82,24 @@ export function nightMatrix(loaded: LoadedNightConfig, choice: NightChoice, know
       matrix.without.push({ cell, why: refusal.message, isUnsupported: true });
       continue;
     }
-    const inEntry = entry.scenarios?.map((name, i) => scenarioAt(name, lineOf([...at, 'scenarios', i])));
-    // If the entry has its own scenarios, the command line chooses among those.
-    const wanted = inEntry?.filter(({ name }) => choice.scenarios?.includes(name) ?? true) ?? forAllStacks;
+    const listed = entry.scenarios?.map((name, i) => scenarioAt(name, lineOf([...at, 'scenarios', i])));
+    // If the entry lists its own scenarios, --scenarios can only narrow that list.
+    const wanted = listed?.filter(({ name }) => choice.scenarios?.includes(name) ?? true) ?? forAllStacks;
     const repeats = choice.repeats ?? entry.repeats ?? config.repeats;
     for (const scenario of new Set(wanted)) {
       const { name } = scenario;
       const key = cellKey({ ...variantFields, scenario: name });
-      const providerLacks = whyUnsupported(known.provider, scenario.needs);
+      const unsupportedReason = whyUnsupported(known.provider, scenario.needs);
       const why =
-        providerLacks ?? whyNoLoad(stack, settings) ?? scenario.unsuited?.({ stack, edition, settings });
-      if (why !== undefined && inEntry !== undefined)
+        unsupportedReason ?? whyNoLoad(stack, settings) ?? scenario.unsuited?.({ stack, edition, settings });
+      if (why !== undefined && listed !== undefined)
         throw new UsageError(
-          `${lineOf([...at, 'scenarios', inEntry.indexOf(scenario)])}: ${name} does not apply to ${variantNameOf(variantFields)}: ${why}`,
+          `${lineOf([...at, 'scenarios', listed.indexOf(scenario)])}: ${name} does not apply to ${variantNameOf(variantFields)}: ${why}`,
           'remove it here, or list it under the top-level `scenarios:`, where combinations that do not apply are skipped',
         );
       const cell = { key, ...variantFields, scenario: name, settings: explicit, repeats };
       if (why === undefined) matrix.cells.push({ cell, stack, scenario, settings });
-      else matrix.without.push({ cell: key, why, ...(providerLacks && { isUnsupported: true }) });
+      else matrix.without.push({ cell: key, why, ...(unsupportedReason && { isUnsupported: true }) });
     }
   }
   return matrix;
@@ -108,7 +108,7 @@ export function nightMatrix(loaded: LoadedNightConfig, choice: NightChoice, know
 /** Returns the chosen stacks. If --stacks names one that the file does not list, only the top-level settings and --set apply to it. */
 function chosenVariants(
   { config, lineOf }: LoadedNightConfig,
-  choice: NightChoice,
+  choice: NightOverrides,
   known: KnownParts,
 ): Variant[] {
   const names = known.stacks.map(({ name }) => name);
@@ -148,10 +148,10 @@ function chosenVariants(
   });
 }
 
-/** @throws UsageError for a setting that no chosen stack has. In nightly.yaml, it is enough that a stack of that file has it. */
+/** @throws UsageError for a --set that no chosen stack has, or a top-level setting that no chosen or listed stack has */
 function refuseUnusedSettings(
   { config, lineOf }: LoadedNightConfig,
-  choice: NightChoice,
+  choice: NightOverrides,
   chosen: readonly Variant[],
   inFile: readonly Variant[],
 ): void {
@@ -171,7 +171,7 @@ function refuseUnusedSettings(
 /** Merges the top-level settings, the settings of the stack's entry and those from the command line. Later ones override earlier ones. */
 function settingsOf(
   { config, lineOf }: LoadedNightConfig,
-  choice: NightChoice,
+  choice: NightOverrides,
   { entry, stack, edition, at }: Variant,
 ): { explicit: NightCell['settings']; settings: Settings } {
   const stackHas = (name: string): boolean => allSettingsOf(stack).some((each) => each.name === name);

@@ -2,7 +2,7 @@ import type { NightCell } from '../../results/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 import { labNameOf } from './lab-name.ts';
 
-/** One repeat of one cell. */
+/** One planned run of a cell (a scenario on a stack). */
 export interface Task {
   cell: NightCell;
   /** The number of the repeat, starting at 1. */
@@ -11,7 +11,7 @@ export interface Task {
   lab: string;
 }
 
-export interface CellPast {
+export interface CellHistory {
   /** True if the cell's last run did not pass, lost writes or stalled longer than predicted. */
   conspicuous: boolean;
   /** Position of the cell's newest run in the history; null if it never ran with these settings on this kind of host. */
@@ -39,7 +39,7 @@ export function isConspicuous(
  * Within each pass, cells of the same lab stay together, because changing labs takes time. A pass starts with the lab that the previous
  * pass ended with, then continues with the lab of the most urgent cell.
  */
-export function tasksInOrder(cells: readonly NightCell[], pastOf: (cell: NightCell) => CellPast): Task[] {
+export function tasksInOrder(cells: readonly NightCell[], pastOf: (cell: NightCell) => CellHistory): Task[] {
   const ranked = cells.map((cell) => {
     const { conspicuous, lastRun } = pastOf(cell);
     const rank = conspicuous ? 0 : lastRun === null ? 1 : 2;
@@ -57,10 +57,10 @@ export function tasksInOrder(cells: readonly NightCell[], pastOf: (cell: NightCe
   const tasks: Task[] = [];
   for (const pass of passes) {
     const sorted = [...pass.cells].sort((a, b) => a.rank - b.rank || a.lastRun - b.lastRun);
-    const before = tasks.at(-1)?.lab;
+    const lastLab = tasks.at(-1)?.lab;
     const labs = [...new Set(sorted.map(({ lab }) => lab))];
-    const inTurn = [...labs.filter((lab) => lab === before), ...labs.filter((lab) => lab !== before)];
-    for (const lab of inTurn)
+    const labOrder = [...labs.filter((lab) => lab === lastLab), ...labs.filter((lab) => lab !== lastLab)];
+    for (const lab of labOrder)
       for (const { cell } of sorted.filter((each) => each.lab === lab))
         tasks.push({ cell, repeat: pass.repeat, lab });
   }

@@ -6,12 +6,12 @@ import { hostClassOf, isVirtual as isVirtualHost } from '../../results/host-clas
 import { isRunOf, sameSettings, type NightCell } from '../../results/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 import { durationsIn, type Durations } from '../../util/durations.ts';
-import { freeOnHost, jobsThatFit, type HostRoom } from '../workers/room.ts';
-import { estimateOf, type TimesKnown } from './estimate.ts';
+import { freeOnHost, jobsThatFit, type FreeResources } from '../workers/room.ts';
+import { estimateOf, type MeasuredTimes } from './estimate.ts';
 import { labNameOf } from './lab-name.ts';
 import type { KnownParts, PlannedCell } from './matrix.ts';
-import { isConspicuous, tasksInOrder, type CellPast, type Task } from './order.ts';
-import type { Fits } from './schedule.ts';
+import { isConspicuous, tasksInOrder, type CellHistory, type Task } from './order.ts';
+import type { HasCapacity } from './schedule.ts';
 import type { RunHost } from '../../run/run-once.ts';
 import type { KnownLab, OwnStack } from '../../run/lab-folder.ts';
 import { validJson } from '../../util/strict-schema.ts';
@@ -25,13 +25,12 @@ export interface NightHost extends Pick<KnownParts, 'stacks' | 'scenarios'> {
   home: string;
   /** Folder for images and for cached facts about this host. */
   cache: string;
-  /** Results folder. */
+  /** The results folder. */
   out: string;
-  /** Runs at a time, if the user asked for a number. */
+  /** The value of --jobs: the number of parallel runs. */
   jobs?: number | undefined;
   withRunner: <T>(inWorkers: boolean, work: (runner: RunHost) => Promise<T>) => Promise<T>;
   listLabs: () => Promise<KnownLab[]>;
-  /** Prints a line. */
   note: (text: string) => void;
 }
 
@@ -41,10 +40,10 @@ export interface NightPlan {
   /** The stack, scenario and settings of each cell, by cell key. */
   planned: ReadonlyMap<string, PlannedCell>;
   tasks: Task[];
-  fits: Fits;
+  fits: HasCapacity;
   /** The number of runs that execute in parallel. */
   slots: number;
-  host: HostRoom;
+  host: FreeResources;
   hostClass: string;
 }
 
@@ -53,7 +52,7 @@ export function durationsOf({ cache }: Pick<NightHost, 'cache'>): Durations {
 }
 
 /**
- * Estimates times, puts the runs in order and finds out how many labs fit.
+ * Estimates times, puts the runs in order and calculates how many can run in parallel on this host.
  * @param runs all runs in the results folder, oldest first
  */
 export async function planNight(
@@ -68,9 +67,9 @@ export async function planNight(
   };
   const hostClass = hostClassOf(expected);
   const isVirtual = isVirtualHost(hostClass);
-  const own = runs.filter((run) => run.hostClass === hostClass);
+  const hostRuns = runs.filter((run) => run.hostClass === hostClass);
   const labs = await listLabs();
-  const isFrozen: TimesKnown['isFrozen'] = (cell) =>
+  const isFrozen: MeasuredTimes['isFrozen'] = (cell) =>
     labs.some(
       ({ description, state }) =>
         description.name === labNameOf(cell) &&
@@ -81,7 +80,7 @@ export async function planNight(
         state !== 'damaged' &&
         sameSettings(description.settings, cell.all),
     );
-  const known = { durations: durationsOf({ cache }), isFrozen, isVirtual, runs: isVirtual ? [] : own };
+  const known = { durations: durationsOf({ cache }), isFrozen, isVirtual, runs: isVirtual ? [] : hostRuns };
   const cells = planned.map(({ cell, settings }) => ({
     ...cell,
     estimate: estimateOf({ ...cell, all: settings }, known),
@@ -91,7 +90,7 @@ export async function planNight(
   const clusters = planned.map(({ cell, stack, settings }) => stack.topology(cell.edition, settings));
   const room = jobsThatFit(jobs, host, clusters);
   if (room.note !== undefined) note(room.note);
-  const tasks = tasksInOrder(cells, (cell) => pastOf(byKey.get(cell.key), own));
+  const tasks = tasksInOrder(cells, (cell) => pastOf(byKey.get(cell.key), hostRuns));
   const canCopy = provider.copyOptions !== undefined;
   const slots = Math.min(room.count, canCopy ? tasks.length : new Set(tasks.map(({ lab }) => lab)).size);
   return {
@@ -105,13 +104,13 @@ export async function planNight(
   };
 }
 
-function pastOf(planned: PlannedCell | undefined, runs: readonly RunSummary[]): CellPast {
+function pastOf(planned: PlannedCell | undefined, runs: readonly RunSummary[]): CellHistory {
   const last = planned && runs.findLast((run) => isRunOf(run, planned.cell, planned.settings));
   if (last === undefined) return { conspicuous: false, lastRun: null };
   return { conspicuous: isConspicuous(last), lastRun: runs.lastIndexOf(last) };
 }
 
-/** The same facts as in records (lab/run/host-facts.ts). */
+/** Describes the CPU in the same way as records do (lab/run/host-facts.ts), so that the host classes match. */
 function thisHost(): Record<string, string> {
   return { cpu: cpus()[0]?.model ?? 'unknown', cores: String(cpus().length) };
 }
@@ -128,12 +127,12 @@ function expectedAccelerator(
   runs: readonly RunSummary[],
 ): string {
   const [, ...rest] = hostClassOf({ accelerator: '', host: thisHost() }).split(' / ');
-  const ending = ` / ${rest.join(' / ')}`;
+  const suffix = ` / ${rest.join(' / ')}`;
   // A host class that starts with `none` belongs to a run whose machines never started.
   const known = runs.findLast(
     (run) =>
-      run.provider === provider.name && run.hostClass.endsWith(ending) && !run.hostClass.startsWith('none'),
+      run.provider === provider.name && run.hostClass.endsWith(suffix) && !run.hostClass.startsWith('none'),
   );
-  if (known !== undefined) return known.hostClass.slice(0, -ending.length);
+  if (known !== undefined) return known.hostClass.slice(0, -suffix.length);
   return validJson(TestedAccelerator, readOrEmpty(join(cache, 'accelerator.json')))?.name ?? 'tcg';
 }

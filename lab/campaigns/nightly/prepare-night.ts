@@ -10,13 +10,12 @@ import { named } from '../../util/did-you-mean.ts';
 import { HostError, UsageError } from '../../util/errors.ts';
 import { idTime } from '../../util/id-time.ts';
 import type { LoadedNightConfig } from './config.ts';
-import { nightMatrix, type Matrix, type NightChoice, type PlannedCell } from './matrix.ts';
+import { nightMatrix, type Matrix, type NightOverrides, type PlannedCell } from './matrix.ts';
 import { planNight, type NightHost, type NightPlan } from './plan-night.ts';
-import { withFoundRuns, type FoundRun } from './outcome.ts';
+import { withUnlistedRuns, type UnlistedRun } from './outcome.ts';
 import { splitCells, type Shard } from './shard.ts';
 import { nightsInOrder } from './regressions/read-nights.ts';
 
-/** A night that can start, or continue. */
 export interface PreparedNight {
   night: Night;
   plan: NightPlan;
@@ -26,10 +25,9 @@ export interface PreparedNight {
 }
 
 export interface NewNight {
-  read: LoadedNightConfig;
-  choice: NightChoice;
+  loadedConfig: LoadedNightConfig;
+  choice: NightOverrides;
   shard: Shard | null;
-  /** Undefined if not set. */
   seed: number | undefined;
   maxStallSeconds: number | undefined;
 }
@@ -44,13 +42,13 @@ export function seedOfNight(hostClass: string): number {
   return isVirtual(hostClass) ? virtualSeed : randomInt(2 ** 32);
 }
 
-/** Plans a new night. @throws UsageError with what is wrong in nightly.yaml or on the command line */
+/** @throws UsageError for a mistake in nightly.yaml or on the command line */
 export async function newNight(
   host: NightHost,
   provider: Provider,
-  { read, choice, shard, seed, maxStallSeconds }: NewNight,
+  { loadedConfig, choice, shard, seed, maxStallSeconds }: NewNight,
 ): Promise<PreparedNight> {
-  const { cells: all, without } = nightMatrix(read, choice, { ...host, provider });
+  const { cells: all, without } = nightMatrix(loadedConfig, choice, { ...host, provider });
   if (all.length === 0)
     throw new UsageError(
       'nothing to run: no scenario applies to these stacks',
@@ -90,12 +88,11 @@ function nightOf(
 
 /**
  * Plans a night that repeats the cells that did not pass in the newest night, with the same settings and seed.
- * @param open opens the provider of that night
  * @throws UsageError if there is no night
  */
-export async function nightOfFailed(
+export async function planRerunOfFailed(
   host: NightHost,
-  open: (night: Night) => Promise<Provider>,
+  openProvider: (night: Night) => Promise<Provider>,
 ): Promise<{ of: string; prepared: PreparedNight | undefined }> {
   const runs = await openStore(host.out).summaries();
   const { nights } = await readNights(host.out);
@@ -104,8 +101,8 @@ export async function nightOfFailed(
     throw new UsageError(`there is no night in ${host.out}`, "start one with 'lab nightly'");
   const cells = failedCells(last, runs);
   if (cells.length === 0) return { of: last.id, prepared: undefined };
-  const provider = await open(last);
-  const plan = await planNight(host, plannedAgain(host, cells), provider, runs);
+  const provider = await openProvider(last);
+  const plan = await planNight(host, resolveCells(host, cells), provider, runs);
   const night = nightOf(plan, provider, { ...last, shard: null });
   return { of: last.id, prepared: { night, plan, provider, without: [] } };
 }
@@ -117,9 +114,9 @@ export function failedCells(
 ): NightCell[] {
   const failed = new Set(runs.filter(({ verdict }) => verdict !== 'pass').map(({ id }) => id));
   return cells.filter(({ key }) => {
-    const own = attempts.filter(({ cell }) => cell === key);
-    const measured = own.filter(({ outcome }) => outcome === 'measured');
-    return own.length > 0 && (measured.length === 0 || measured.some(({ run }) => failed.has(run)));
+    const cellAttempts = attempts.filter(({ cell }) => cell === key);
+    const measured = cellAttempts.filter(({ outcome }) => outcome === 'measured');
+    return cellAttempts.length > 0 && (measured.length === 0 || measured.some(({ run }) => failed.has(run)));
   });
 }
 
@@ -132,25 +129,24 @@ function cellsOfShard(planned: readonly PlannedCell[], { index, of }: Shard): Pl
 /**
  * Plans the rest of an interrupted night.
  * @param id default: the latest unfinished night
- * @param open opens the provider on which the night was started
  */
 export async function resumedNight(
   host: NightHost,
   id: string | undefined,
-  open: (night: Night) => Promise<Provider>,
+  openProvider: (night: Night) => Promise<Provider>,
 ): Promise<PreparedNight> {
   const runs = await openStore(host.out).summaries();
-  const begun = resumable(await nightsInOrder(host.out, runs, host.note), id);
-  const planned = plannedAgain(host, begun.cells);
-  const provider = await open(begun);
+  const interrupted = nightToResume(await nightsInOrder(host.out, runs, host.note), id);
+  const planned = resolveCells(host, interrupted.cells);
+  const provider = await openProvider(interrupted);
   const plan = await planNight(host, planned, provider, runs);
-  ensureSameHost(begun, plan.hostClass);
-  const night = withFoundRuns(begun, await unlistedRuns(host.out, begun, planned));
+  ensureSameHost(interrupted, plan.hostClass);
+  const night = withUnlistedRuns(interrupted, await unlistedRuns(host.out, interrupted, planned));
   return { night: { ...night, cells: plan.cells, hostClass: plan.hostClass }, plan, provider, without: [] };
 }
 
 /** The night to resume. @throws UsageError if there is none */
-export function resumable(nights: readonly Night[], id: string | undefined): Night {
+export function nightToResume(nights: readonly Night[], id: string | undefined): Night {
   if (id !== undefined) return nightNamed(id, nights);
   const unfinished = nights.findLast(({ endedAt }) => endedAt === null);
   if (unfinished !== undefined) return unfinished;
@@ -167,7 +163,7 @@ export function ensureSameHost(night: Night, hostClass: string): void {
 }
 
 /** Looks up the stack and scenario of each cell of an earlier night. @throws UsageError if a stack or scenario no longer exists */
-function plannedAgain({ stacks, scenarios }: NightHost, cells: readonly NightCell[]): PlannedCell[] {
+function resolveCells({ stacks, scenarios }: NightHost, cells: readonly NightCell[]): PlannedCell[] {
   return cells.map(({ estimate: _, ...cell }) => {
     const stack = named('stack', cell.stack, stacks);
     return {
@@ -180,15 +176,19 @@ function plannedAgain({ stacks, scenarios }: NightHost, cells: readonly NightCel
 }
 
 /** Returns the runs that finished just before the night was killed, and are therefore missing from night.json. */
-async function unlistedRuns(out: string, night: Night, planned: readonly PlannedCell[]): Promise<FoundRun[]> {
+async function unlistedRuns(
+  out: string,
+  night: Night,
+  planned: readonly PlannedCell[],
+): Promise<UnlistedRun[]> {
   const store = openStore(out);
-  const noted = new Set(night.attempts.map(({ run }) => run));
-  const runs = (await store.summaries()).filter((run) => run.night === night.id && !noted.has(run.id));
+  const listedIds = new Set(night.attempts.map(({ run }) => run));
+  const runs = (await store.summaries()).filter((run) => run.night === night.id && !listedIds.has(run.id));
   return await Promise.all(
-    runs.map(async (run): Promise<FoundRun> => {
-      const fitting = planned.filter(({ cell, settings }) => isRunOf(run, cell, settings));
-      const { blow } = await store.readRecord(run.id);
-      return { run, cells: fitting.map(({ cell }) => cell.key), repeat: blow?.run ?? null };
+    runs.map(async (run): Promise<UnlistedRun> => {
+      const matching = planned.filter(({ cell, settings }) => isRunOf(run, cell, settings));
+      const faultDelay = (await store.readRecord(run.id)).blow;
+      return { run, cells: matching.map(({ cell }) => cell.key), repeat: faultDelay?.run ?? null };
     }),
   );
 }

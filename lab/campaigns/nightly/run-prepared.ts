@@ -2,14 +2,14 @@ import { join } from 'node:path';
 import type { Provider } from '../../provider.ts';
 import type { Rules } from '../../results/judgement.ts';
 import type { Night } from '../../results/night.ts';
-import { keepNight } from '../../results/store/night-files.ts';
+import { saveNight } from '../../results/store/night-files.ts';
 import { openStore } from '../../results/store/open-store.ts';
 import { holdLock } from '../../util/file-lock.ts';
 import type { Progress, StepId } from '../../util/progress.ts';
-import { confirmations } from './regressions/judge-night.ts';
+import { extraRunsNeeded } from './regressions/judge-night.ts';
 import { gatherNight } from './regressions/gather-night.ts';
 import { readSources } from './regressions/read-nights.ts';
-import { runNight, type AttemptResult, type NightWatch, type NightWork } from './engine.ts';
+import { runNight, type AttemptResult, type NightListener, type NightWork } from './engine.ts';
 import { labNameOf, labPrefix } from './lab-name.ts';
 import { durationsOf, type NightHost } from './plan-night.ts';
 import type { Task } from './order.ts';
@@ -29,8 +29,7 @@ import { durationKeys } from './estimate.ts';
 import type { PlannedCell } from './matrix.ts';
 import { outcomeOf } from './outcome.ts';
 
-/** Shows a night while it runs. */
-export interface NightDisplay extends NightWatch {
+export interface NightDisplay extends NightListener {
   /** Receives the steps and notes of an attempt. */
   progressOf(task: Task): Progress;
   note: (text: string) => void;
@@ -47,7 +46,7 @@ interface NightRun {
 }
 
 /**
- * Runs a prepared night on the labs of this host and keeps its results.
+ * Runs a prepared night on the labs of this host and saves its results.
  * @throws InterruptedError when the signal fires (the night can be resumed); HostError if another process is already running a night
  */
 export async function runPrepared(host: NightHost, prepared: PreparedNight, run: NightRun): Promise<Night> {
@@ -105,15 +104,15 @@ async function runWith(
       return resultOf(record);
     },
     // The snapshot is kept, so that the next night does not have to provision the lab again.
-    endLab: (name) =>
+    stopLab: (name) =>
       down({ provider, home, name }, { purge: false }).catch((error: unknown) => {
         display.note(`note: lab ${name} could not be stopped: ${messageOf(error)}`);
       }),
-    keep: (each) => keepNight(out, each),
+    save: (each) => saveNight(out, each),
     confirm: (each) => confirmingTasks(out, each, rules),
   };
   try {
-    for (const lab of await leftRunning(host, provider)) await work.endLab(lab);
+    for (const lab of await leftRunning(host, provider)) await work.stopLab(lab);
     return await runNight(night, work, signal);
   } catch (error) {
     display.end();
@@ -136,12 +135,12 @@ async function leftRunning({ listLabs }: NightHost, provider: Pick<Provider, 'na
 /** Returns additional repeats of cells whose result is not yet certain. */
 async function confirmingTasks(out: string, night: Night, rules: Rules): Promise<Task[]> {
   const { sources } = await readSources(openStore(out));
-  const wanted = confirmations({ ...gatherNight(night.id, sources, rules), rules });
+  const wanted = extraRunsNeeded({ ...gatherNight(night.id, sources, rules), rules });
   return wanted.flatMap(({ cell: key, repeats }) => {
     const cell = night.cells.find((each) => each.key === key);
     if (cell === undefined) return [];
-    const begun = night.attempts.flatMap((attempt) => (attempt.cell === key ? attempt.repeat : []));
-    const last = Math.max(cell.repeats, ...begun);
+    const startedRepeats = night.attempts.flatMap((attempt) => (attempt.cell === key ? attempt.repeat : []));
+    const last = Math.max(cell.repeats, ...startedRepeats);
     return Array.from({ length: repeats }, (_, i) => ({ cell, repeat: last + 1 + i, lab: labNameOf(cell) }));
   });
 }
@@ -160,7 +159,7 @@ async function timed(
     if (steps.at(-1) === 'wait-for-lab') startedMs = hostClock.nowMs();
     steps.push(id);
   };
-  const record = await attempt(listening(progress, noteStep));
+  const record = await attempt(withStepListener(progress, noteStep));
   const tookMs = hostClock.nowMs() - startedMs;
   if (cameUp(record) && record.accelerator !== 'virtual')
     rememberTimes(durations, stack, steps, tookMs - record.durationMs);
@@ -169,39 +168,37 @@ async function timed(
   return record;
 }
 
-/** Wraps `progress` so that `begins` is called with the id of each step that starts. */
-function listening(progress: Progress, begins: (id: StepId | undefined) => void): Progress {
+function withStepListener(progress: Progress, onStep: (id: StepId | undefined) => void): Progress {
   return {
     note: progress.note.bind(progress),
     step: (title, work, id) => {
-      begins(id);
-      return progress.step(title, (inner) => work(listening(inner, begins)), id);
+      onStep(id);
+      return progress.step(title, (inner) => work(withStepListener(inner, onStep)), id);
     },
   };
 }
 
 /**
  * Remembers how long an attempt took in addition to the run itself: restoring the lab, or provisioning it first.
- * @param steps the ids of the attempt's steps
- * @param around the key under which the time is stored if the attempt did not provision the lab
+ * @param overheadKey the key under which the time is stored if the attempt did not provision the lab
  */
 export function rememberTimes(
   durations: Durations,
   stack: Pick<Stack, 'name'>,
   steps: readonly (StepId | undefined)[],
   overheadMs: number,
-  around = durationKeys.around(stack.name),
+  overheadKey = durationKeys.around(stack.name),
 ): void {
   const hasProvisioned = steps.includes('provision');
-  const ms = hasProvisioned ? overheadMs - (durations.expectedMs(around) ?? 0) : overheadMs;
-  durations.remember(hasProvisioned ? durationKeys.provision(stack.name) : around, Math.max(0, ms));
+  const ms = hasProvisioned ? overheadMs - (durations.expectedMs(overheadKey) ?? 0) : overheadMs;
+  durations.remember(hasProvisioned ? durationKeys.provision(stack.name) : overheadKey, Math.max(0, ms));
 }
 
 export function resultOf(record: RunRecord): AttemptResult {
   const failed = record.checks.filter(({ verdict }) => verdict !== 'pass');
   const outcome = outcomeOf({ ...record, failed });
   const reasons = failed.filter(({ verdict }) => verdict === record.verdict);
-  const deciding =
+  const decidingCheck =
     outcome === 'infrastructure'
       ? failed.find(({ name }) => name === 'measurement-sound')
       : (reasons.find(({ name }) => name === 'no-acknowledged-write-lost') ?? reasons[0]);
@@ -213,6 +210,6 @@ export function resultOf(record: RunRecord): AttemptResult {
     hostClass: cameUp(record) ? hostClassOf(record) : null,
     labUp: cameUp(record),
     isLabBroken: cannotComeUp(record),
-    why: record.broken?.split('\n')[0] ?? deciding?.message ?? null,
+    why: record.broken?.split('\n')[0] ?? decidingCheck?.message ?? null,
   };
 }

@@ -1,13 +1,13 @@
 import type { Night } from '../../results/night.ts';
-import { spoken } from '../../util/duration.ts';
+import { formatDuration } from '../../util/duration.ts';
 import type { Task } from './order.ts';
 import { groupBy } from '../../util/group-by.ts';
 
 /** Returns true if a run on `lab` can start now. `running` has the lab name of each run that is under way. */
-export type Fits = (lab: string, running: readonly string[]) => boolean;
+export type HasCapacity = (lab: string, running: readonly string[]) => boolean;
 
 interface ScheduleState {
-  /** Labs that are already provisioned. */
+  /** Names of the labs that are already provisioned. */
   ready: ReadonlySet<string>;
   /** The lab of each run that is under way. */
   running: readonly string[];
@@ -26,7 +26,7 @@ type Step =
  * Picks the first task that the host has capacity for, preferring tasks that need not wait for another run to provision their lab. A task
  * that would not finish in time is skipped; a shorter task may still fit.
  */
-export function nextStep(pending: readonly Task[], state: ScheduleState, fits: Fits): Step {
+export function nextStep(pending: readonly Task[], state: ScheduleState, fits: HasCapacity): Step {
   const { ready, running } = state;
   const hasRoom = ({ lab }: Task): boolean => fits(lab, running);
   const task =
@@ -35,7 +35,11 @@ export function nextStep(pending: readonly Task[], state: ScheduleState, fits: F
   if (task === undefined) return { kind: 'wait' };
   const needed = secondsOf(task, state.ready);
   if (state.leftSeconds === undefined || needed <= state.leftSeconds) return { kind: 'start', task };
-  return { kind: 'skip', task, why: `it takes about ${spoken(needed)}, more than the budget had left` };
+  return {
+    kind: 'skip',
+    task,
+    why: `it takes about ${formatDuration(needed)}, more than the budget had left`,
+  };
 }
 
 function secondsOf({ cell: { estimate }, lab }: Task, ready: ReadonlySet<string>): number {
@@ -61,7 +65,7 @@ export function forecast(
     ready = readyLabs(tasks),
     budgetSeconds,
     fits,
-  }: { ready?: ReadonlySet<string>; budgetSeconds?: number | undefined; fits: Fits },
+  }: { ready?: ReadonlySet<string>; budgetSeconds?: number | undefined; fits: HasCapacity },
 ): Forecast {
   const pending = [...tasks];
   const provisioned = new Set(ready);

@@ -1,5 +1,5 @@
 import { UsageError, inQuotes } from '../../util/errors.ts';
-import { mostShards, type Night, type NightCell } from '../../results/night.ts';
+import { maxShards, type Night, type NightCell } from '../../results/night.ts';
 import { typicalSeconds, type Times } from './estimate.ts';
 import { sum } from '../../results/figures.ts';
 import { variantNameOf } from './lab-name.ts';
@@ -10,9 +10,9 @@ export type Shard = NonNullable<Night['shard']>;
 /** Parses a text such as `2/3`. @throws UsageError if it has another form */
 export function parseShard(text: string): Shard {
   const [, index = 0, of = 0] = (/^(\d{1,3})\/(\d{1,3})$/.exec(text) ?? []).map(Number);
-  if (index >= 1 && index <= of && of <= mostShards) return { index, of };
+  if (index >= 1 && index <= of && of <= maxShards) return { index, of };
   throw new UsageError(
-    `--shard: ${inQuotes(text)} is not of the form N/M, with N from 1 to M, and M at most ${mostShards}`,
+    `--shard: ${inQuotes(text)} is not of the form N/M, with N from 1 to M, and M at most ${maxShards}`,
     'write e.g. 1/3 for the first of three parts',
   );
 }

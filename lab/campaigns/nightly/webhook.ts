@@ -81,7 +81,7 @@ async function post(
   timeoutMs: number,
   signal: AbortSignal | undefined,
 ): Promise<Failure | undefined> {
-  const limit = AbortSignal.timeout(timeoutMs);
+  const timeout = AbortSignal.timeout(timeoutMs);
   let response: Response;
   try {
     response = await fetch(url, {
@@ -89,10 +89,10 @@ async function post(
       headers: { 'content-type': 'application/json' },
       body,
       redirect: 'manual',
-      signal: signal === undefined ? limit : AbortSignal.any([limit, signal]),
+      signal: signal === undefined ? timeout : AbortSignal.any([timeout, signal]),
     });
   } catch (error) {
-    if (limit.aborted) return { problem: `no answer within ${timeoutMs / 1000} s`, retryAfterMs: 0 };
+    if (timeout.aborted) return { problem: `no answer within ${timeoutMs / 1000} s`, retryAfterMs: 0 };
     // fetch reports a network failure as a TypeError with a cause. Without a cause, the URL is invalid, and the error's own message would
     // reveal the URL.
     const cause = error instanceof Error ? error.cause : undefined;
@@ -102,8 +102,8 @@ async function post(
   await response.body?.cancel().catch(() => undefined);
   if (response.ok) return undefined;
   const { status } = response;
-  const location = status >= 300 && status < 400 ? ', a redirect, which is not followed' : '';
-  const problem = `the server answered ${status}${location}`;
+  const redirectNote = status >= 300 && status < 400 ? ', a redirect, which is not followed' : '';
+  const problem = `the server answered ${status}${redirectNote}`;
   return status === 408 || status === 429 || status >= 500
     ? { problem, retryAfterMs: parseRetryAfter(response.headers.get('retry-after')) }
     : { problem };

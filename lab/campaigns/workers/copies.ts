@@ -10,8 +10,8 @@ import { makeFolder } from '../../util/make-folder.ts';
 const prefix = '.workers-';
 
 /**
- * Creates the pool folder for the workers of one command. A "home" is a folder that holds labs, normally `.lab/`. The pool folder is
- * created in the user's home, and contains a separate home for each copy of a cluster.
+ * Creates the pool folder for the workers of one command, inside `home`. A "home" is a folder that holds labs, normally `.lab/`.
+ * Each copy of a cluster gets its own home inside the pool folder.
  */
 export async function openPoolFolder(home: string): Promise<{ folder: string; close: () => Promise<void> }> {
   await makeFolder(home, { mode: 0o700 });

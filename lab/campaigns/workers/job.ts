@@ -18,9 +18,7 @@ export interface Job {
   pool: string;
   /** The folder with the snapshot of the cluster, from which the workers make their copies. */
   shared: string;
-  /**
-   * True for the first run on a cluster, which restores or provisions the cluster and copies it to `shared`. Later runs copy it from there.
-   */
+  /** The first run on a cluster restores or provisions it, and copies its snapshot to `shared` for the later runs. */
   isFirst: boolean;
 }
 
@@ -46,5 +44,5 @@ export interface SentError {
   stack: string | undefined;
 }
 
-/** A worker is killed this long after it is told to stop. It stops healing its faults after half of this time, and exits. */
+/** A worker is killed this long after it is asked to stop. After half of this time, it gives up healing its faults and exits. */
 export const stopLimitMs = 120_000;

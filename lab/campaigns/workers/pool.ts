@@ -3,7 +3,7 @@ import { emptyRecord } from '../../run/build-record.ts';
 import { drawFaultDelay } from '../../run/fault-delay.ts';
 import type { FinishedRun, runOnce } from '../../run/run-once.ts';
 import { down } from '../../run/run.ts';
-import { keepRecord } from '../../run/scenario-run.ts';
+import { saveRecord } from '../../run/scenario-run.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import type { Scenario } from '../../scenario.ts';
 import { HostError } from '../../util/errors.ts';
@@ -13,7 +13,7 @@ import { runInWorker, type WorkerOptions } from './start-worker.ts';
 
 /** Runs scenarios side by side. The caller decides how many at a time. */
 export interface Pool {
-  /** Each run has a worker and a copy of the frozen cluster. If its worker dies, the run is `unknown`. */
+  /** Runs a scenario in a worker process, on its own copy of the cluster. If the worker dies, the verdict is `unknown`. */
   run: typeof runOnce;
   /** Deletes the shared copy of a cluster that no remaining run needs. */
   forget: (spec: LabSpec) => Promise<void>;
@@ -39,20 +39,20 @@ export async function openPool({ home, program, nameAndFileOf, keepsClusters }: 
   const { folder, close } = await openPoolFolder(home);
   const clusters = new Map<string, PooledCluster>();
   const running = new Set<Promise<unknown>>();
-  let homes = 0;
-  const newHome = (): string => join(folder, String(++homes));
+  let homeCount = 0;
+  const newHome = (): string => join(folder, String(++homeCount));
   const keyOf = ({ name, settings }: LabSpec): string => JSON.stringify([name, settings]);
 
   const attempt = async (
     cluster: PooledCluster,
-    ...[spec, scenario, all]: Parameters<typeof runOnce>
+    ...[spec, scenario, runOptions]: Parameters<typeof runOnce>
   ): Promise<FinishedRun> => {
-    const { progress, signal, ...options } = all;
+    const { progress, signal, ...options } = runOptions;
     const { stack, provider, ...rest } = spec;
     const isFirst = !cluster.isShared;
-    const place = isFirst && keepsClusters ? {} : { home: newHome(), isTemporary: true };
+    const ownFolder = isFirst && keepsClusters ? {} : { home: newHome(), isTemporary: true };
     const job: Job = {
-      spec: { ...rest, ...place, stack: stack.name },
+      spec: { ...rest, ...ownFolder, stack: stack.name },
       twin: stack.twin?.(spec.settings),
       provider: provider.copyOptions ?? {},
       scenario: nameAndFileOf(scenario),
@@ -61,29 +61,31 @@ export async function openPool({ home, program, nameAndFileOf, keepsClusters }: 
       shared: cluster.shared,
       isFirst,
     };
-    let release = (): void => undefined;
-    if (isFirst) cluster.building = new Promise((resolve) => (release = resolve));
+    let wakeWaitingRuns = (): void => undefined;
+    if (isFirst) cluster.building = new Promise((resolve) => (wakeWaitingRuns = resolve));
     const onShared = (): void => {
       Object.assign(cluster, { isShared: true, building: undefined });
-      release();
+      wakeWaitingRuns();
     };
     try {
       const end = await runInWorker(job, { program, progress, signal, onShared });
       if (!('died' in end)) return end;
       const broken = `the worker of this run ${end.died}`;
       progress.note(broken);
-      const blow = all.repeat === undefined ? null : drawFaultDelay(spec, scenario.name, all.repeat);
-      return await keepRecord({ ...emptyRecord(spec, scenario, broken), blow, workerDied: true }, all);
+      const { repeat } = options;
+      const faultDelay = repeat === undefined ? null : drawFaultDelay(spec, scenario.name, repeat);
+      const record = emptyRecord(spec, scenario, broken);
+      return await saveRecord({ ...record, blow: faultDelay, workerDied: true }, runOptions);
     } finally {
-      // This also cleans up after a worker that was killed.
+      // Clean up here instead of in the worker, which may have been killed.
       const cleaning =
-        place.home === undefined
+        ownFolder.home === undefined
           ? spec.isTemporary === true && down(spec, { purge: false })
-          : removeHome(place.home);
+          : removeHome(ownFolder.home);
       await Promise.allSettled([cleaning]);
       // The first run ended without a complete snapshot. The next run becomes the first, and copies into a new folder.
       if (isFirst && !cluster.isShared) Object.assign(cluster, { shared: newHome(), building: undefined });
-      release();
+      wakeWaitingRuns();
     }
   };
 
@@ -105,7 +107,7 @@ export async function openPool({ home, program, nameAndFileOf, keepsClusters }: 
         try {
           return await work.finally(() => running.delete(work));
         } catch (error) {
-          // Memory or disk space may suffice once another run has ended.
+          // A HostError may mean too little memory or disk space, so retry after another run has ended.
           if (!(error instanceof HostError) || running.size === 0) throw error;
           options.progress.note(`${error.message}; trying again after another run`);
           await Promise.race(running).catch(() => undefined);

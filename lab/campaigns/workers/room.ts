@@ -3,7 +3,7 @@ import type { Topology } from '../../machines/topology.ts';
 import { counted } from '../../util/counted.ts';
 
 /** The resources that are free on the host before any run begins. */
-export interface HostRoom {
+export interface FreeResources {
   memoryMib: number;
   diskMib: number;
   cores: number;
@@ -11,7 +11,7 @@ export interface HostRoom {
   freeCores: number;
   /** True if machines run in software emulation. */
   emulated: boolean;
-  /** True in virtual time, where a lack of CPU time changes no result. */
+  /** True in virtual time, where a busy host slows runs down but does not change their results. */
   virtual: boolean;
 }
 
@@ -19,7 +19,7 @@ export interface HostRoom {
 export async function freeOnHost(
   folders: { cache: string; labs: string },
   accelerator: string,
-): Promise<HostRoom> {
+): Promise<FreeResources> {
   const { memoryMib, labsMib, cores } = capacityOf(folders);
   const virtual = accelerator === 'virtual';
   const emulated = virtual || accelerator === 'tcg';
@@ -41,23 +41,23 @@ const workerMib = 256;
  * Host cores needed for each virtual CPU when running in real time. In emulation, four machines keep two cores busy during a boot or a
  * takeover, and with fewer cores the measurement is not valid. With hardware virtualisation, the machines are idle most of the time.
  */
-const coresEach = { emulated: 0.5, virtualised: 0.25 };
+const coresPerVcpu = { emulated: 0.5, virtualised: 0.25 };
 
 /**
  * Returns how many runs fit in parallel, assuming that each uses the largest of these clusters. The result is at least 1; whether that one
  * run fits is checked when it starts.
- * @param asked the number that the user asked for; if undefined, enough runs to keep the free cores busy
+ * @param requested the number that the user asked for; if undefined, enough runs to keep the free cores busy
  */
 export function jobsThatFit(
-  asked: number | undefined,
-  host: HostRoom,
+  requested: number | undefined,
+  host: FreeResources,
   clusters: readonly Pick<Topology, 'nodes'>[],
 ): Jobs {
-  const most = (of: (nodes: Topology['nodes']) => number): number =>
+  const maxOf = (of: (nodes: Topology['nodes']) => number): number =>
     clusters.reduce((largest, { nodes }) => Math.max(largest, of(nodes)), 1);
-  const memoryMib = workerMib + most((nodes) => neededMemoryMib(nodes.map((node) => node.memoryMib)));
-  const processors = most((nodes) => nodes.reduce((sum, { cpus }) => sum + cpus, 0));
-  const cores = host.virtual ? 1 : processors * (host.emulated ? coresEach.emulated : coresEach.virtualised);
+  const memoryMib = workerMib + maxOf((nodes) => neededMemoryMib(nodes.map((node) => node.memoryMib)));
+  const vcpus = maxOf((nodes) => nodes.reduce((sum, { cpus }) => sum + cpus, 0));
+  const cores = host.virtual ? 1 : vcpus * (host.emulated ? coresPerVcpu.emulated : coresPerVcpu.virtualised);
   const limits = [
     {
       jobs: (host.memoryMib - reserveMib) / memoryMib,
@@ -73,12 +73,12 @@ export function jobsThatFit(
     },
   ];
   const tightest = limits.reduce((one, other) => (other.jobs < one.jobs ? other : one));
-  const count = Math.max(1, Math.floor(Math.min(tightest.jobs, asked ?? host.freeCores / cores)));
-  return asked === undefined ? { count } : reducedJobs(asked, count, tightest.why);
+  const count = Math.max(1, Math.floor(Math.min(tightest.jobs, requested ?? host.freeCores / cores)));
+  return requested === undefined ? { count } : reducedJobs(requested, count, tightest.why);
 }
 
-export function reducedJobs(asked: number, count: number, why: string): Jobs {
-  return count < asked
-    ? { count, note: `note: ${counted(count, 'job')} instead of ${asked}: ${why}` }
+export function reducedJobs(requested: number, count: number, why: string): Jobs {
+  return count < requested
+    ? { count, note: `note: ${counted(count, 'job')} instead of ${requested}: ${why}` }
     : { count };
 }

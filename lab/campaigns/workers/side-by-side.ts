@@ -10,7 +10,7 @@ export interface Schedule<Task> {
  * Runs tasks in order, several at a time. After a task fails, no new task starts. The error is thrown once the running tasks have finished,
  * so that their results are kept.
  */
-export async function sideBySide<Task>(
+export async function runInParallel<Task>(
   tasks: readonly Task[],
   { jobs, clusterOf, isWanted }: Schedule<Task>,
   run: (task: Task) => Promise<void>,

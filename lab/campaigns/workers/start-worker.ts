@@ -17,7 +17,7 @@ export interface WorkerOptions {
 /**
  * Runs a job in a separate process, because a process can follow the virtual clock of only one cluster.
  * @returns the run; or how the process ended, if it died without a result
- * @throws what the run threw
+ * @throws the run's error, rebuilt from the worker's message
  */
 export async function runInWorker(
   job: Job,
@@ -30,7 +30,7 @@ export async function runInWorker(
     serialization: 'advanced',
     detached: true,
   });
-  const steps = shownSteps(progress);
+  const steps = relaySteps(progress);
   const received: { run?: FinishedRun; error?: SentError } = {};
   child.on('message', (report: Report) => {
     if (report.kind === 'shared') onShared();
@@ -80,25 +80,25 @@ function errorOf({ message, hint, exitCode: code, stack }: SentError): Error {
 type StepReport = Extract<Report, { kind: 'step' | 'step-ended' | 'note' }>;
 
 /** Shows the progress steps of a worker in this process. `end` marks the unfinished steps as failed. */
-function shownSteps(progress: Progress): { show: (report: StepReport) => void; end: () => Promise<unknown> } {
-  const open = new Map<number, { inner: Progress; end: (failed: boolean) => void }>();
+function relaySteps(progress: Progress): { show: (report: StepReport) => void; end: () => Promise<unknown> } {
+  const openSteps = new Map<number, { inner: Progress; end: (failed: boolean) => void }>();
   const shown: Promise<unknown>[] = [];
   const begin = (id: number, inner: Progress): Promise<void> =>
     new Promise((resolve, reject) => {
       const end = (failed: boolean): void => {
-        open.delete(id);
+        openSteps.delete(id);
         if (failed) reject(new Error('the step failed'));
         else resolve();
       };
-      open.set(id, { inner, end });
+      openSteps.set(id, { inner, end });
     });
   return {
     show: (report) => {
       if (report.kind === 'step-ended') {
-        open.get(report.id)?.end(report.failed);
+        openSteps.get(report.id)?.end(report.failed);
         return;
       }
-      const outer = open.get(report.inside)?.inner ?? progress;
+      const outer = openSteps.get(report.inside)?.inner ?? progress;
       if (report.kind === 'note') outer.note(report.text);
       else
         shown.push(
@@ -106,7 +106,7 @@ function shownSteps(progress: Progress): { show: (report: StepReport) => void; e
         );
     },
     end: () => {
-      for (const { end } of [...open.values()].reverse()) end(true);
+      for (const { end } of [...openSteps.values()].reverse()) end(true);
       return Promise.all(shown);
     },
   };

@@ -4,9 +4,9 @@ import type { Progress } from '../../util/progress.ts';
 import type { RunRecord } from '../../results/record.ts';
 import type { Repeat } from '../../run/fault-delay.ts';
 import { cannotComeUp } from '../../run/run-once.ts';
-import { sideBySide } from './side-by-side.ts';
+import { runInParallel } from './side-by-side.ts';
 
-/** What a sweep does with each combination of settings. */
+/** The parameters and callbacks of a sweep. A "cell" is one combination of settings. */
 export interface SweepWork {
   cells: readonly Cell[];
   repeat: number;
@@ -16,9 +16,8 @@ export interface SweepWork {
   /** Runs the scenario once. The first run of a combination provisions its lab. */
   run(cell: Cell, repeat: Repeat, progress: Progress): Promise<RunRecord>;
   /** Returns true if the sweep should stop after this run and keep the run's lab. */
-  keeps?: ((record: RunRecord) => boolean) | undefined;
-  /** Removes the lab of a combination. */
-  end(cell: Cell, progress: Progress): Promise<void>;
+  shouldKeepLab?: ((record: RunRecord) => boolean) | undefined;
+  removeLab(cell: Cell, progress: Progress): Promise<void>;
 }
 
 /**
@@ -31,34 +30,34 @@ export async function runSweep(work: SweepWork, progress: Progress, signal: Abor
   const { cells, repeat, seed, jobs } = work;
   const labs = cells.map((cell, i) => {
     const title = `${cellName(cell.at)} (${i + 1} of ${cells.length})`;
-    return { cell, title, toBegin: repeat, running: 0, state: 'new' };
+    return { cell, title, runsLeft: repeat, running: 0, state: 'new' };
   });
-  const end = async (lab: (typeof labs)[number], shown: Progress): Promise<void> => {
+  const removeLab = async (lab: (typeof labs)[number], labProgress: Progress): Promise<void> => {
     lab.state = 'removed';
-    await work.end(lab.cell, shown).catch((error: unknown) => {
-      shown.note(`its lab could not be removed: ${messageOf(error)}`);
+    await work.removeLab(lab.cell, labProgress).catch((error: unknown) => {
+      labProgress.note(`its lab could not be removed: ${messageOf(error)}`);
     });
   };
   const isKept = (): boolean => labs.some(({ state }) => state === 'kept');
   try {
-    await sideBySide(
+    await runInParallel(
       labs.flatMap((lab) => Array.from({ length: repeat }, (_, i) => ({ lab, run: i + 1 }))),
-      { jobs, clusterOf: ({ lab }) => lab, isWanted: ({ lab }) => lab.toBegin > 0 && !isKept() },
+      { jobs, clusterOf: ({ lab }) => lab, isWanted: ({ lab }) => lab.runsLeft > 0 && !isKept() },
       async ({ lab, run }) => {
         if (signal.aborted) throw new InterruptedError();
-        Object.assign(lab, { state: 'used', toBegin: lab.toBegin - 1, running: lab.running + 1 });
+        Object.assign(lab, { state: 'used', runsLeft: lab.runsLeft - 1, running: lab.running + 1 });
         const title = repeat === 1 ? lab.title : `${lab.title}, run ${run} of ${repeat}`;
         await progress.step(title, async (inner) => {
           const record = await work.run(lab.cell, { seed, run, of: repeat }, inner);
           lab.running -= 1;
-          if (cannotComeUp(record)) lab.toBegin = 0;
-          if (work.keeps?.(record) === true) lab.state = 'kept';
-          else if (lab.toBegin + lab.running === 0) await end(lab, inner);
+          if (cannotComeUp(record)) lab.runsLeft = 0;
+          if (work.shouldKeepLab?.(record) === true) lab.state = 'kept';
+          else if (lab.runsLeft + lab.running === 0) await removeLab(lab, inner);
         });
       },
     );
   } finally {
-    for (const lab of labs) if (lab.state === 'used') await end(lab, progress);
+    for (const lab of labs) if (lab.state === 'used') await removeLab(lab, progress);
   }
   return isKept();
 }

@@ -22,10 +22,10 @@ export async function work(load: Load): Promise<void> {
   const { signal } = stop;
   const [job] = (await once(process, 'message', { signal }).catch(() => [])) as [Job?];
   if (job === undefined) return;
-  const overdue = once(signal, 'abort').then(() => pause(stopLimitMs / 2, undefined, { ref: false }));
+  const stopTimedOut = once(signal, 'abort').then(() => pause(stopLimitMs / 2, undefined, { ref: false }));
   const provider = qemuProvider({ ...job.provider, home: job.spec.home });
-  /** Counts the progress steps. Before the first, another command may hold the lock, so the cluster must not be destroyed. */
-  let steps = 0;
+  /** While this is 0, another command may hold the cluster's lock, so the cleanup below must not destroy the cluster. */
+  let stepsStarted = 0;
   const run = async (): Promise<void> => {
     const { home, name } = job.spec;
     const { stack, scenario } = await load(job, signal);
@@ -36,7 +36,7 @@ export async function work(load: Load): Promise<void> {
     };
     const options = {
       ...job.options,
-      progress: relayed(() => ++steps),
+      progress: progressSentToParent(() => ++stepsStarted),
       signal,
       ...(job.isFirst && { onRestored: share }),
     };
@@ -45,10 +45,10 @@ export async function work(load: Load): Promise<void> {
   const { isTemporary = false } = job.spec;
   // If the parent exits, give up a temporary cluster at once: nobody waits for the result, and the next command may need the cluster.
   const abandoned = new Promise((resolve) => isTemporary && process.on('disconnect', resolve));
-  await Promise.race([run().catch(sendFailure), overdue, abandoned]);
+  await Promise.race([run().catch(sendFailure), stopTimedOut, abandoned]);
   // Normally the parent cleans up. If it has exited, the worker has to.
   if (!process.connected) {
-    if (isTemporary && steps > 0) await provider.destroy(job.spec.name, { purge: false });
+    if (isTemporary && stepsStarted > 0) await provider.destroy(job.spec.name, { purge: false });
     await removeOrphans(dirname(job.pool));
   }
 }
@@ -59,20 +59,20 @@ function send(report: Report): Promise<unknown> {
 }
 
 function sendFailure(error: unknown): Promise<unknown> {
-  const known = error instanceof LabError ? error : undefined;
+  const labError = error instanceof LabError ? error : undefined;
   const isInterrupted = error instanceof Error && error.name === 'AbortError';
   return send({
     kind: 'failed',
     error: {
       message: messageOf(error),
-      hint: known?.hint,
-      exitCode: known?.exitCode ?? (isInterrupted ? exitCode.interrupted : exitCode.bug),
+      hint: labError?.hint,
+      exitCode: labError?.exitCode ?? (isInterrupted ? exitCode.interrupted : exitCode.bug),
       stack: error instanceof Error ? error.stack : undefined,
     },
   });
 }
 
-function relayed(nextId: () => number): Progress {
+function progressSentToParent(nextId: () => number): Progress {
   const progressOf = (inside: number): Progress => ({
     note: (text) => void send({ kind: 'note', inside, text }),
     step: async (title, inner, stepId) => {

@@ -3,54 +3,51 @@ import { callInWords, longestGapMs, type Application } from '../../results/appli
 import type { RunRecord } from '../../results/record.ts';
 import { count, counted } from '../../util/counted.ts';
 
-/**
- * Judges the calls of an application on all clients. The message lists the problems first, then the longest stall.
- * @param options.wrong additional problems that the caller found
- * @param options.more facts to append to the message
- */
+/** Judges the calls of an application on all clients. The message lists the problems, the longest stall, then `extraFacts`. */
 export function judgeCalls(
   who: string,
-  all: readonly Application[],
+  applications: readonly Application[],
   { windows }: RunRecord,
-  { mayFail, wrong, more }: { mayFail: boolean; wrong: Judgement[]; more: string[] },
+  { mayFail, problems, extraFacts }: { mayFail: boolean; problems: Judgement[]; extraFacts: string[] },
 ): Judgement {
-  const [worst] = all.toSorted((a, b) => longestGapMs(b) - longestGapMs(a));
-  if (worst === undefined || all.every(({ isBack }) => isBack === undefined))
+  const [worst] = applications.toSorted((a, b) => longestGapMs(b) - longestGapMs(a));
+  if (worst === undefined || applications.every(({ isBack }) => isBack === undefined))
     return { verdict: 'unknown', message: `${who} did not run to the end` };
-  const errors = all.flatMap(({ samples }) => samples.error);
+  const errors = applications.flatMap(({ samples }) => samples.error);
   const failed = errors.filter((error) => error !== null).length;
-  const failures = all
+  const failures = applications
     .flatMap(({ client, failures: own }) => own.map((each) => ({ client, ...each })))
     .sort((a, b) => a.atMs - b.atMs);
-  const flood = failures.find(({ error }) => error === 'FLOOD');
+  const flood = failures.find(({ error }) => error === 'FLOOD'); // The program printed too much output.
   const quoted = (each: (typeof failures)[number]): string =>
     `call ${each.call} on ${each.client} ${callInWords(each)}`;
-  const notRecovered = all.filter(
+  const notRecovered = applications.filter(
     ({ isBack, failures: own }) => isBack === false && own.at(-1)?.error !== 'FLOOD',
   );
   const stallSeconds = longestGapMs(worst) / 1000;
   const limit =
     windows.find(({ budget }) => budget.terms[0]?.name === 'max-stall')?.budget.seconds ?? Infinity;
-  const isOver = stallSeconds - worst.samples.intervalMs / 1000 > limit;
-  const first = failures.find(({ error }) => error !== 'FLOOD');
-  const parts = [...wrong];
+  const isOverLimit = stallSeconds - worst.samples.intervalMs / 1000 > limit;
+  const firstFailure = failures.find(({ error }) => error !== 'FLOOD');
+  const parts = [...problems];
   if (flood) parts.push({ verdict: 'unknown', message: `${who} could not be measured: ${quoted(flood)}` });
   for (const { client, unfinished } of notRecovered) {
     const lastCall = unfinished ? `: call ${unfinished.call} ${callInWords(unfinished)}` : '';
     parts.push({ verdict: 'fail', message: `${who} did not succeed again on ${client}${lastCall}` });
   }
-  if (first)
+  if (firstFailure)
     parts.push({
       verdict: mayFail ? 'pass' : 'fail',
-      message: `${who} failed in ${count(failed)} of ${counted(errors.length, 'call')}; ${failed > 1 ? 'first, ' : ''}${quoted(first)}`,
+      message: `${who} failed in ${count(failed)} of ${counted(errors.length, 'call')}; ${failed > 1 ? 'first, ' : ''}${quoted(firstFailure)}`,
     });
   if (flood === undefined)
     parts.push({
-      verdict: isOver ? 'fail' : 'pass',
+      verdict: isOverLimit ? 'fail' : 'pass',
       message:
-        `${parts.length === wrong.length ? who : 'it'} went ${worst.isBack === false ? 'at least' : 'up to'} ` +
-        `${stallSeconds.toFixed(1)} s without a success (${worst.client}${isOver ? `; the limit is ${limit} s` : ''})` +
+        `${parts.length === problems.length ? who : 'it'} went ${worst.isBack === false ? 'at least' : 'up to'} ` +
+        `${stallSeconds.toFixed(1)} s without a success (${worst.client}${isOverLimit ? `; the limit is ${limit} s` : ''})` +
         (failed === 0 ? `, and none of ${counted(errors.length, 'call')} failed` : ''),
     });
-  return { ...worstFirst(parts), message: [...parts.map(({ message }) => message), ...more].join('; ') };
+  const messages = [...parts.map(({ message }) => message), ...extraFacts];
+  return { ...worstFirst(parts), message: messages.join('; ') };
 }

@@ -17,9 +17,9 @@ import { twinFrom } from '../load/load-twin.ts';
 import { openCluster, type OpenedCluster } from '../load/open-cluster.ts';
 import { collect } from '../../own-cluster/input/collect.ts';
 import { annotationsOf, sarifOf, type Locate } from '../../../reports/audit/for-ci.ts';
-import { consequences, understood } from '../../own-cluster/audit/summary.ts';
+import { simulatedOutcomes, clusterSummary } from '../../own-cluster/audit/summary.ts';
 import { withAccepted } from '../../own-cluster/audit/accept.ts';
-import { answersOn } from '../../own-cluster/audit/ask/answers.ts';
+import { askPacemakerAndCorosync } from '../../own-cluster/audit/ask/answers.ts';
 import { catalogue } from '../../own-cluster/audit/catalogue.ts';
 import { asSentence } from '../../util/sentence.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
@@ -42,7 +42,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     )
     .addOption(setOption)
     .addOption(
-      new Option('--format <format>', 'github prints annotations of GitHub Actions').choices([
+      new Option('--format <format>', 'output format; github prints GitHub Actions annotations').choices([
         'text',
         'json',
         'sarif',
@@ -60,10 +60,12 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         builtIn === undefined ? await collect(path) : filesOfStack(builtIn),
         context,
       );
-      const { cluster, tools, own, config } = opened;
-      const answers = await Promise.all(cluster.configurations.map((each) => answersOn(each, tools)));
-      const { subject, ofTwin } =
-        builtIn === undefined ? await aboutTwin(opened, path, context) : { subject: builtIn, ofTwin: [] };
+      const { cluster, tools, own: ownConfig, config } = opened;
+      const answers = await Promise.all(
+        cluster.configurations.map((each) => askPacemakerAndCorosync(each, tools)),
+      );
+      const { subject, twinNotes } =
+        builtIn === undefined ? await planTwin(opened, path, context) : { subject: builtIn, twinNotes: [] };
       const stack = [
         isBuiltIn || given.includes('/') ? given : `./${given}`,
         ...set.flatMap((each) => ['--set', each]),
@@ -86,13 +88,13 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         delete each.set;
         return command === undefined ? each : { ...each, command };
       });
-      const accepted = [path === context.cwd ? undefined : own, config].flatMap((each) =>
+      const accepted = [path === context.cwd ? undefined : ownConfig, config].flatMap((each) =>
         (each?.accept ?? []).map((entry, n) => ({
           ...entry,
           at: { file: 'lab.yaml', line: Number(/\d+/.exec(each?.lineOf(['accept', n]) ?? '')?.[0] ?? 1) },
         })),
       );
-      const findings = withAccepted([...found, ...ofTwin], accepted);
+      const findings = withAccepted([...found, ...twinNotes], accepted);
       const locate = locator(path, context.cwd);
       const [first = {}] = answers;
       if (format === 'json') printJson(context, findings);
@@ -100,8 +102,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       else if (format === 'github') print(context, annotationsOf(findings, locate).join('\n'));
       else {
         const report = {
-          understood: understood(cluster.configurations[0], first),
-          consequences: consequences(cluster.configurations[0], first, findings),
+          understood: clusterSummary(cluster.configurations[0], first),
+          consequences: simulatedOutcomes(cluster.configurations[0], first, findings),
           findings,
           firstRun: scenarioCommand('hard-halt'),
         };
@@ -118,7 +120,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     });
 }
 
-/** A file in an archive has no path of its own, so its findings point at the archive. */
+/** Returns a function that maps a finding's location to a path for CI. Findings inside an archive point at the archive itself. */
 function locator(path: string, cwd: string): Locate {
   const folder = statSync(path, { throwIfNoEntry: false })?.isFile() === true ? dirname(path) : path;
   return ({ file, line }) => {
@@ -129,25 +131,25 @@ function locator(path: string, cwd: string): Locate {
 }
 
 /**
- * Builds the twin. Returns it as `subject`, and in `ofTwin` a note for each stand-in (a substitute for something that the twin cannot
- * copy). If no twin can be built, `ofTwin` has one note with the reason.
+ * Derives the twin's stack (`subject`), with a note for each stand-in, i.e. a substitute for something that the twin cannot copy.
+ * If no twin can be built, returns only a note with the reason.
  */
-async function aboutTwin(
+async function planTwin(
   opened: OpenedCluster,
   path: string,
   context: CliContext,
-): Promise<{ subject?: PlanRequest; ofTwin: AuditFinding[] }> {
+): Promise<{ subject?: PlanRequest; twinNotes: AuditFinding[] }> {
   try {
     const stack = await twinFrom(opened, path, context.cwd);
     const settings = resolveSettings({ ...stack, validate: () => [] }, 'current', {});
-    const ofTwin = (stack.twin?.(settings).standIns ?? []).map((each) =>
+    const twinNotes = (stack.twin?.(settings).standIns ?? []).map((each) =>
       finding('stand-in', 'note', each, {
         message: each.text,
         consequence: 'The twin may behave differently here.',
         remedy: 'Keep it in mind when you read its results.',
       }),
     );
-    return { subject: { stack, edition: 'current', settings }, ofTwin };
+    return { subject: { stack, edition: 'current', settings }, twinNotes };
   } catch (error) {
     if (!(error instanceof NoTwinError)) throw error;
     const reason = finding('no-twin', 'note', error.at, {
@@ -155,6 +157,6 @@ async function aboutTwin(
       consequence: 'No scenario can run on these files.',
       remedy: asSentence(error.hint ?? ''),
     });
-    return { ofTwin: [reason] };
+    return { twinNotes: [reason] };
   }
 }

@@ -36,7 +36,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       if (process.platform !== 'win32' && findProgram('ssh', env.PATH) === undefined)
         throw new HostError('ssh is not installed', "install it with 'apt-get install openssh-client'");
       const servers = new Map<string, ServerFile[]>();
-      // One after the other, because ssh may ask for a password.
+      // Read the servers one at a time, because ssh may ask for a password.
       for (const host of hosts)
         servers.set(folderOfServer(host), await readServer(host, { sudo, env, signal: context.signal }));
       await write(folder, servers);

@@ -26,7 +26,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     )
     .argument(
       '[run]',
-      'run (id or folder) or night (id) (default: the last run but one of the same experiment)',
+      'run (id or folder) or night (id) (default: the previous run of the same scenario and stack)',
     )
     .argument('[other]', 'run or night to compare it with (default: the latest run)')
     .addOption(outOption)
@@ -35,7 +35,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const results = resolve(context.cwd, options.out);
       const [a, b] = first === undefined ? await newestRuns(results) : [first, second];
       if (b === undefined)
-        throw new UsageError('one run to compare is missing', "e.g. 'lab compare <run> <run>'");
+        throw new UsageError('a second run is needed for the comparison', "e.g. 'lab compare <run> <run>'");
       const comparison = await compareByName(context, results, a, b);
       if (options.json === true) printJson(context, comparison);
       else printColoured(context, renderComparison(comparison, layoutOf(context, options)));
@@ -84,7 +84,7 @@ async function compareByName(
         : `give two nights: ${nights.map(({ id }) => id).join(', ')}`,
     );
   }
-  // Runs are judged with the checks of this release, as in reports.
+  // Judge both runs again with the current checks, as `lab report` does.
   const read = async (asked: string): Promise<ComparedRun> => {
     const record = judgedAgain((await readRun(context.cwd, results, asked)).record);
     return { record, summary: summaryOf(record, null) };

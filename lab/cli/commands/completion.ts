@@ -34,7 +34,6 @@ export function define(subcommand: Subcommand, context: CliContext, all: readonl
     });
 }
 
-/** Collects all commands, options and values from the definitions of the commands. */
 async function collectModel(context: CliContext, all: readonly KnownCommand[]): Promise<CompletionModel> {
   const program = createProgram();
   for (const { addTo } of all) await addTo(program, context);

@@ -1,13 +1,13 @@
 import { exitCode, messageOf } from '../../util/errors.ts';
 import { capacityOf, kvmDevice, neededMemoryMib } from '../../machines/host/capacity.ts';
 import { diagnose, type Diagnosis } from '../../machines/host/diagnose.ts';
-import { finishedKernel, imageIsBuilt, type Findings } from '../../machines/host/findings.ts';
+import { kernelOfCachedImage, imageIsBuilt, type Findings } from '../../machines/host/findings.ts';
 import { cacheFolder } from '../../machines/host/folders.ts';
 import { ensureHostPackages } from '../../machines/host/install.ts';
 import { findRequirements, thisHost } from '../../machines/host/programs.ts';
 import {
   compilerRequirements,
-  mendCommand,
+  installRequirementsCommand,
   packageManagerOf,
   requirements,
 } from '../../machines/host/requirements.ts';
@@ -35,7 +35,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .action(async (_options, command) => {
       const options = command.optsWithGlobals();
       const findings = await withProgress(context, options, async (progress) => {
-        // Only virtual time needs the compiler, so --fix asks for it only as root. For other users, its absence is a note, not an error.
+        // Only virtual time needs the compiler. Include it only for root, so that --fix does not fail for other users.
         const compiler = thisHost(context.env).root && (await lacksCompiler()) ? compilerRequirements : [];
         if (options.fix === true && process.platform === 'linux')
           await ensureHostPackages({
@@ -92,16 +92,16 @@ export async function inspectHost(
 }
 
 async function virtualTimeRefusal(): Promise<string | undefined> {
-  const { proveGate } = await import('../../providers/qemu/virtual-time/prove.ts');
+  const { testClockPlugin: proveGate } = await import('../../providers/qemu/virtual-time/prove.ts');
   const gate = await proveGate();
   return 'why' in gate ? gate.why : undefined;
 }
 
 /** Tests the accelerator by booting the kernel of a system image, if an image has been built already. */
 async function testAccelerator(cache: string, progress: Progress): Promise<Findings['accelerator']> {
-  const kernel = finishedKernel(cache);
+  const kernel = kernelOfCachedImage(cache);
   if (kernel === undefined) return { name: null, why: "can be tested after the first 'lab up'" };
-  const { proveAccelerator } = await import('../../providers/qemu/accelerator.ts');
+  const { detectAccelerator: proveAccelerator } = await import('../../providers/qemu/accelerator.ts');
   return progress.step('boot a kernel to test the accelerator', () =>
     proveAccelerator(kernel, { again: true }).catch((error: unknown) => ({
       name: null,
@@ -126,7 +126,7 @@ function renderDiagnosis({ host }: Findings, diagnosis: Diagnosis, hasColour: bo
     .map((row) => `  ${row.what}: ${row.mend}`);
   const manager = packageManagerOf(host.osRelease, host.platform);
   if (diagnosis.installable.length > 0)
-    fixes.unshift(`  ${mendCommand(diagnosis.installable, manager, { root: host.root })}`);
+    fixes.unshift(`  ${installRequirementsCommand(diagnosis.installable, manager, { root: host.root })}`);
   return [
     paint('bold', heading),
     ...coloured,

@@ -87,10 +87,10 @@ async function purgeHere(context: CliContext): Promise<void> {
 async function takeOneDown(context: CliContext, options: GlobalOptions, purge: boolean): Promise<string[]> {
   const home = labsHome(context.cwd);
   // A lab can also be specified by the path of its twin or of the user's own stack file.
-  const isStack = (await listLabs(home)).some(
+  const isStackPath = (await listLabs(home)).some(
     ({ description }) => description.ownStack?.file === resolve(context.cwd, options.name ?? ''),
   );
-  const named = options.name === undefined || isStack ? undefined : checkedName(options.name);
+  const named = options.name === undefined || isStackPath ? undefined : checkedName(options.name);
   const hasFiles =
     named !== undefined &&
     (existsSync(labDirectory(home, named)) || (purge && existsSync(failedLogsDirectory(home, named))));

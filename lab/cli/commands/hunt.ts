@@ -3,7 +3,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { huntText } from '../../../reports/hunt/formats.ts';
 import { actionsFor } from '../../campaigns/hunt/actions.ts';
 import { remediesFor } from '../../campaigns/hunt/findings.ts';
-import { suspectsOf } from '../../campaigns/hunt/openings.ts';
+import { scenariosExpectedToFail } from '../../campaigns/hunt/openings.ts';
 import { parseShard } from '../../campaigns/nightly/shard.ts';
 import { huntVerdict, type Violation, type Hunt } from '../../results/hunt.ts';
 import { down } from '../../run/run.ts';
@@ -15,9 +15,9 @@ import { holdLock } from '../../util/file-lock.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import {
   clusterHash,
-  expectSameHunt,
+  ensureSameHunt,
   latestHuntFolder,
-  merged,
+  mergeShards,
   newHuntFolder,
   readHunt,
   saveHunt,
@@ -38,11 +38,11 @@ import {
 } from '../options.ts';
 import { print, printJson, tell } from '../output.ts';
 import { progressOf } from '../terminal/progress.ts';
-import { findingsOn } from '../load/built-in-files.ts';
+import { auditStack } from '../load/built-in-files.ts';
 import { jobsOf, withRunner, type Runner } from '../workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
 
-/** The minimum for `Hunt.lag`, the number of tries that may run at once. A seed gives the same hunt with up to this many jobs. */
+/** The minimum for `Hunt.lag`, the most runs at once. It affects the search, so a seed gives the same hunt with 1 to 4 jobs. */
 const minimumLag = 4;
 
 export const examples: Examples = [
@@ -59,9 +59,9 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .addArgument(stackArgument)
     .addOption(sameStackOption)
     .addOption(setOption)
-    .option('--for <time>', 'search this long, e.g. 4h; shrinking the findings takes longer (default: 1h)')
-    .option('--tries <n>', 'search with this many tries')
-    .option('--faults <names>', 'use only these, separated by commas')
+    .option('--for <time>', 'search this long, e.g. 4h; shrinking findings takes extra time (default: 1h)')
+    .option('--tries <n>', 'stop searching after this many tries')
+    .option('--faults <names>', 'comma-separated list of the faults to use')
     .option('--seed <n>', 'the same seed and number of tries give the same hunt')
     .option('--random', 'choose every try at random, instead of the most promising one')
     .option('--no-shrink', 'report the findings with all their steps; --resume shrinks them later')
@@ -72,15 +72,15 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .option('--no-remedy', 'do not run the findings with other settings')
     .option('--shard <i/n>', 'search only part i of n, e.g. 1/3')
     .option('--resume [folder]', 'continue a hunt (default: the latest)')
-    .option('--merge <folders...>', 'make one report of the shards of a hunt')
+    .option('--merge <folders...>', 'merge the shards of a hunt into one report')
     .addOption(jobsOption)
     .option('--max-stall <seconds>', 'also report longer stalls (default: no limit)')
     .addOption(outOption)
-    .action(async (word, _options, command) => {
+    .action(async (stackArg, _options, command) => {
       const options = command.optsWithGlobals();
       const results = resolve(context.cwd, options.out);
       if (options.merge !== undefined) {
-        const hunt = merged(
+        const hunt = mergeShards(
           await Promise.all(options.merge.map((each) => readHunt(resolve(context.cwd, each)))),
         );
         await finish(context, options, await newHuntFolder(results, hunt), hunt);
@@ -100,16 +100,16 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         ...(options.tries !== undefined && { tries: countOf('--tries', options.tries, 1, 100_000) }),
         ...(options.for !== undefined && { seconds: durationSeconds(options.for, '--for') }),
       };
-      const resumed =
+      const resumedFolder =
         options.resume === true
           ? await latestHuntFolder(results)
           : options.resume && resolve(context.cwd, options.resume);
-      const known = resumed === undefined ? undefined : await readHunt(resumed);
+      const stored = resumedFolder === undefined ? undefined : await readHunt(resumedFolder);
       const asked = {
-        stack: oneStack(word, options.stack) ?? known?.stack,
-        set: options.set ?? known?.set ?? [],
-        maxStall: options.maxStall ?? known?.maxStall,
-        name: options.name ?? known?.name,
+        stack: oneStack(stackArg, options.stack) ?? stored?.stack,
+        set: options.set ?? stored?.set ?? [],
+        maxStall: options.maxStall ?? stored?.maxStall,
+        name: options.name ?? stored?.name,
       };
       const specOf = async (set: string[], name = asked.name): Promise<LabSpec> => {
         const labOptions = {
@@ -122,7 +122,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         return (await labRequest(context, labOptions, { stack: asked.stack, set })).spec;
       };
       const spec = await specOf(asked.set);
-      const jobs = await jobsOf(context, options, spec, known?.lag ?? limit.tries ?? Infinity);
+      const jobs = await jobsOf(context, options, spec, stored?.lag ?? limit.tries ?? Infinity);
       const hunt: Hunt = {
         schema: 1,
         seed: randomInt(2 ** 32),
@@ -135,7 +135,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         tries: [],
         findings: [],
         runs: {},
-        ...known,
+        ...stored,
         stack: spec.ownStack?.file ?? spec.stack.name,
         name: spec.name,
         set: asked.set,
@@ -147,16 +147,16 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         ...(options.random && { isRandom: true }),
         ...(Object.keys(limit).length > 0 && { limit }),
       };
-      if (known !== undefined) expectSameHunt(known, hunt);
-      const advisedSpec = (set: string[]): Promise<LabSpec> => {
+      if (stored !== undefined) ensureSameHunt(stored, hunt);
+      const remedySpec = (set: string[]): Promise<LabSpec> => {
         const nameOf = (each: string): string => each.replace(/=.*/, '');
         const others = hunt.set.filter((each) => !set.map(nameOf).includes(nameOf(each)));
         return specOf([...others, ...set], `${spec.name.slice(0, 23)}-advised`);
       };
       const { remedy } = options;
       // Check the settings of --remedy before the search begins.
-      if (Array.isArray(remedy)) await advisedSpec(remedy);
-      const folder = resumed ?? (await newHuntFolder(results, hunt));
+      if (Array.isArray(remedy)) await remedySpec(remedy);
+      const folder = resumedFolder ?? (await newHuntFolder(results, hunt));
       if (options.quiet !== true)
         tell(
           context,
@@ -164,7 +164,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         );
       const progress = progressOf(context, options);
       await prepareHost(context, spec, progress);
-      if (known === undefined) hunt.suspects = suspectsOf(await findingsOn(spec, context));
+      if (stored === undefined) hunt.suspects = scenariosExpectedToFail(await auditStack(spec, context));
       const lock = await holdLock(join(folder, 'lock'), 'hunting', { what: folder });
       await saveHunt(folder, hunt);
       const isTemporary = !(await isRunning(spec));
@@ -173,7 +173,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         const set = remedy === false ? [] : (remedy ?? remediesFor(spec.stack, spec.settings, violations));
         return set.length === 0
           ? undefined
-          : { spec: await advisedSpec(set), runner, setting: set.join(' and ') };
+          : { spec: await remedySpec(set), runner, setting: set.join(' and ') };
       };
       const place = { home: spec.home, inWorkers: true };
       try {

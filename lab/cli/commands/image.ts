@@ -16,7 +16,7 @@ import { boxProviders, isBox, type BoxProvider } from '../../providers/vagrant/b
 import { shellQuote } from '../../util/shell-quote.ts';
 import { readConfig } from '../labs/config.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
-import { refusal } from '../write-out.ts';
+import { overwriteError } from '../write-out.ts';
 import { printResult } from '../output.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { makeFolder } from '../../util/make-folder.ts';
@@ -38,7 +38,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .argument('<product>', 'what to build: box or system')
     .option('--platform <name>', 'guest system', debian12.name)
     .option('--out <file>', 'also copy the box to this file')
-    .option('--force', 'with --out: overwrite a file that is not a box of lab')
+    .option('--force', 'with --out: overwrite a file even if it is not a box that lab built')
     .action(async (product, _options, command) => {
       const options = command.optsWithGlobals();
       const build = choiceOf(products, product, 'lab cannot build') === 'box' ? buildBox : buildSystem;
@@ -70,7 +70,7 @@ async function buildBox(context: CliContext, options: ImageOptions): Promise<voi
 
 async function buildSystem(context: CliContext, options: ImageOptions): Promise<void> {
   if (options.out !== undefined)
-    throw new UsageError('--out copies only a box', 'XDG_CACHE_HOME chooses the folder of system images');
+    throw new UsageError('--out copies only a box', 'to store system images elsewhere, set XDG_CACHE_HOME');
   const { env, signal } = context;
   const platform = checkedPlatform(options.platform);
   const config = await readConfig(context.cwd);
@@ -106,7 +106,8 @@ async function ensureReplaceable(file: string, force: boolean): Promise<void> {
   const found = await stat(file).catch(() => undefined);
   if (found?.isDirectory() === true)
     throw new UsageError(`${file} is a folder`, 'give a file name, e.g. --out lab.box');
-  if (found?.isFile() === true && found.size > 0 && !force && !(await isBox(file))) throw refusal(file);
+  if (found?.isFile() === true && found.size > 0 && !force && !(await isBox(file)))
+    throw overwriteError(file);
 }
 
 /** Copies to a temporary name first, so that an interrupted copy is not mistaken for a box. */

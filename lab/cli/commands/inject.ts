@@ -7,7 +7,7 @@ import { faultNamed } from '../../faults/parts/catalogue.ts';
 import { assignments, secondsOf } from '../options.ts';
 import { printResult } from '../output.ts';
 import { withProgress } from '../terminal/progress.ts';
-import { checkedNode, existingLab, specOf } from '../labs/request.ts';
+import { ensureNodeExists, existingLab, specOf } from '../labs/request.ts';
 import { faultTargetsOf } from '../../stack/fault-targets.ts';
 
 /** Some faults expire even without `lab heal`. They last this long, or twice the time of --for if that is longer. */
@@ -33,27 +33,27 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .option('--for <seconds>', 'heal the fault after this many seconds (Ctrl-C heals it at once)')
     .action(async (name, node, words, _options, command) => {
       const options = command.optsWithGlobals();
-      const wanted = faultNamed(name);
+      const faultType = faultNamed(name);
       const holdMs = options.for === undefined ? undefined : secondsOf('--for', options.for);
       // A fault such as `flap` is driven by this process and cannot outlive it.
-      if (wanted.endsWithProcess === true && holdMs === undefined)
+      if (faultType.endsWithProcess === true && holdMs === undefined)
         throw new UsageError(`${name} needs --for, because it ends with this command`, 'e.g. --for 30');
       const spec = await specOf(await existingLab(context, options), context);
-      checkedNode(spec, node);
+      ensureNodeExists(spec, node);
       const targets = faultTargetsOf(spec.stack, spec.edition, spec.settings);
       const topology = spec.stack.topology(spec.edition, spec.settings);
       const ttlMs = Math.max(minimumTtlMs, 2 * (holdMs ?? 0));
-      const fault = wanted.make(optionsOf(name, words), { node, targets, topology }, { ttlMs });
+      const fault = faultType.make(optionsOf(name, words), { node, targets, topology }, { ttlMs });
       const proof = await withProgress(context, options, (progress) =>
         inject(spec, fault, node, { progress, signal: context.signal, holdMs }),
       );
-      const stands = holdMs === undefined;
+      const stands = holdMs === undefined; // Without --for, the fault stays in place after this command exits.
       const endsAfterSeconds = stands && fault.ttlMs !== undefined ? fault.ttlMs / 1000 : null;
-      const isFenced =
+      const canBeFenced =
         targets.fences &&
         targets.sbd === undefined &&
         serversOf(topology).some(({ name: server }) => server === node);
-      const ending = stands ? howItEnds(fault, { node, isFenced }) : null;
+      const ending = stands ? howItEnds(fault, { node, isFenced: canBeFenced }) : null;
       const data = { fault: fault.name, node, title: fault.title, proof, stands, endsAfterSeconds, ending };
       const lines = [`${fault.title} on ${node}`, ...proof.map((each) => `  ${each}`), ending ?? 'Healed.'];
       printResult(context, options, data, lines.join('\n'));

@@ -16,7 +16,6 @@ import { isPath } from '../load/own-file.ts';
 import { worstOf } from '../../results/record.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 
-/** A line of a table, by column. */
 type Row = Readonly<Record<string, unknown>>;
 
 /** One list in two forms: `data` for --json, and `rows` for the table. */
@@ -47,18 +46,17 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .option('--night <id>', 'only runs of this night')
     .option('--rebuild', 'rebuild the index of the runs first')
     .addOption(outOption)
-    .action(async (topic, stackWord, _options, command) => {
+    .action(async (topic, stackArg, _options, command) => {
       const options = command.optsWithGlobals();
       const wanted: readonly Topic[] =
         topic === undefined ? ['stacks', 'scenarios', 'providers'] : [choiceOf(topics, topic, 'cannot list')];
-      if (stackWord !== undefined && topic !== 'settings' && topic !== 'runs')
+      if (stackArg !== undefined && topic !== 'settings' && topic !== 'runs')
         throw new UsageError(
-          `unexpected argument ${inQuotes(stackWord)}`,
+          `unexpected argument ${inQuotes(stackArg)}`,
           `'lab list ${topic ?? ''}' lists all of them`,
         );
       // LAB_STACK is a default for commands; it does not filter the list of runs.
-      const named =
-        stackWord ?? (command.getOptionValueSource('stack') === 'cli' ? options.stack : undefined);
+      const named = stackArg ?? (command.getOptionValueSource('stack') === 'cli' ? options.stack : undefined);
       const ownStack =
         topic === 'runs' && named !== undefined && isPath(named)
           ? (await (await import('../load/own-stack.ts')).stackFrom(named, context)).stack.name
@@ -70,7 +68,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           "use them with 'lab list runs'",
         );
       const asked: ListRequest = {
-        stack: stackWord ?? options.stack,
+        stack: stackArg ?? options.stack,
         results: resolve(context.cwd, options.out),
         filter: { stack: ownStack ?? named, scenario, night },
         ownStack,
@@ -89,7 +87,7 @@ interface ListRequest {
   results: string;
   /** Selects the runs; an undefined value matches every run. */
   filter: Record<'stack' | 'scenario' | 'night', string | undefined>;
-  /** Name of the stack that was given by its file. */
+  /** The stack's name, if the user gave a path instead of a name. */
   ownStack: string | undefined;
   rebuild: boolean;
 }
@@ -143,8 +141,8 @@ function settingRows(stack: Stack): Row[] {
 
 /** All stacks with their latest results; records that cannot be read are reported on stderr. */
 async function stackListing(context: CliContext, { results }: ListRequest): Promise<Listing> {
-  const { runs, setAside } = await openStore(results).read();
-  for (const { run, problem } of setAside)
+  const { runs, setAside: unreadable } = await openStore(results).read();
+  for (const { run, problem } of unreadable)
     tell(context, `note: skipped ${run}, whose record cannot be read: ${problem}`);
   const data = stacks.map((stack) => stackRuns(stack, runs));
   return { data, rows: data.flatMap(editionRows) };
@@ -160,7 +158,7 @@ async function runListing(
   { results, filter, ownStack, rebuild }: ListRequest,
 ): Promise<Listing> {
   const store = openStore(results);
-  const { runs, setAside, notes } = rebuild ? await store.rebuild() : await store.read();
+  const { runs, setAside: unreadable, notes } = rebuild ? await store.rebuild() : await store.read();
   for (const note of notes) tell(context, `note: ${note}`);
   const known = {
     stack: stacks.map(({ name }) => name).concat(ownStack ?? []),
@@ -172,10 +170,10 @@ async function runListing(
     ensureKnown(key, filter[key], [...known[key], ...runs.flatMap((run) => run[key] ?? [])]);
   const wanted = runs.filter((run) => keys.every((key) => (filter[key] ?? run[key]) === run[key]));
   return {
-    data: [...wanted, ...setAside.map(({ run, problem }) => ({ id: run, verdict: 'unreadable', problem }))],
+    data: [...wanted, ...unreadable.map(({ run, problem }) => ({ id: run, verdict: 'unreadable', problem }))],
     rows: [
       ...wanted.map(runRow),
-      ...setAside.map(({ run, problem }) => ({ run, verdict: 'unreadable', problem })),
+      ...unreadable.map(({ run, problem }) => ({ run, verdict: 'unreadable', problem })),
     ],
   };
 }
@@ -256,8 +254,8 @@ export type StackRuns = ReturnType<typeof stackRuns>;
 export function stackRuns(stack: Stack, runs: readonly RunOfStack[]) {
   const { name, title, article = null } = stack;
   const editions = stack.editions.map((edition) => {
-    const own = runs.filter((run) => run.stack === name && run.edition === edition);
-    const [newestPass, newestFail] = [newest(own, 'pass'), newest(own, 'fail')];
+    const editionRuns = runs.filter((run) => run.stack === name && run.edition === edition);
+    const [newestPass, newestFail] = [newest(editionRuns, 'pass'), newest(editionRuns, 'fail')];
     const ran = newestPass !== null || newestFail !== null;
     return { edition, platform: stack.platform(edition).name, ran, newestPass, newestFail };
   });
@@ -271,7 +269,7 @@ function newest(runs: readonly RunOfStack[], verdict: RunSummary['verdict']) {
   return { run: id, scenario, provider, startedAt };
 }
 
-/** `hard-halt passed 2026-11-21; link-flap failed 2026-11-20` */
+/** Returns e.g. `hard-halt passed 2026-11-21; link-flap failed 2026-11-20`. */
 export function describeRuns(runs: StackRuns['editions'][number]): string {
   const { edition, ran, newestPass, newestFail } = runs;
   if (!ran) return edition === 'period' ? 'none; for lab plan only' : 'none yet';

@@ -5,7 +5,7 @@ import { attach } from '../../run/run.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { countOf } from '../options.ts';
 import { print, printJson } from '../output.ts';
-import { checkedNode, existingLab, specOf } from '../labs/request.ts';
+import { ensureNodeExists, existingLab, specOf } from '../labs/request.ts';
 
 interface LogPart {
   node: string;
@@ -29,13 +29,13 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const options = command.optsWithGlobals();
       const lines = countOf('--lines', options.lines, 1, 100_000);
       const spec = await specOf(await existingLab(context, options), context);
-      if (node !== undefined) checkedNode(spec, node);
+      if (node !== undefined) ensureNodeExists(spec, node);
       const lab = await attach(spec, context.signal);
       try {
         const nodes = node === undefined ? lab.topology.nodes.map((each) => each.name) : [node];
         const files = options.console === true ? [] : spec.stack.logFiles;
         const parts = (
-          await Promise.all(nodes.map((each) => partsOf(lab, each, files, lines, context.signal)))
+          await Promise.all(nodes.map((each) => readLogs(lab, each, files, lines, context.signal)))
         ).flat();
         if (options.json === true) printJson(context, parts);
         else
@@ -47,8 +47,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     });
 }
 
-/** If the node does not respond, its console is still shown. */
-async function partsOf(
+/** Returns the last lines of a node's console and log files. The console is available even if the node does not respond. */
+async function readLogs(
   lab: Lab,
   node: string,
   files: readonly string[],

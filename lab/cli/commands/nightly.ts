@@ -4,7 +4,7 @@ import type { NightHost } from '../../campaigns/nightly/plan-night.ts';
 import {
   failedCells,
   newNight,
-  nightOfFailed,
+  planRerunOfFailed,
   resumedNight,
   type PreparedNight,
 } from '../../campaigns/nightly/prepare-night.ts';
@@ -16,7 +16,7 @@ import { UsageError } from '../../util/errors.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { listLabs } from '../labs/known-labs.ts';
 import { listFormats, printPlan } from '../nights/night-list.ts';
-import { nightProvider, nightRequest, withOwnParts, type NightRequest } from '../nights/night-request.ts';
+import { nightProvider, nightRequest, loadUserFiles, type NightRequest } from '../nights/night-request.ts';
 import { nightView } from '../nights/night-view.ts';
 import { configuredOutOption, maxStallOption, notifyOption, setOption, withRunOptions } from '../options.ts';
 import { print, printResult, tell } from '../output.ts';
@@ -73,7 +73,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
   nightlyCommand(subcommand).action(async (_options, command) => {
     const options: NightOptions = command.optsWithGlobals();
     if (options.resume !== undefined || options.failed === true) refuseConflictingOptions(options);
-    const { request, ...parts } = await withOwnParts(
+    const { request, ...parts } = await loadUserFiles(
       await nightRequest(context, options),
       context,
       options.config,
@@ -100,7 +100,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     }
     for (const { cell, why, isUnsupported } of prepared.without)
       if (isUnsupported) tell(context, `skipped: ${cell}: ${why}`);
-    const { rules, accept } = request.read.config;
+    const { rules, accept } = request.loadedConfig.config;
     const night = await runPrepared(host, prepared, {
       resumed: options.resume !== undefined,
       rules,
@@ -136,19 +136,19 @@ async function prepareNight(
   host: NightHost,
 ): Promise<{ prepared: PreparedNight | undefined; why: string }> {
   const { resume } = options;
-  const open = async ({ provider, hostClass }: Night): Promise<PreparedNight['provider']> => {
+  const openProvider = async ({ provider, hostClass }: Night): Promise<PreparedNight['provider']> => {
     const time = options.time ?? (isVirtual(hostClass) ? 'virtual' : 'real');
     return (await nightProvider(context, { ...options, provider, time }, undefined)).provider;
   };
   if (options.failed === true) {
-    const { of, prepared } = await nightOfFailed(host, open);
+    const { of, prepared } = await planRerunOfFailed(host, openProvider);
     return { prepared, why: prepared === undefined ? `all runs of ${of} passed` : `${of} ran on it` };
   }
   if (resume === undefined) {
-    const { provider, choice } = await nightProvider(context, options, request.read.config.provider);
+    const { provider, choice } = await nightProvider(context, options, request.loadedConfig.config.provider);
     return { prepared: await newNight(host, provider, request), why: choice.why };
   }
-  const prepared = await resumedNight(host, resume === true ? undefined : resume, open);
+  const prepared = await resumedNight(host, resume === true ? undefined : resume, openProvider);
   return { prepared, why: `${prepared.night.id} was started on it` };
 }
 

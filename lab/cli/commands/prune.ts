@@ -38,28 +38,28 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .action(async (_options, command) => {
       const options = command.optsWithGlobals();
       const retention: Retention = { keepNights: countOf('--keep-nights', options.keepNights, 0) };
-      if (options.olderThan !== undefined) retention.olderThanDays = daysOf(options.olderThan);
+      if (options.olderThan !== undefined) retention.olderThanDays = parseDays(options.olderThan);
       if (options.keep !== undefined) retention.keep = countOf('--keep', options.keep, 0);
       const remove = options.yes === true;
       const space = { frozen: options.frozen === true, images: options.images === true };
-      const asksForSpace = space.frozen || space.images;
-      const asksForRuns = (retention.keep ?? retention.olderThanDays) !== undefined;
-      if (remove && !asksForRuns && !asksForSpace)
+      const prunesCaches = space.frozen || space.images;
+      const prunesRuns = (retention.keep ?? retention.olderThanDays) !== undefined;
+      if (remove && !prunesRuns && !prunesCaches)
         throw new UsageError(
           '--yes needs --older-than, --keep, --frozen or --images',
           "'lab prune' shows what could be deleted",
         );
       const folder = resolve(context.cwd, options.out);
-      if (asksForRuns && !existsSync(folder))
+      if (prunesRuns && !existsSync(folder))
         throw new UsageError(`there is no folder ${folder}`, 'give the results directory with --out');
-      const pruning = asksForRuns ? await openStore(folder).prune(retention, { remove }) : noRuns;
+      const pruning = prunesRuns ? await openStore(folder).prune(retention, { remove }) : noRuns;
       const found = await pruneSpace(context, { ...space, olderThanDays: retention.olderThanDays, remove });
       if (options.json === true) {
         printJson(context, { removed: remove, ...pruning, ...found });
         return;
       }
-      if (asksForRuns) print(context, describeRuns(pruning, remove));
-      if (!asksForRuns && !asksForSpace) {
+      if (prunesRuns) print(context, describeRuns(pruning, remove));
+      if (!prunesRuns && !prunesCaches) {
         print(context, await overview(options.out, folder, found));
         return;
       }
@@ -127,8 +127,7 @@ function conclusion(amount: string, removed: boolean): string {
   return removed ? `deleted: ${amount}` : `to delete: ${amount}; add --yes to delete them`;
 }
 
-/** @throws UsageError */
-function daysOf(text: string): number {
+function parseDays(text: string): number {
   const days = Number(/^(\d{1,5})d?$/.exec(text)?.[1] ?? NaN);
   if (days >= 1) return days;
   throw new UsageError(

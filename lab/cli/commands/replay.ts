@@ -1,13 +1,13 @@
 import { resolve } from 'node:path';
-import { partingOf } from '../../../reports/compare/parting.ts';
-import { partingLines } from '../../../reports/compare/text.ts';
+import { firstDifferenceOf } from '../../../reports/compare/parting.ts';
+import { firstDifferenceLines } from '../../../reports/compare/text.ts';
 import { moment } from '../../../reports/shared/figures.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { observerVersion } from '../../run/host-facts.ts';
 import { runUntil } from '../../run/run-once.ts';
 import { HostError, UsageError } from '../../util/errors.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
-import { aboutKept } from '../labs/kept-cluster.ts';
+import { keptClusterHelp } from '../labs/kept-cluster.ts';
 import { prepareHost } from '../labs/ready-host.ts';
 import { outOption } from '../options.ts';
 import { printResult, tell } from '../output.ts';
@@ -17,7 +17,7 @@ import { readRunOrLatest } from '../results/records.ts';
 import { runBatch } from '../scenarios/run-batch.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { imageId } from '../../providers/qemu/image.ts';
-import { keptHardware, VirtualHardware } from '../../providers/qemu/virtual-time/hardware.ts';
+import { storedHardware, VirtualHardware } from '../../providers/qemu/virtual-time/hardware.ts';
 import type { Repeat } from '../../run/fault-delay.ts';
 import { labDirectory, labsHome, readLabJson } from '../../run/lab-folder.ts';
 import type { Scenario } from '../../scenario.ts';
@@ -34,7 +34,7 @@ const otherReleaseWarning =
 
 export const examples: Examples = [
   ['lab replay', 'repeat the latest run'],
-  ['lab replay <run> --pcap', 'the same run, now with all its frames'],
+  ['lab replay <run> --pcap', 'the same run, with a packet capture'],
   ['lab replay --until promoted-50ms', 'stop 50 ms before a server becomes DRBD primary'],
   ['lab replay --until promoted:2', 'stop when that happens the second time'],
   ['lab replay --until 12.5', 'stop 12.5 s after the fault'],
@@ -43,7 +43,7 @@ export const examples: Examples = [
 export function define(subcommand: Subcommand, context: CliContext): void {
   subcommand
     .description(
-      'Repeat a run that was recorded in virtual time, and say whether it was the same. With --until, stop at a moment of it and look at the cluster.',
+      'Repeat a run that was recorded in virtual time, and say whether it was the same. With --until, pause it at a given moment so that you can inspect the cluster.',
     )
     .argument('[run]', 'id, folder or record.json of a run (default: the latest run)')
     .argument('[file]', 'file of the scenario, if it is your own')
@@ -92,20 +92,19 @@ async function replayOf(
   record: RunRecord,
   file: string | undefined,
 ): Promise<Replay> {
-  // `blow` is the random delay before the first fault, with its seed.
-  const { id, stack, edition, settings, blow, accelerator, twin } = record;
+  const { id, stack, edition, settings, blow: faultDelay, accelerator, twin } = record;
   const builtIn = scenarios.find(({ name }) => name === record.scenario);
   const path = shellQuote(file ?? twin?.scenarioFile ?? builtIn?.name ?? './my-scenario.ts');
-  const recordCommand = `lab scenario ${path} --stack ${shellQuote(twin?.path ?? stack)} --time virtual --seed ${blow?.seed ?? 1}`;
+  const recordCommand = `lab scenario ${path} --stack ${shellQuote(twin?.path ?? stack)} --time virtual --seed ${faultDelay?.seed ?? 1}`;
   if (accelerator !== 'virtual')
     throw new UsageError(
       `${id} was not recorded in virtual time, so it cannot be repeated exactly`,
       `record a run that can: ${recordCommand}`,
     );
   const found = file === undefined ? builtIn : await scenarioFrom(file, context.cwd);
-  // Earlier releases named a scenario.yaml just "scenario". Keep that name, because the delay of the first fault is derived from it.
-  const isOlder = record.scenario === 'scenario' && /\bscenario\.ya?ml$/i.test(file ?? '');
-  const scenario = found && isOlder ? { ...found, name: record.scenario } : found;
+  // Older versions named a scenario.yaml just "scenario". Keep that name: the delay of the first fault is derived from it.
+  const hasLegacyName = record.scenario === 'scenario' && /\bscenario\.ya?ml$/i.test(file ?? '');
+  const scenario = found && hasLegacyName ? { ...found, name: record.scenario } : found;
   if (scenario?.name !== record.scenario)
     throw new UsageError(
       `${id} is a run of ${record.scenario}, which is ${file === undefined ? 'not built in' : `not in ${file}`}`,
@@ -114,8 +113,8 @@ async function replayOf(
   const name = options.name ?? record.lab?.name ?? stack;
   const home = labsHome(context.cwd);
   const known = await readLabJson(labDirectory(home, name));
-  const isOwn = !stacks.some((each) => each.name === stack);
-  if (isOwn && known?.stack !== stack)
+  const isOwnStack = !stacks.some((each) => each.name === stack);
+  if (isOwnStack && known?.stack !== stack)
     throw new UsageError(
       `${id} ran on your own stack ${stack}, and its cluster is gone`,
       'start it again with lab up <file>',
@@ -123,7 +122,7 @@ async function replayOf(
   const request = await labOf(
     context,
     { ...options, name, provider: 'qemu', time: 'virtual' },
-    { stack: isOwn ? undefined : stack, edition, settings },
+    { stack: isOwnStack ? undefined : stack, edition, settings },
   );
   const spec = {
     ...request.spec,
@@ -155,13 +154,13 @@ async function replayOf(
       );
   }
   const provider = { ...request.provider, why: `as in ${id}` };
-  return { spec, provider, scenario, repeat: timingOf(blow), isSameLab };
+  return { spec, provider, scenario, repeat: timingOf(faultDelay), isSameLab };
 }
 
-/** Returns the emulated hardware of a run. Records of earlier releases lack these values, and get the defaults of those releases. */
+/** Returns the emulated hardware of a run. Older records lack these values, and get the defaults that applied at the time. */
 function hardwareOf({ host: { mips, flushMs } }: RunRecord): VirtualHardware {
   return VirtualHardware.parse(
-    mips === undefined ? keptHardware({}) : { mips: Number(mips), flushMs: Number(flushMs) },
+    mips === undefined ? storedHardware({}) : { mips: Number(mips), flushMs: Number(flushMs) },
   );
 }
 
@@ -180,8 +179,11 @@ async function replayAll(
     runBatch(context, batchOptions, batch, records, progress),
   );
   const [record = null] = records;
-  const parting = partingOf(recorded, record);
-  const lines = partingLines(parting, context.stdout.columns ?? 100, { a: 'recorded', b: 'replayed' });
+  const parting = firstDifferenceOf(recorded, record); // Where the two runs first diverge, if they do.
+  const lines = firstDifferenceLines(parting, context.stdout.columns ?? 100, {
+    a: 'recorded',
+    b: 'replayed',
+  });
   printResult(context, options, { recorded: recorded.id, parting, record }, `\n${lines.join('\n')}`);
   context.exitWith(exitCodeOf(records));
 }
@@ -207,7 +209,7 @@ async function replayUntil(
   const state = hasStopped
     ? `stands still at ${moment(untilMs)}. Its clock only runs while a command uses it, and at the pace of the host during 'lab ssh'`
     : `is still running; the run ended before ${moment(untilMs)}`;
-  const broken = faults.map(({ node }) => node);
+  const faultedNodes = faults.map(({ node }) => node);
   const data = { lab: spec.name, atMs: hasStopped ? untilMs : null };
-  printResult(context, options, data, aboutKept(spec, state, broken));
+  printResult(context, options, data, keptClusterHelp(spec, state, faultedNodes));
 }

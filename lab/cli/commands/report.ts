@@ -6,11 +6,11 @@ import type { RunRecord } from '../../results/record.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { notifyOption, outOption, reportsOption } from '../options.ts';
 import { tell } from '../output.ts';
-import { exitCodeOf, present, printRuns } from '../results/print-run.ts';
+import { exitCodeOf, reportRun, printRuns } from '../results/print-run.ts';
 import { sweepsIn } from '../../results/store/run-folder.ts';
-import { isNoRun, readRuns, runsIn, noRuns, judgedAgain } from '../results/records.ts';
-import { drawSweep, printSweep, writeReports } from '../results/run-reports.ts';
-import { drawNight, mergeAndPrint } from '../nights/print-night.ts';
+import { isNonRunEntry, readRuns, runsIn, noRuns, judgedAgain } from '../results/records.ts';
+import { writeSweepReports, printSweep, writeReports } from '../results/run-reports.ts';
+import { regenerateNightReports, mergeAndPrint } from '../nights/print-night.ts';
 import { checkedUrl, readNightConfig } from '../../campaigns/nightly/config.ts';
 import { examplesText } from '../help.ts';
 import type { FinishedRun } from '../../run/run-once.ts';
@@ -37,7 +37,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .action(async (asked, _options, command) => {
       const options = command.optsWithGlobals();
       const results = resolve(context.cwd, options.out);
-      const draw = options.sweep === true ? reportSweep : options.night === true ? drawNight : reportRuns;
+      const draw =
+        options.sweep === true ? reportSweep : options.night === true ? regenerateNightReports : reportRuns;
       context.exitWith(await draw(context, options, results, asked));
     });
   report
@@ -55,7 +56,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .addOption(
       new Option(
         '--accept <when>',
-        'add unchanged results to the accepted history, or never any (default: nightly.yaml, then unchanged)',
+        'when to add results to the accepted history: unchanged or never (default: nightly.yaml, then unchanged)',
       ).choices(['unchanged', 'never'] as const),
     )
     .addOption(notifyOption)
@@ -89,28 +90,28 @@ async function reportRuns(
   results: string,
   asked: readonly string[],
 ): Promise<number> {
-  const named = asked.length === 1 ? asked : asked.filter((path) => !isNoRun(path));
+  const named = asked.length === 1 ? asked : asked.filter((path) => !isNonRunEntry(path));
   const runs = asked.length > 0 ? named : (await runsIn(results)).slice(-1);
   if (runs.length === 0) throw noRuns(results);
   const judgedRuns: FinishedRun[] = [];
-  const { kept, leftOut } = await readRuns(context, results, runs);
-  for (const { record, directory } of kept) {
+  const { kept: readable, leftOut: unreadable } = await readRuns(context, results, runs);
+  for (const { record, directory } of readable) {
     const judged = judgedAgain(record);
     if (judged.verdict !== record.verdict)
       tell(context, `note: the verdict of ${record.id} was ${record.verdict} and is now ${judged.verdict}`);
     if (options.summary !== true)
-      await present(context, { ...options, isOnly: runs.length === 1 }, judged, directory);
+      await reportRun(context, { ...options, isOnly: runs.length === 1 }, judged, directory);
     judgedRuns.push({ record: judged, directory });
   }
   const records = judgedRuns.map(({ record }) => record);
   await writeReports(context, options, judgedRuns);
   printRuns(context, options, records, { asRepeats: options.summary === true });
-  return exitCodeWithUnreadable(leftOut, records);
+  return exitCodeWithUnreadable(unreadable, records);
 }
 
 /** Runs that cannot be read count as unknown. */
-function exitCodeWithUnreadable(leftOut: readonly string[], records: readonly RunRecord[]): number {
-  return exitCodeOf([...records, ...leftOut.map(() => ({ verdict: 'unknown' as const }))]);
+function exitCodeWithUnreadable(unreadable: readonly string[], records: readonly RunRecord[]): number {
+  return exitCodeOf([...records, ...unreadable.map(() => ({ verdict: 'unknown' as const }))]);
 }
 
 /** Judges the runs in a sweep's folder again and regenerates the report of the sweep. @returns the exit code */
@@ -134,9 +135,9 @@ async function reportSweep(
   const at = runs.findIndex((each) => each.length > 0);
   const folder = folders[at];
   if (folder === undefined) throw new UsageError(`unknown sweep ${inQuotes(name)}`, didYouMean(name, known));
-  const { kept, leftOut } = await readRuns(context, folder, runs[at] ?? []);
-  const records = kept.map(({ record }) => judgedAgain(record));
+  const { kept: readable, leftOut: unreadable } = await readRuns(context, folder, runs[at] ?? []);
+  const records = readable.map(({ record }) => judgedAgain(record));
   printSweep(context, options, folder, records);
-  await drawSweep(context, folder, records);
-  return exitCodeWithUnreadable(leftOut, records);
+  await writeSweepReports(context, folder, records);
+  return exitCodeWithUnreadable(unreadable, records);
 }

@@ -83,8 +83,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           ? { named: [...scenarios], matched: [], stack: undefined }
           : await askedScenarios(names, context.cwd);
       // LAB_STACK is only a default, so unlike --stack it does not conflict with a stack among the arguments.
-      const flag = command.getOptionValueSource('stack') === 'cli' ? options.stack : undefined;
-      const stack = oneStack(asked.stack, flag) ?? options.stack;
+      const stackFlag = command.getOptionValueSource('stack') === 'cli' ? options.stack : undefined;
+      const stack = oneStack(asked.stack, stackFlag) ?? options.stack;
       const wanted = { scenarios: [...asked.named, ...asked.matched], onlyThese: names.length > 0 };
       const { batches, isIncomplete } =
         options.failed === true
@@ -104,8 +104,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         });
       } finally {
         const results = resolve(context.cwd, options.out);
-        const kept = records.map((record) => ({ record, directory: join(results, record.id) }));
-        await writeReports(context, options, kept);
+        const savedRuns = records.map((record) => ({ record, directory: join(results, record.id) }));
+        await writeReports(context, options, savedRuns);
         printRuns(context, options, records, { asRepeats: repeat > 1 });
       }
       if (options.json !== true) {
@@ -131,7 +131,7 @@ async function askedBatch(
   const { spec } = request;
   for (const scenario of asked.named) ensureSuited(scenario, spec);
   const chosen = [...asked.named];
-  // A scenario that was matched by a pattern is skipped if it does not apply.
+  // Skip scenarios that only matched a pattern and do not apply to this stack. `unsuited` returns the reason.
   for (const scenario of asked.matched) {
     const why = scenario.unsuited?.({ stack: spec.stack, edition: spec.edition, settings: spec.settings });
     if (why === undefined) chosen.push(scenario);

@@ -13,7 +13,7 @@ import { attach } from '../../run/run.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { secondsOf } from '../options.ts';
 import { printJson } from '../output.ts';
-import { checkedNode, existingLab, specOf } from '../labs/request.ts';
+import { ensureNodeExists, existingLab, specOf } from '../labs/request.ts';
 
 export const examples: Examples = [
   ['lab ssh nfs01', 'open a shell'],
@@ -35,7 +35,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const options = command.optsWithGlobals();
       const timeoutMs = secondsOf('--timeout', options.timeout);
       const spec = await specOf(await existingLab(context, options), context);
-      checkedNode(spec, node);
+      ensureNodeExists(spec, node);
       const lab = await attach(spec, context.signal);
       try {
         if (words.length === 0) {
@@ -93,7 +93,7 @@ async function runOnNode(
   }
 }
 
-/** A single word goes to the node's shell as it is; several words are a command and its arguments, which are quoted. */
+/** Passes a single argument to the node's shell unquoted, so that pipes work. Quotes each argument if there are several. */
 export function commandLine(words: readonly string[]): string {
   const [only = ''] = words;
   return words.length === 1 ? only : words.map(shellQuote).join(' ');

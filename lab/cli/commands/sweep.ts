@@ -13,7 +13,7 @@ import { newSweepFolder } from '../../results/store/run-folder.ts';
 import { HostError } from '../../util/errors.ts';
 import { runSweep, type SweepWork } from '../../campaigns/workers/sweep.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
-import { aboutKept, isWorthKeeping } from '../labs/kept-cluster.ts';
+import { keptClusterHelp, isWorthKeeping } from '../labs/kept-cluster.ts';
 import { listLabs } from '../labs/known-labs.ts';
 import {
   collect,
@@ -35,11 +35,11 @@ import { prepareHost } from '../labs/ready-host.ts';
 import { labRequest, type Asked } from '../labs/request.ts';
 import { scenarioFrom, ensureSuited } from '../load/own-scenario.ts';
 import { stackFrom } from '../load/own-stack.ts';
-import { drawSweep, printSweep } from '../results/run-reports.ts';
+import { writeSweepReports, printSweep } from '../results/run-reports.ts';
 import { jobsOf, withRunner, type Runner } from '../workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
 import { estimateOf } from '../../campaigns/nightly/estimate.ts';
-import { spoken } from '../../util/duration.ts';
+import { formatDuration } from '../../util/duration.ts';
 import { summaryOf } from '../../results/summarise.ts';
 import { counted } from '../../util/counted.ts';
 
@@ -65,12 +65,12 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .addOption(keepFailedOption)
     .option('--dry-run', 'check all combinations, show the estimated time and exit')
     .addOption(outOption)
-    .action(async (name, stackWord, _options, command) => {
+    .action(async (name, stackArg, _options, command) => {
       const options = command.optsWithGlobals();
       const scenario = await scenarioFrom(name, context.cwd);
       // LAB_STACK is only a default, so unlike --stack it does not conflict with a stack given as an argument.
-      const flag = command.getOptionValueSource('stack') === 'cli' ? options.stack : undefined;
-      const stack = oneStack(stackWord, flag) ?? options.stack;
+      const stackFlag = command.getOptionValueSource('stack') === 'cli' ? options.stack : undefined;
+      const stack = oneStack(stackArg, stackFlag) ?? options.stack;
       const repeat = repeatOf(options.repeat);
       const seed = seedOf(options.seed, repeat) ?? randomInt(2 ** 32);
       const spec = await sweepSpec(context, options, { ...options, stack });
@@ -84,9 +84,9 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const earlier = await earlierRuns(results, spec.stack.name, scenario.name, note);
       const runs = cells.length * repeat;
       const jobs = await jobsOf(context, options, spec, runs);
-      const { seconds, basis } = estimated(context, spec, scenario.name, cells, repeat, earlier);
+      const { seconds, basis } = estimateTotal(context, spec, scenario.name, cells, repeat, earlier);
       const size = `${counted(cells.length, 'combination')}, ${counted(runs, 'run')}`;
-      const cost = `${size}${jobs === 1 ? '' : `, ${jobs} at a time`}: about ${spoken(seconds / jobs)} (estimated from ${basis})`;
+      const cost = `${size}${jobs === 1 ? '' : `, ${jobs} at a time`}: about ${formatDuration(seconds / jobs)} (estimated from ${basis})`;
       if (options.dryRun === true) {
         printResult(context, options, { combinations: cells.map((cell) => cell.at), repeat, cost }, cost);
         return;
@@ -112,11 +112,11 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           );
           finished[cells.indexOf(cell) * repeat + timing.run - 1] = record;
           earlier.push(record);
-          await (reportWritten = reportWritten.then(() => drawSweep(context, folder, records())));
+          await (reportWritten = reportWritten.then(() => writeSweepReports(context, folder, records())));
           return record;
         },
-        keeps: options.keepFailed === true ? isWorthKeeping : undefined,
-        end: ({ settings }, progress) => runner.remove({ ...spec, settings }, progress),
+        shouldKeepLab: options.keepFailed === true ? isWorthKeeping : undefined,
+        removeLab: ({ settings }, progress) => runner.remove({ ...spec, settings }, progress),
       });
       try {
         await withProgress(context, options, async (progress) => {
@@ -127,7 +127,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           const isKept = await withRunner(context, place, (runner) =>
             runSweep(workOf(runner), view, context.signal),
           );
-          if (isKept && options.quiet !== true) note(aboutKept(spec));
+          if (isKept && options.quiet !== true) note(keptClusterHelp(spec));
         });
       } finally {
         if (records().length > 0) printSweep(context, options, folder, records());
@@ -137,7 +137,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
 }
 
 /** Estimates the total time of all runs if they run one at a time. `basis` names the source of the estimate. */
-function estimated(
+function estimateTotal(
   { env }: CliContext,
   { stack, edition }: LabSpec,
   scenario: string,
@@ -160,7 +160,7 @@ function estimated(
   };
 }
 
-/** The lab of a sweep: separate from the user's own labs, with the settings of lab.yaml. */
+/** Returns the spec of the sweep's lab. It uses lab.yaml, but has its own name so that the user's other labs are not touched. */
 async function sweepSpec(
   context: CliContext,
   options: GlobalOptions & { maxStall?: string | undefined },

@@ -63,7 +63,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         platform,
         provider,
         box: chosenBox(options, platform, provider, config.boxes?.[platform.name]),
-        options: { sources: sharedSources(config.image ?? {}, context.cwd) },
+        options: { sources: sourcesWithoutSecrets(config.image ?? {}, context.cwd) },
       };
       const { out, force = false } = options;
       const files = filesOf({ stack, edition, settings }, request, standaloneOf(options), out === undefined);
@@ -103,7 +103,6 @@ function standaloneOf(flags: StandaloneFlags): Standalone | undefined {
   );
 }
 
-/** Returns the Vagrantfile and the files that it needs. */
 function filesOf(
   { stack, edition, settings }: PlanRequest,
   request: VagrantfileRequest,
@@ -131,7 +130,7 @@ function checkedProvider(given = 'virtualbox'): VagrantProvider {
 }
 
 /** Returns the package mirrors of lab.yaml without credentials and without the proxy, because a Vagrantfile is often shared. */
-function sharedSources(source: PackageSource, cwd: string): Record<string, string> {
+function sourcesWithoutSecrets(source: PackageSource, cwd: string): Record<string, string> {
   return Object.fromEntries(
     Object.entries(sourceVariables({ ...source, proxy: undefined }, cwd)).map(([name, address]) => [
       name,
@@ -144,8 +143,8 @@ function sharedSources(source: PackageSource, cwd: string): Record<string, strin
 function chosenBox(options: BoxFlags, platform: Platform, provider: string, configured?: Box): Box {
   const { box: name, boxVersion: version, boxUrl: url } = options;
   // The default box may be one that lab builds locally, without a version or URL. So --box-version and --box-url use the public box.
-  const usual = version === undefined && url === undefined ? defaultBox : publicBox;
-  const known = name === undefined ? (configured ?? usual(platform, provider)) : { name };
+  const fallbackBox = version === undefined && url === undefined ? defaultBox : publicBox;
+  const known = name === undefined ? (configured ?? fallbackBox(platform, provider)) : { name };
   if (known === undefined)
     throw new UsageError(
       `there is no public Vagrant box of ${platform.title}`,

@@ -58,7 +58,7 @@ _lab() {
     esac
   done
   case $prev in
-${withValue.map(({ flags, values }) => `    ${flags.join('|')}) ${offer(values)}; return ;;`).join('\n')}
+${withValue.map(({ flags, values }) => `    ${flags.join('|')}) ${completionCommand(values)}; return ;;`).join('\n')}
   esac
   if [ -z "$subcommand" ]; then
     case $cur in
@@ -76,7 +76,7 @@ ${model.commands.map((command) => `        ${command.name}) _lab_words ${quotedW
       ;;
   esac
   case $subcommand in
-${model.commands.map((command) => `    ${command.name}) ${offer(command.operands)} ;;`).join('\n')}
+${model.commands.map((command) => `    ${command.name}) ${completionCommand(command.operands)} ;;`).join('\n')}
   esac
 }
 
@@ -84,7 +84,7 @@ complete -F _lab lab
 `;
 }
 
-function offer(values: Values | null): string {
+function completionCommand(values: Values | null): string {
   switch (values?.kind) {
     case 'words':
       return `_lab_words ${quotedWords(values.words)}`;

@@ -39,7 +39,6 @@ function valueWords(values: Values): string {
   }
 }
 
-/** Puts text in single quotes for fish, escaping backslashes and quotes. */
 function quoted(text: string): string {
   return `'${text.replaceAll('\\', '\\\\').replaceAll("'", "\\'")}'`;
 }

@@ -10,7 +10,7 @@ export interface OptionModel {
   /** The long flag, and the short flag if the option has one. */
   flags: readonly string[];
   description: string;
-  /** null for a switch. */
+  /** null if the option takes no value. */
   values: Values | null;
 }
 

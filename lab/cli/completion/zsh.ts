@@ -23,7 +23,7 @@ _lab() {
   done
   case $words[CURRENT-1] in
 ${optionsWithValue(model)
-  .map(({ flags, values }) => `    ${flags.join('|')}) ${offer(values)}; return ;;`)
+  .map(({ flags, values }) => `    ${flags.join('|')}) ${completionCommand(values)}; return ;;`)
   .join('\n')}
   esac
   if [[ -z $subcommand ]]; then
@@ -44,7 +44,7 @@ ${model.commands.map((command) => `      ${command.name}) ${compadd(flagsOf(mode
     return
   fi
   case $subcommand in
-${model.commands.map((command) => `    ${command.name}) ${offer(command.operands)} ;;`).join('\n')}
+${model.commands.map((command) => `    ${command.name}) ${completionCommand(command.operands)} ;;`).join('\n')}
   esac
 }
 
@@ -52,7 +52,7 @@ if [[ \${funcstack[1]} == _lab ]]; then _lab "$@"; else compdef _lab lab; fi
 `;
 }
 
-function offer(values: Values | null): string {
+function completionCommand(values: Values | null): string {
   switch (values?.kind) {
     case 'words':
       return compadd(values.words);

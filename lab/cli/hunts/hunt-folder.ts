@@ -9,7 +9,7 @@ import { readIfExists, replaceFile } from '../../util/files.ts';
 import { idTime } from '../../util/id-time.ts';
 import { reasonOf } from '../../util/strict-schema.ts';
 import { stepsFileText } from '../../campaigns/hunt/steps-file.ts';
-import { grouped } from '../../campaigns/hunt/findings.ts';
+import { mergeByCause } from '../../campaigns/hunt/findings.ts';
 import type { LabSpec } from '../../run/spec.ts';
 
 export async function newHuntFolder(results: string, { name, shard }: Hunt): Promise<string> {
@@ -21,7 +21,6 @@ export async function newHuntFolder(results: string, { name, shard }: Hunt): Pro
   return folder;
 }
 
-/** @throws UsageError if there is none */
 export async function latestHuntFolder(results: string): Promise<string> {
   const name = (await readdir(results).catch(() => [])).sort().findLast((each) => each.startsWith('hunt-'));
   if (name === undefined)
@@ -79,14 +78,14 @@ const identifyingValues: Readonly<Record<string, (hunt: Hunt) => string | undefi
 };
 
 function differenceOf(hunts: readonly Hunt[], compared = identifyingValues): string | undefined {
-  return Object.entries(compared).flatMap(([what, of]) => {
-    const values = [...new Set(hunts.flatMap((hunt) => of(hunt) ?? []))];
+  return Object.entries(compared).flatMap(([what, valueOf]) => {
+    const values = [...new Set(hunts.flatMap((hunt) => valueOf(hunt) ?? []))];
     return values.length > 1 ? `${what} differs (${values.join(' and ')})` : [];
   })[0];
 }
 
 /** @throws UsageError if the stored hunt has another cluster or other options, so that its tries cannot be reused */
-export function expectSameHunt(stored: Hunt, asked: Hunt): void {
+export function ensureSameHunt(stored: Hunt, asked: Hunt): void {
   const difference = differenceOf([stored, asked], {
     ...identifyingValues,
     '--shard': ({ shard }) => `${shard.index}/${shard.of}`,
@@ -99,7 +98,7 @@ export function expectSameHunt(stored: Hunt, asked: Hunt): void {
 }
 
 /** Merges the shards of a hunt. @throws UsageError if they belong to different hunts, or a shard is given twice */
-export function merged(shards: readonly Hunt[]): Hunt {
+export function mergeShards(shards: readonly Hunt[]): Hunt {
   const [first] = shards;
   const difference = differenceOf(shards);
   if (
@@ -108,7 +107,7 @@ export function merged(shards: readonly Hunt[]): Hunt {
     new Set(shards.map(({ shard }) => shard.index)).size < shards.length
   )
     throw new UsageError(
-      `these are not different shards of one hunt: ${difference ?? 'a shard is there twice'}`,
+      `these are not different shards of one hunt: ${difference ?? 'a shard is given twice'}`,
       'give each shard the same stack and options, and its own --shard',
     );
   return {
@@ -117,7 +116,7 @@ export function merged(shards: readonly Hunt[]): Hunt {
     seconds: Math.max(...shards.map(({ seconds }) => seconds)),
     isComplete: shards.length === first.shard.of && shards.every(({ isComplete }) => isComplete),
     tries: shards.flatMap(({ tries }) => tries),
-    findings: grouped(shards.flatMap(({ findings }) => findings)),
+    findings: mergeByCause(shards.flatMap(({ findings }) => findings)),
     runs: Object.fromEntries(shards.flatMap(({ runs }) => Object.entries(runs))),
   };
 }

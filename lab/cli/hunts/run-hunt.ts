@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { headlineOf } from '../../../reports/hunt/words.ts';
-import { findingsIn, grouped, shrunk } from '../../campaigns/hunt/findings.ts';
+import { findingsIn, mergeByCause, minimiseFinding } from '../../campaigns/hunt/findings.ts';
 import { outcomeOf } from '../../campaigns/hunt/outcome.ts';
 import { search } from '../../campaigns/hunt/search.ts';
 import { stepInWords, type Step } from '../../results/hunt-steps.ts';
@@ -29,7 +29,6 @@ interface HuntedCluster {
   runner: Runner;
 }
 
-/** Everything that a hunt needs to run: its folder, its cluster and its options. */
 export interface HuntRig {
   folder: string;
   jobs: number;
@@ -48,63 +47,62 @@ export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
   const run = stepsRunner(hunt, rig, slots);
   const [beganMs, earlierSeconds] = [performance.now(), hunt.seconds];
   const tries: (Try | undefined)[] = [];
-  let number = 0;
+  let tryNumber = 0;
   hunt.isComplete = false;
   try {
     await search(
       hunt,
       {
         run: async (steps) => {
-          const outcome = await run(`try ${++number}`, steps);
+          const outcome = await run(`try ${++tryNumber}`, steps);
           hunt.seconds = earlierSeconds + Math.round((performance.now() - beganMs) / 1000);
           return outcome;
         },
-        goesOn: async (steps, next) => {
+        shouldContinue: async (steps, next) => {
           await slots.untilFree();
           const hasTime =
             earlierSeconds + (performance.now() - beganMs) / 1000 < (hunt.limit.seconds ?? Infinity);
-          // A resumed hunt goes through its stored tries even when the time is up, because they need not run again.
+          // Past the time limit, continue only with tries whose outcome is already stored, as in a resumed hunt.
           return next <= (hunt.limit.tries ?? Infinity) && (hasTime || keyOf('', steps) in hunt.runs);
         },
       },
       tries,
     );
   } finally {
-    // Keep the earlier tries and their findings: with a lower limit or another release, a resumed hunt may not repeat them all.
-    const both = [...hunt.tries, ...tries.filter((each) => each !== undefined)];
-    hunt.tries = [...new Map(both.map((each) => [keyOf('', each.steps), each])).values()];
+    // Keep the stored tries too: a hunt resumed with a lower limit or another version of lab may not revisit them all.
+    const oldAndNew = [...hunt.tries, ...tries.filter((each) => each !== undefined)];
+    hunt.tries = [...new Map(oldAndNew.map((each) => [keyOf('', each.steps), each])).values()];
     hunt.findings = findingsIn(hunt.tries);
   }
   if (rig.shrinks)
-    hunt.findings = grouped(
+    hunt.findings = mergeByCause(
       await awaitAll(
-        hunt.findings.map((each, n) => shrunk(each, (steps) => run(`shrink finding ${n + 1}`, steps))),
+        hunt.findings.map((each, n) =>
+          minimiseFinding(each, (steps) => run(`shrink finding ${n + 1}`, steps)),
+        ),
       ),
     );
   await writeFindings(rig.folder, hunt);
-  const advised = await rig.advise(hunt.findings.map(({ harm }) => harm));
+  const remedy = await rig.advise(hunt.findings.map(({ harm }) => harm));
   await awaitAll(
     hunt.findings.flatMap((finding, n) => [
       run(`replay finding ${n + 1}`, finding.steps, findingName(n + 1)).then(async (replay) => {
         const first = hunt.runs[keyOf('', finding.steps)];
         // Digests of different record schemas cannot be compared. If the first run has another schema, run the steps once more.
-        const other =
+        const reference =
           first?.recordSchema === replay.recordSchema
             ? first
             : await run(`repeat finding ${n + 1}`, finding.steps, 'again');
-        if (other?.recordSchema === replay.recordSchema)
-          finding.replay = { run: replay.run, isIdentical: replay.digest === other?.digest };
+        if (reference?.recordSchema === replay.recordSchema)
+          finding.replay = { run: replay.run, isIdentical: replay.digest === reference?.digest };
       }),
-      advised &&
-        run(
-          `finding ${n + 1} with ${advised.setting}`,
-          finding.steps,
-          `with ${advised.setting}`,
-          advised,
-        ).then(({ harm = null, doubt, isMissed }) => {
-          const why = isMissed ? 'a step missed its moment' : doubt;
-          finding.remedy = { setting: advised.setting, harm, ...(why !== undefined && { doubt: why }) };
-        }),
+      remedy &&
+        run(`finding ${n + 1} with ${remedy.setting}`, finding.steps, `with ${remedy.setting}`, remedy).then(
+          ({ harm = null, doubt: inconclusiveReason, isMissed }) => {
+            const why = isMissed ? 'a step missed its moment' : inconclusiveReason;
+            finding.remedy = { setting: remedy.setting, harm, ...(why !== undefined && { doubt: why }) };
+          },
+        ),
     ]),
   );
   hunt.isComplete = true;
@@ -150,6 +148,7 @@ function stepsRunner(
       if (cannotComeUp(record) && spec === cluster.spec)
         throw new InfrastructureError(record.broken ?? '', `its logs are in ${directory}`);
       const found = outcomeOf(record, steps);
+      // Keep a try's files only if it broke something (`harm`), was inconclusive (`doubt`) or had unavoidable harm (`excused`).
       if (isFinding || (found.harm ?? found.doubt ?? found.excused) !== undefined)
         await runner.writePage(record, directory);
       else await rm(runFolder, { recursive: true });
@@ -162,9 +161,9 @@ function stepsRunner(
   };
   return (title, steps, variant = '', on = cluster) => {
     const key = keyOf(variant, steps);
-    const known = hunt.runs[key];
+    const stored = hunt.runs[key];
     // An inconclusive run is repeated, because its cause, such as a full disk, may be gone when the hunt resumes.
-    if (known !== undefined && known.doubt === undefined) return Promise.resolve(known);
+    if (stored !== undefined && stored.doubt === undefined) return Promise.resolve(stored);
     const outcome = started.get(key) ?? slots.use(() => measure(title, steps, variant, on));
     started.set(key, outcome);
     return outcome;

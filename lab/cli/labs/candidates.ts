@@ -1,4 +1,4 @@
-import { release } from 'node:os';
+import { release as kernelRelease } from 'node:os';
 import type { Candidate } from '../../machines/host/candidates.ts';
 import { kernelOfLastStart } from '../../machines/host/started.ts';
 
@@ -28,20 +28,20 @@ export async function vagrantCandidates(env: NodeJS.ProcessEnv, wanted?: string)
   ]);
   const version = virtualbox.version === undefined ? [] : [`VirtualBox ${virtualbox.version}`];
   const { findRivals, warningOf } = await import('../../providers/virtualbox/rivals.ts');
-  const rivals = await findRivals();
-  const startedUnder = await kernelOfLastStart('virtualbox', env);
+  const otherHypervisors = await findRivals();
+  const lastWorkingKernel = await kernelOfLastStart('virtualbox', env);
   // Some VirtualBox releases work while the KVM module is loaded. Do not warn about KVM if VirtualBox has already started a machine under
   // this kernel, or if VirtualBox is unusable anyway.
-  if (!virtualbox.usable || startedUnder === release()) delete rivals.kvmModule;
-  const warning = warningOf(rivals);
+  if (!virtualbox.usable || lastWorkingKernel === kernelRelease()) delete otherHypervisors.kvmModule;
+  const warning = warningOf(otherHypervisors);
   return [
     {
       name: 'virtualbox',
       usable: virtualbox.usable,
       found: [...vagrant.found, ...version],
-      why: virtualbox.usable ? `Vagrant and VirtualBox answer` : virtualbox.why,
+      why: virtualbox.usable ? 'Vagrant and VirtualBox respond' : virtualbox.why,
       hint: virtualbox.hint,
-      hasStarted: startedUnder !== undefined && warning === undefined,
+      hasStarted: lastWorkingKernel !== undefined && warning === undefined,
       warning,
     },
     { name: 'libvirt', ...libvirt, hasStarted: (await kernelOfLastStart('libvirt', env)) !== undefined },

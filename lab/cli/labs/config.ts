@@ -29,7 +29,6 @@ const Config = z.strictObject({
       'Settings of the stack, see: lab list settings. nfs.version: 4.1 and nfs: { version: 4.1 } mean the same',
     ),
   maxStall: MaxStall.describe('Longest stall in seconds that passes. Default: calculated from the settings'),
-  /** Vagrant boxes that replace the default boxes, by platform name. */
   boxes: z.record(z.string(), z.unknown()).optional(),
   image: PackageSource.optional().describe("Where Debian's packages and cloud images come from"),
   twin: TwinOptions.optional().describe('For the twin of your own cluster, see docs/own-clusters.md'),
@@ -59,7 +58,6 @@ export async function readConfig(cwd: string): Promise<LabConfig> {
   if (text === undefined) return empty;
   const config = parseConfig(text);
   const { stack } = config;
-  // If `stack` is the path of the user's own stack, make it absolute.
   return stack !== undefined && isPath(stack) ? { ...config, stack: resolve(cwd, stack) } : config;
 }
 
@@ -67,12 +65,12 @@ export async function readConfig(cwd: string): Promise<LabConfig> {
 export function parseConfig(text: string): LabConfig {
   const { value, lineOf } = readYaml(text, configFile);
   const parsed = Config.safeParse(value);
-  if (!parsed.success) throw yamlErrorOf(parsed.error.issues[0], lineOf, keysAt);
+  if (!parsed.success) throw yamlErrorOf(parsed.error.issues[0], lineOf, validKeysAt);
   const { boxes, ...rest } = parsed.data;
   return { ...rest, ...(boxes === undefined ? {} : { boxes: parsedBoxes(boxes, lineOf) }), lineOf };
 }
 
-function keysAt([key]: YamlPath): string[] {
+function validKeysAt([key]: YamlPath): string[] {
   const sections: Record<string, z.ZodObject> = {
     image: PackageSource,
     virtualTime: VirtualHardware,
@@ -112,7 +110,7 @@ export function labJsonSchema(): z.core.JSONSchema.BaseSchema {
   return { ...z.toJSONSchema(Config.extend({ boxes }), { io: 'input' }), title: 'lab.yaml' };
 }
 
-/** The provider from `--provider`, LAB_PROVIDER or lab.yaml, in this order. */
+/** Returns the provider that the user chose. `--provider` overrides LAB_PROVIDER, which overrides lab.yaml. */
 export function askedProvider(
   options: Pick<GlobalOptions, 'provider'>,
   env: CliContext['env'],

@@ -11,14 +11,14 @@ export function isWorthKeeping(record: Pick<RunRecord, 'verdict' | 'broken' | 'a
 
 /**
  * Returns instructions for inspecting and deleting a cluster that was left running.
- * @param broken nodes that may not respond, and so are not suggested for `lab ssh`
+ * @param brokenNodes nodes that may not respond, and so are not suggested for `lab ssh`
  */
-export function aboutKept(
+export function keptClusterHelp(
   { name, stack, edition }: Pick<LabSpec, 'name' | 'stack' | 'edition'>,
   state = 'is still running, as the last run left it',
-  broken: readonly string[] = [],
+  brokenNodes: readonly string[] = [],
 ): string {
-  const server = serversOf(stack.topology(edition)).find(({ name: node }) => !broken.includes(node));
+  const server = serversOf(stack.topology(edition)).find(({ name: node }) => !brokenNodes.includes(node));
   return `cluster ${name} ${state}:\n${columns([
     [`lab ssh ${server?.name ?? '<node>'} --name ${name}`, 'open a shell on a server'],
     [`lab logs --name ${name}`, 'show consoles and log files'],

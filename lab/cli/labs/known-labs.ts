@@ -11,7 +11,7 @@ import { replaceFile } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import type { CliContext } from '../program.ts';
 
-/** Returns the labs in a folder, sorted by name, with their state. */
+/** Returns the labs in `home`, a `.lab` folder, sorted by name and with their state. */
 export async function listLabs(home: string): Promise<KnownLab[]> {
   return await readLabs(home, (lab) => isRunning(home, lab));
 }
@@ -58,7 +58,7 @@ export async function rememberHome({ env }: Pick<CliContext, 'env'>, home: strin
     await makeFolder(dirname(file), { mode: 0o700 });
     await replaceFile(file, `${home}\n`, { flush: false });
   } catch {
-    // The lab works without this entry; only `lab prune` in other folders misses it.
+    // Ignore the error. At worst, `lab prune` will not find this lab when it is run from another folder.
   }
 }
 

@@ -12,8 +12,7 @@ import { backingFiles } from '../../providers/qemu/disk-chain.ts';
 import { stateOfBuild } from '../../util/cached-build.ts';
 import { explainSystemError } from '../../util/errors.ts';
 
-/** A folder that takes space on the disk. */
-interface Stored {
+interface DiskUsage {
   path: string;
   bytes: number;
   usedAt: Date;
@@ -22,13 +21,13 @@ interface Stored {
 }
 
 /** A cluster of the QEMU provider with its disks, in any folder of this user. */
-export interface SavedCluster extends Stored {
+export interface SavedCluster extends DiskUsage {
   home: string;
   name: string;
 }
 
-/** Something that lab builds again when it is needed. */
-export interface CachedImage extends Stored {
+/** A cached system image, base machine or Vagrant box. If it is deleted, lab rebuilds it on demand. */
+export interface CachedImage extends DiskUsage {
   kind: string;
 }
 
@@ -46,7 +45,6 @@ type WithDecision<T> = T & {
   remove: boolean;
 };
 
-/** The clusters and images on the disk, with their sizes and whether they are deleted. */
 export interface Space {
   frozen: WithDecision<SavedCluster>[];
   images: WithDecision<CachedImage>[];
@@ -55,7 +53,7 @@ export interface Space {
 /** Lists the frozen clusters of all folders and the cached images, and deletes the selected ones. Anything in use is kept. */
 export async function pruneSpace(context: CliContext, request: SpaceRequest): Promise<Space> {
   const now = Date.now();
-  const willBeDeleted = (isRequested: boolean, { inUse, usedAt }: Stored): boolean =>
+  const willBeDeleted = (isRequested: boolean, { inUse, usedAt }: DiskUsage): boolean =>
     isRequested && inUse === null && now - usedAt.getTime() >= (request.olderThanDays ?? 0) * 86_400_000;
   const clusters = await savedClusters(await knownHomes(context));
   const frozen = clusters.map((each) => ({ ...each, remove: willBeDeleted(request.frozen, each) }));
@@ -79,10 +77,11 @@ async function savedClusters(homes: readonly string[]): Promise<SavedCluster[]> 
     for (const name of (await readdir(home).catch(() => [])).sort()) {
       const path = labDirectory(home, name);
       if ((await providerOfLab(home, name)) !== 'qemu') continue;
-      const used = await stat(path).catch(() => undefined);
-      if (used === undefined) continue;
+      const stats = await stat(path).catch(() => undefined);
+      if (stats === undefined) continue;
       const bytes = await spaceOf(path);
-      clusters.push({ home, name, path, bytes, usedAt: used.mtime, inUse: await whyInUse(home, name, open) });
+      const inUse = await whyInUse(home, name, open);
+      clusters.push({ home, name, path, bytes, usedAt: stats.mtime, inUse });
     }
   return clusters;
 }
@@ -126,7 +125,7 @@ async function cachedImages(cache: string, clusters: readonly SavedCluster[]): P
   for (const { path } of clusters) users.push({ files: await backingFiles(path), why: `needed by ${path}` });
   users.push({ files: open, why: 'open in a running program' });
   const busy = clusters.find(({ inUse }) => inUse !== null && inUse !== 'running');
-  let everythingInUse = busy === undefined ? null : `kept while ${busy.path} is busy`;
+  let whyKeepAll = busy === undefined ? null : `kept while ${busy.path} is busy`;
   const images: CachedImage[] = [];
   for (const [folder, kind] of Object.entries(kinds))
     for (const entry of await readdir(join(cache, folder), { withFileTypes: true }).catch(() => [])) {
@@ -134,7 +133,7 @@ async function cachedImages(cache: string, clusters: readonly SavedCluster[]): P
       const path = join(cache, folder, entry.name);
       const state = await stateOfBuild(join(cache, folder), entry.name);
       if (state === 'under way') {
-        everythingInUse ??= 'kept while an image is being built';
+        whyKeepAll ??= 'kept while an image is being built';
         continue;
       }
       const real = await realpath(path).catch(() => path);
@@ -147,10 +146,10 @@ async function cachedImages(cache: string, clusters: readonly SavedCluster[]): P
         inUse: user?.why ?? null,
       });
     }
-  return images.map((image) => ({ ...image, inUse: image.inUse ?? everythingInUse }));
+  return images.map((image) => ({ ...image, inUse: image.inUse ?? whyKeepAll }));
 }
 
-/** Deletes an image. It is renamed first, so that a command that starts now builds it again. */
+/** Renames the image before deleting it, so that a concurrent command cannot pick up a half-deleted image. */
 async function deleteImage({ path }: CachedImage): Promise<void> {
   const name = basename(path);
   const renamed = join(dirname(path), name.startsWith(deletionPrefix) ? name : `${deletionPrefix}${name}`);

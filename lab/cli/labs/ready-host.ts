@@ -1,8 +1,8 @@
-import { errorOfAll, type Warning } from '../../machines/host/candidates.ts';
+import { combinedHostError, type Warning } from '../../machines/host/candidates.ts';
 import { capacityOf, neededMemoryMib, shortages } from '../../machines/host/capacity.ts';
 import { imageIsBuilt } from '../../machines/host/findings.ts';
 import { cacheFolder } from '../../machines/host/folders.ts';
-import { canInstall, ensureHostPackages, lackOf } from '../../machines/host/install.ts';
+import { canInstall, ensureHostPackages, missingPackagesWarning } from '../../machines/host/install.ts';
 import {
   missingRequirements,
   outdatedRequirements,
@@ -28,7 +28,7 @@ import { standInText } from '../../results/twin-facts.ts';
  * @throws HostError if the provider cannot run this lab, or with a list of everything that is still missing
  */
 export async function prepareHost(context: CliContext, spec: LabSpec, progress: Progress): Promise<void> {
-  ensurePossible(spec);
+  ensureSupported(spec);
   await readClientFiles(spec.settings, context.cwd);
   await rememberHome(context, spec.home);
   await spec.stack.audit?.();
@@ -39,7 +39,7 @@ export async function prepareHost(context: CliContext, spec: LabSpec, progress: 
 }
 
 /** @throws HostError if the lab cannot run on this host, whatever is installed */
-function ensurePossible(spec: LabSpec): void {
+function ensureSupported(spec: LabSpec): void {
   const { provider, stack, edition, settings } = spec;
   if (provider.name !== 'virtualbox' && process.platform !== 'linux')
     throw new HostError(`provider ${provider.name} needs Linux`, 'use --provider virtualbox');
@@ -47,7 +47,7 @@ function ensurePossible(spec: LabSpec): void {
   const cards = Math.max(...stack.topology(edition, settings).nodes.map(({ nics }) => nics.length));
   if (provider.name === 'virtualbox' && cards > 7)
     throw new HostError(
-      `${stack.name} needs ${cards} network cards in a machine, but VirtualBox has room for 7`,
+      `${stack.name} needs ${cards} network cards in a machine, but VirtualBox supports only 7`,
       'use another provider, or fewer networks',
     );
   if (provider.name !== 'qemu') ensureRunsOnArch(process.arch, spec);
@@ -66,8 +66,8 @@ async function readyForQemu(context: CliContext, spec: LabSpec, progress: Progre
   if (canInstall(host))
     await ensureHostPackages({ host, env: context.env, folder: cache, progress, signal: context.signal });
   const missing = missingRequirements(host);
-  const known = (await listLabs(spec.home)).find((lab) => lab.description.name === spec.name);
-  if (known?.state === 'running' && missing.length === 0) return;
+  const existingLab = (await listLabs(spec.home)).find((lab) => lab.description.name === spec.name);
+  if (existingLab?.state === 'running' && missing.length === 0) return;
   const folders = { cache, labs: labsHome(context.cwd) };
   const nodes = spec.stack.topology(spec.edition).nodes;
   const needed = {
@@ -75,24 +75,24 @@ async function readyForQemu(context: CliContext, spec: LabSpec, progress: Progre
     imageIsBuilt: imageIsBuilt(cache),
   };
   // Versions are checked only for a new lab, because an existing lab has already worked with the installed programs.
-  const outdated = known === undefined ? await outdatedRequirements(host) : [];
+  const outdated = existingLab === undefined ? await outdatedRequirements(host) : [];
   const unusable = [...missing, ...outdated.map(({ requirement }) => requirement)].map(({ name }) => name);
   const obstacles = [
-    ...(missing.length === 0 ? [] : [lackOf(missing, host)]),
+    ...(missing.length === 0 ? [] : [missingPackagesWarning(missing, host)]),
     ...outdated.map(({ requirement: { name, version: wanted }, version }) => ({
       why: `${name} ${version} is too old; lab needs ${wanted?.least ?? ''} or newer`,
       hint: "install a newer version, or use a newer release of this system; 'lab doctor' shows all requirements",
     })),
-    ...(needed.imageIsBuilt ? [] : await refusedNamespaces(host, unusable)),
+    ...(needed.imageIsBuilt ? [] : await namespaceProblems(host, unusable)),
     ...shortages(capacityOf(folders), needed, folders),
   ];
-  if (obstacles.length > 0) throw errorOfAll(obstacles);
-  if (known === undefined) await ensureQemuParts();
+  if (obstacles.length > 0) throw combinedHostError(obstacles);
+  if (existingLab === undefined) await ensureQemuParts();
   if (!needed.imageIsBuilt) progress.note("the first start downloads about 250 MB of Debian's packages");
 }
 
 /** @param unusable names of programs that are missing or too old */
-async function refusedNamespaces(host: HostKind, unusable: readonly string[]): Promise<Warning[]> {
+async function namespaceProblems(host: HostKind, unusable: readonly string[]): Promise<Warning[]> {
   const refusal = unusable.includes('unshare') ? undefined : await namespaceRefusal(host);
   // If newuidmap is unusable, the namespace test always fails, and newuidmap is reported separately. So report the failure only if it has a
   // second cause: a host setting, which is recognised by a remedy that starts with `sudo`.
@@ -107,7 +107,10 @@ async function readyForVagrant(context: CliContext, { provider }: LabSpec): Prom
     ({ name }) => name === provider.name,
   );
   if (found?.usable === false)
-    throw errorOfAll([found, ...(found.further ?? [])], `provider ${provider.name} does not work here: `);
+    throw combinedHostError(
+      [found, ...(found.further ?? [])],
+      `provider ${provider.name} does not work here: `,
+    );
 }
 
 export async function isRunning(spec: Pick<LabSpec, 'home' | 'name'>): Promise<boolean> {

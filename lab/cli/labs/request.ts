@@ -12,7 +12,13 @@ import { checkedSettings, resolveSettings } from '../../stack/settings.ts';
 import type { Settings, Stack } from '../../stack.ts';
 import { configFile, providerSettings, readConfig, askedProvider, type LabConfig } from './config.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
-import { applicationsOf, assignments, choiceOf, maxStallOf, type ApplicationOptions } from '../options.ts';
+import {
+  clientAndLoadSettings,
+  assignments,
+  choiceOf,
+  maxStallOf,
+  type ApplicationOptions,
+} from '../options.ts';
 import { openProvider, stackNamed } from '../registry.ts';
 import { stackAt, stackFrom, type ChosenStack } from '../load/own-stack.ts';
 import { ensureFilesTrusted, ensureTrusted } from '../load/trusted-file.ts';
@@ -46,10 +52,10 @@ export async function planRequest(context: CliContext, asked: Asked): Promise<Pl
   const config = await readConfig(context.cwd);
   const chosen = await chosenStack(context, asked, config);
   if (chosen === undefined) throw noStack();
-  return resolve(chosen, asked, config);
+  return resolveRequest(chosen, asked, config);
 }
 
-/** The lab for `up` or `scenario`. A running one keeps its settings unless the user gives others. */
+/** Returns the lab that `lab up` or `lab scenario` should use. A running lab keeps its settings unless the user gives others. */
 export async function labRequest(
   context: CliContext,
   options: GlobalOptions & { maxStall?: string | undefined },
@@ -60,29 +66,31 @@ export async function labRequest(
   const maxStallSeconds = maxStallOf(options.maxStall) ?? config.maxStall;
   const home = labsHome(context.cwd);
   const labs = await listLabs(home);
-  const known = await chosenStack(context, asked, config);
+  const namedStack = await chosenStack(context, asked, config);
   const running = labs.filter((lab) => lab.state === 'running');
-  const inherited =
-    known === undefined
+  const fallbackLab =
+    namedStack === undefined
       ? (labs.find((lab) => lab.description.name === options.name) ??
         (running.length === 1 ? running[0] : undefined))
       : undefined;
-  const chosen = known ?? (inherited === undefined ? undefined : await stackOfLab(inherited, context));
+  const chosen =
+    namedStack ?? (fallbackLab === undefined ? undefined : await stackOfLab(fallbackLab, context));
   if (chosen === undefined) throw noStack();
   const { stack } = chosen;
-  const name = checkedName(options.name ?? inherited?.description.name ?? stack.name);
-  const resolved = resolve(chosen, asked, config);
+  const name = checkedName(options.name ?? fallbackLab?.description.name ?? stack.name);
+  const resolved = resolveRequest(chosen, asked, config);
   const choice = await chooseProvider(context, options, config, home, name);
   const provider = await openProvider(choice.name, { home, time: options.time, ...providerSettings(config) });
   const existing = running.find((lab) => lab.description.name === name);
+  // `ownStack.plan` is a hash. It differs if the user's stack files now describe a different cluster.
   const keepsSettings =
     existing !== undefined &&
     existing.description.stack === stack.name &&
     existing.description.ownStack?.plan === chosen.ownStack?.plan &&
     requestsNoChange(asked, config, chosen);
-  const { edition, settings: kept } = keepsSettings ? existing.description : resolved;
+  const { edition, settings: clusterSettings } = keepsSettings ? existing.description : resolved;
   const perRunSettings = Object.entries(resolved.settings).filter(([setting]) => isPerRun(setting));
-  const settings = { ...kept, ...Object.fromEntries(perRunSettings) };
+  const settings = { ...clusterSettings, ...Object.fromEntries(perRunSettings) };
   return { spec: { home, name, provider, maxStallSeconds, ...chosen, edition, settings }, provider: choice };
 }
 
@@ -108,7 +116,7 @@ async function chooseProvider(
   );
 }
 
-/** The existing lab for `ssh`, `logs` or `down`. */
+/** Finds the lab that `lab ssh`, `lab logs` or `lab down` acts on: by --name, by the stack in lab.yaml, or else the only one. */
 export async function existingLab(
   context: CliContext,
   options: GlobalOptions,
@@ -133,7 +141,6 @@ export async function existingLab(
   throw new UsageError(`there is no lab ${inQuotes(wanted)} in ${home}`, didYouMean(wanted, names));
 }
 
-/** Stack, settings and provider of an existing lab. */
 export async function specOf(lab: KnownLab & { home: string }, context: CliContext): Promise<LabSpec> {
   const { home, description } = lab;
   const { name, edition, settings } = description;
@@ -142,7 +149,7 @@ export async function specOf(lab: KnownLab & { home: string }, context: CliConte
 }
 
 /** @throws UsageError if the lab has no such node */
-export function checkedNode(spec: Pick<LabSpec, 'name' | 'stack' | 'edition'>, node: string): void {
+export function ensureNodeExists(spec: Pick<LabSpec, 'name' | 'stack' | 'edition'>, node: string): void {
   const nodes = spec.stack.topology(spec.edition).nodes.map((each) => each.name);
   choiceOf(nodes, node, `${spec.name} has no node`);
 }
@@ -176,12 +183,14 @@ function appliesTo(config: LabConfig, { stack, ownStack }: ChosenStack): boolean
   return config.stack === undefined || config.stack === stack.name || config.stack === ownStack?.file;
 }
 
-function resolve(chosen: ChosenStack, asked: Asked, config: LabConfig): PlanRequest {
+function resolveRequest(chosen: ChosenStack, asked: Asked, config: LabConfig): PlanRequest {
   const { stack } = chosen;
-  const own = appliesTo(config, chosen) ? config : undefined;
-  const edition = checkedEdition(stack, asked.edition ?? own?.edition ?? 'current');
+  const stackConfig = appliesTo(config, chosen) ? config : undefined;
+  const edition = checkedEdition(stack, asked.edition ?? stackConfig?.edition ?? 'current');
   const configured =
-    own === undefined ? {} : checkedSettings(stack, own.settings ?? {}, own.lineOf, ['settings']);
+    stackConfig === undefined
+      ? {}
+      : checkedSettings(stack, stackConfig.settings ?? {}, stackConfig.lineOf, ['settings']);
   const recorded = Object.entries(asked.recorded ?? {}).filter(([name]) =>
     allSettingsOf(stack).some((each) => each.name === name),
   );
@@ -192,7 +201,7 @@ function resolve(chosen: ChosenStack, asked: Asked, config: LabConfig): PlanRequ
       ...configured,
       ...Object.fromEntries(recorded),
       ...assignments(asked.set ?? []),
-      ...applicationsOf(asked),
+      ...clientAndLoadSettings(asked),
     }),
   };
 }

@@ -1,4 +1,4 @@
-import { answersOn } from '../../own-cluster/audit/ask/answers.ts';
+import { askPacemakerAndCorosync } from '../../own-cluster/audit/ask/answers.ts';
 import { audit } from '../../own-cluster/audit/audit.ts';
 import type { Collected } from '../../own-cluster/input/collect.ts';
 import { kindOf } from '../../own-cluster/input/file-kinds.ts';
@@ -10,16 +10,19 @@ import { tell } from '../output.ts';
 import { openCluster } from './open-cluster.ts';
 
 /** Audits the configuration files of a stack. If they cannot be read, prints a note and returns no findings. */
-export async function findingsOn(request: PlanRequest, context: CliContext): Promise<{ id: string }[]> {
+export async function auditStack(request: PlanRequest, context: CliContext): Promise<{ id: string }[]> {
   const { stack, settings } = request;
   await stack.audit?.();
   if (stack.twin !== undefined) return stack.twin(settings).findings ?? [];
   try {
     const { cluster, tools } = await openCluster(filesOfStack(request), context);
-    return audit(cluster, await Promise.all(cluster.configurations.map((each) => answersOn(each, tools))));
+    return audit(
+      cluster,
+      await Promise.all(cluster.configurations.map((each) => askPacemakerAndCorosync(each, tools))),
+    );
   } catch (error) {
     if (!(error instanceof LabError) || context.signal.aborted) throw error;
-    tell(context, `note: going on without an audit: ${error.message}`);
+    tell(context, `note: continuing without an audit: ${error.message}`);
     return [];
   }
 }

@@ -5,7 +5,7 @@ import { twinOf } from '../../../provisioners/twin/stack.ts';
 import { withDefault } from '../../../provisioners/twin/tunables.ts';
 import type { Stack } from '../../stack.ts';
 import { applicationSettings } from '../../stack/application-settings.ts';
-import { rememberFile } from '../../stack/settings-command.ts';
+import { rememberStackFile } from '../../stack/settings-command.ts';
 import { checkedSettings } from '../../stack/settings.ts';
 import { UsageError } from '../../util/errors.ts';
 import type { CliContext } from '../program.ts';
@@ -24,38 +24,41 @@ export async function loadTwin(path: string, context: CliContext): Promise<Stack
 
 /** Builds a twin. The lab.yaml among the cluster's files sets its defaults; the one in the working folder overrides them. */
 export async function twinFrom(
-  { cluster, own, config, tools }: OpenedCluster,
+  { cluster, own: clusterYaml, config, tools }: OpenedCluster,
   path: string,
   cwd: string,
 ): Promise<Stack> {
-  const packageKey = (['debs', 'apt'] as const).find((key) => own?.twin?.[key] !== undefined);
-  if (own !== undefined && packageKey !== undefined && path !== cwd)
+  const packageKey = (['debs', 'apt'] as const).find((key) => clusterYaml?.twin?.[key] !== undefined);
+  if (clusterYaml !== undefined && packageKey !== undefined && path !== cwd)
     throw new UsageError(
-      `${own.lineOf(['twin', packageKey])} of ${path} names packages, whose scripts would run on this host`,
+      `${clusterYaml.lineOf(['twin', packageKey])} of ${path} names packages, whose scripts would run on this host`,
       'if you trust them, name them in the lab.yaml of the working folder instead',
     );
   const name = nameOf(path);
-  rememberFile(name, path);
+  rememberStackFile(name, path);
   const twin = twinOf(cluster, {
     name,
     path,
-    options: { ...own?.twin, ...config.twin },
+    options: { ...clusterYaml?.twin, ...config.twin },
     tools,
     packages: await ownPackages(config, cwd),
   });
-  const given = own === undefined ? {} : checkedSettings(twin, own.settings ?? {}, own.lineOf, ['settings']);
-  const clientSetting = applicationSettings.find((each) => each.name in given);
-  if (own !== undefined && clientSetting !== undefined && path !== cwd)
+  const overrides =
+    clusterYaml === undefined
+      ? {}
+      : checkedSettings(twin, clusterYaml.settings ?? {}, clusterYaml.lineOf, ['settings']);
+  const clientSetting = applicationSettings.find((each) => each.name in overrides);
+  if (clusterYaml !== undefined && clientSetting !== undefined && path !== cwd)
     throw new UsageError(
-      `${own.lineOf(['settings'])} of ${path} sets ${clientSetting.name}, which is no part of a cluster`,
+      `${clusterYaml.lineOf(['settings'])} of ${path} sets ${clientSetting.name}, which is not a cluster setting`,
       'move it to the lab.yaml of the working folder',
     );
   return {
     ...twin,
     settings: twin.settings.map((each) =>
-      each.name in given ? withDefault(each, each.schema.parse(given[each.name])) : each,
+      each.name in overrides ? withDefault(each, each.schema.parse(overrides[each.name])) : each,
     ),
-    ...(own?.maxStall === undefined ? {} : { maxStallSeconds: own.maxStall }),
+    ...(clusterYaml?.maxStall === undefined ? {} : { maxStallSeconds: clusterYaml.maxStall }),
   };
 }
 
@@ -75,7 +78,7 @@ async function ownPackages({ twin, lineOf }: LabConfig, cwd: string): Promise<Ow
   ensureTrusted(
     join(cwd, configFile),
     debs ?? apt?.source ?? '',
-    'if you trust these packages, make the file your own',
+    'if you trust these packages, take ownership of the file and run chmod o-w on it',
   );
   const files = debs === undefined ? [] : await debsIn(resolve(cwd, debs), lineOf(['twin', 'debs']));
   if (apt === undefined) return { debs: files };
@@ -97,7 +100,7 @@ async function debsIn(folder: string, line: string): Promise<OwnPackages['debs']
       const file = join(folder, name);
       const content = await readFile(file);
       if (content.toString('latin1', 0, 21) !== '!<arch>\ndebian-binary')
-        throw new UsageError(`${file} is no Debian package`, 'download it again');
+        throw new UsageError(`${file} is not a Debian package`, 'download it again');
       return { file, sha256: createHash('sha256').update(content).digest('hex') };
     }),
   );

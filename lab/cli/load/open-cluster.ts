@@ -1,4 +1,4 @@
-import { answersOn } from '../../own-cluster/audit/ask/answers.ts';
+import { askPacemakerAndCorosync } from '../../own-cluster/audit/ask/answers.ts';
 import { ensureHostPackages } from '../../machines/host/install.ts';
 import { cacheFolder } from '../../machines/host/folders.ts';
 import { missingRequirements, thisHost } from '../../machines/host/programs.ts';
@@ -9,7 +9,7 @@ import { toolsIn, type Tools } from '../../own-cluster/tools/sandbox.ts';
 import { ensureTools } from '../../own-cluster/tools/build.ts';
 import type { CliContext } from '../program.ts';
 import { parseConfig, readConfig, type LabConfig } from '../labs/config.ts';
-import { vagrantMachine, whyInMachine, withMachineTools } from './tools-machine.ts';
+import { vagrantMachine, whyToolsNeedVm, withMachineTools } from './tools-machine.ts';
 import { withProgress } from '../terminal/progress.ts';
 
 export interface OpenedCluster {
@@ -21,7 +21,7 @@ export interface OpenedCluster {
   tools: Tools;
 }
 
-/** What the tools have answered in this process. Requests repeat, because servers and variants of a cluster share most files. */
+/** Caches the tools' results in memory. The same request recurs because servers and variants of a cluster share most files. */
 const answers = new Map<string, Promise<unknown>>();
 
 /** Parses the files of a user's cluster. The tools (drbdadm, Corosync and Pacemaker's) are downloaded only if a file needs them. */
@@ -29,13 +29,13 @@ export async function openCluster(collected: Collected, context: CliContext): Pr
   const config = await readConfig(context.cwd);
   const text = collected.sources.find(({ kind }) => kind === 'lab.yaml')?.text;
   const own = text === undefined ? undefined : parseConfig(text);
-  const why = whyInMachine(process, context.env);
-  if (why !== undefined) {
-    const machine = vagrantMachine(context, config, why);
+  const whyVmNeeded = whyToolsNeedVm(process, context.env);
+  if (whyVmNeeded !== undefined) {
+    const machine = vagrantMachine(context, config, whyVmNeeded);
     const cluster = await withMachineTools(context, machine, async (tools) => {
       const read = await readCluster(collected, tools);
       // Run the audit's queries now to cache their results, because the machine is already deleted when the audit needs them.
-      await Promise.all(read.configurations.map((each) => answersOn(each, tools)));
+      await Promise.all(read.configurations.map((each) => askPacemakerAndCorosync(each, tools)));
       return read;
     });
     const tools: Tools = (...request) => withMachineTools(context, machine, (ask) => ask(...request));
@@ -44,7 +44,8 @@ export async function openCluster(collected: Collected, context: CliContext): Pr
   let ready: Promise<Tools> | undefined;
   const tools: Tools = (...request) => {
     const key = JSON.stringify(request);
-    const answer = answers.get(key) ?? (ready ??= readyTools(context, config)).then((ask) => ask(...request));
+    const answer =
+      answers.get(key) ?? (ready ??= installTools(context, config)).then((ask) => ask(...request));
     answers.set(key, answer);
     answer.catch(() => answers.delete(key));
     return answer;
@@ -52,7 +53,7 @@ export async function openCluster(collected: Collected, context: CliContext): Pr
   return { cluster: await readCluster(collected, tools), own, config, tools };
 }
 
-function readyTools(context: CliContext, config: LabConfig): Promise<Tools> {
+function installTools(context: CliContext, config: LabConfig): Promise<Tools> {
   const { env, signal } = context;
   return withProgress(context, { colour: true }, async (progress) => {
     const host = thisHost(env);

@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import type { z } from 'zod';
 import { UsageError } from '../../util/errors.ts';
-import { complaints } from '../../util/strict-schema.ts';
+import { schemaProblems } from '../../util/strict-schema.ts';
 import { importOwnModule } from './own-module.ts';
 import { scenarios, stacks } from '../registry.ts';
 
 const exampleHint = 'docs/own-scenarios.md has a complete example';
 
-/** Whether a word is the path of a file and not the name of something built in. */
+/** Returns true if an argument looks like a path rather than the name of a built-in stack or scenario. */
 export function isPath(text: string): boolean {
   return /[/\\]/.test(text) || /^\.\.?$|\.(?:[cm]?[jt]s|tar(?:\.\w+)?|t[gbx]z2?|ya?ml)$/i.test(text);
 }
@@ -28,8 +28,10 @@ export async function ownExports(file: string): Promise<Record<string, unknown>>
     throw new UsageError(`cannot load ${error.message}`, error.hint ?? exampleHint);
   }
   // A CommonJS file has its exports under `default`, so merge them in.
-  const { default: common } = module;
-  return typeof common === 'object' && common !== null ? { ...common, ...module } : module;
+  const { default: commonJsExports } = module;
+  return typeof commonJsExports === 'object' && commonJsExports !== null
+    ? { ...commonJsExports, ...module }
+    : module;
 }
 
 /**
@@ -49,7 +51,7 @@ export function checkedExport(
       kind === 'scenario' && 'stack' in exported ? `to use the stack, add --stack ${file}` : exampleHint,
     );
   const parsed = schema.safeParse(value);
-  if (!parsed.success) throw invalidFile(file, `not a valid ${kind}`, complaints(parsed.error));
+  if (!parsed.success) throw invalidFile(file, `not a valid ${kind}`, schemaProblems(parsed.error));
   const { name } = parsed.data;
   if ((kind === 'stack' ? stacks : scenarios).some((each) => each.name === name))
     throw new UsageError(`${file}: there is a built-in ${kind} called ${name}`, 'choose another name');

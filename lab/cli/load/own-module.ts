@@ -5,7 +5,7 @@ import { dirname, join, resolve, sep } from 'node:path';
 import { pathToFileURL, fileURLToPath } from 'node:url';
 import type { BuildFailure, Loader, OutputFile, Plugin } from 'esbuild';
 import { UsageError, messageOf } from '../../util/errors.ts';
-import { project, runningFile, isOfLab } from '../scenarios/running-file.ts';
+import { project, runningFile, isLabCode } from '../scenarios/running-file.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import type * as Compiler from 'esbuild';
 
@@ -36,18 +36,18 @@ export async function importOwnModule(file: string): Promise<Record<string, unkn
         js: `import { createRequire as requireOfLab } from 'node:module';
 const require = requireOfLab(${JSON.stringify(pathToFileURL(file).href)});`,
       },
-      plugins: [ownModules(compiler)],
+      plugins: [userModulesPlugin(compiler)],
     })
     .catch((error: unknown) => {
-      throw new UsageError(problemOf(error as BuildFailure, file));
+      throw new UsageError(describeBuildError(error as BuildFailure, file));
     });
   // Source maps make stack traces show the user's own lines. Node applies them only to files, so the bundle is written to disk.
   process.setSourceMapsEnabled(true);
   const folder = await mkdtemp(join(tmpdir(), 'lab-own-'));
   try {
-    const copy = join(folder, 'own.mjs');
-    await writeFile(copy, withSourceMap(outputFiles, file));
-    return (await import(pathToFileURL(copy).href)) as Record<string, unknown>;
+    const bundleFile = join(folder, 'own.mjs');
+    await writeFile(bundleFile, withSourceMap(outputFiles, file));
+    return (await import(pathToFileURL(bundleFile).href)) as Record<string, unknown>;
   } catch (error) {
     throw new UsageError(await describeUserError(error, file));
   } finally {
@@ -64,14 +64,15 @@ function withSourceMap(outputs: readonly OutputFile[], file: string): string {
   return `${text('.js')}\n//# sourceMappingURL=data:application/json;base64,${encoded}\n`;
 }
 
-function problemOf({ errors, message }: BuildFailure, file: string): string {
+function describeBuildError({ errors, message }: BuildFailure, file: string): string {
   const first = errors[0];
   if (first === undefined) return `${file}: ${message}`;
   const { file: place = file, line = 1 } = first.location ?? {};
   return `${resolve(place)}, line ${line}: ${first.text}`;
 }
 
-const ownModules = ({ transform }: Pick<typeof Compiler, 'transform'>): Plugin => ({
+/** Keeps lab and node_modules out of the bundle, and makes `import.meta` refer to the user's original file. */
+const userModulesPlugin = ({ transform }: Pick<typeof Compiler, 'transform'>): Plugin => ({
   name: 'own modules',
   setup(bundler) {
     bundler.onResolve({ filter: /.*/ }, async ({ path, pluginData, ...request }) => {
@@ -104,7 +105,7 @@ const ownModules = ({ transform }: Pick<typeof Compiler, 'transform'>): Plugin =
   },
 });
 
-/** Marks a request that comes from this plugin itself. */
+/** Marks the plugin's own calls to `bundler.resolve`, so that `onResolve` does not recurse. */
 const ownRequest = Symbol('asked');
 
 /** Resolves an import by package name to the file of lab that is being executed; undefined for any other import. */
@@ -132,7 +133,7 @@ export function placeOf(error: unknown): string | undefined {
   const frames = error instanceof Error ? (error.stack ?? '').matchAll(framePattern) : [];
   for (const [, place = '', line = ''] of frames) {
     const path = place.startsWith('file:') ? fileURLToPath(place) : place;
-    if (!isOfLab(path) && !/[/\\]node_modules[/\\]/.test(path)) return `${path}, line ${line}`;
+    if (!isLabCode(path) && !/[/\\]node_modules[/\\]/.test(path)) return `${path}, line ${line}`;
   }
   return undefined;
 }

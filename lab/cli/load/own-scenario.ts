@@ -14,20 +14,20 @@ import { whyNoLoad } from '../../stack/application-settings.ts';
 import { resolveSettings } from '../../stack/settings.ts';
 
 const stackNames = stacks.map(({ name }) => name);
-const words = z.string().min(1, 'must not be empty');
+const nonEmptyText = z.string().min(1, 'must not be empty');
 const functionSchema = (what: string): z.ZodType =>
   z.custom((value) => typeof value === 'function', `expected a function: ${what}`);
 
-/** A scenario from a user's file, whose types have not been checked. */
+/** Validates a scenario from a user's file, which was not type-checked. */
 const OwnScenario = strictShape({
   name: z.string().regex(/^[a-z0-9][a-z0-9-]{0,40}$/, 'lower-case letters, digits and hyphens'),
-  title: words,
-  question: words,
+  title: nonEmptyText,
+  question: nonEmptyText,
   needs: z.array(oneOf(capabilities)),
-  unsuited: functionSchema('why it makes no sense on a cluster').optional(),
-  run: functionSchema('what happens, with a stage'),
+  unsuited: functionSchema('it returns why the scenario does not apply to a cluster').optional(),
+  run: functionSchema('it performs the steps of the scenario'),
   checks: z
-    .array(z.looseObject({ name: words, judge: functionSchema('a verdict') }))
+    .array(z.looseObject({ name: nonEmptyText, judge: functionSchema('it returns a verdict') }))
     .min(1, 'without a check every run is unknown'),
 });
 
@@ -36,7 +36,7 @@ export async function scenarioFrom(text: string, cwd: string): Promise<Scenario>
   if (isPath(text)) return await loadScenario(resolve(cwd, text));
   const names = scenarios.map(({ name }) => name);
   const [stack] = nearest(text, stackNames);
-  // The arguments may include the name of a stack, so the word may be a misspelt stack.
+  // `lab scenario` also accepts a stack name as an argument, so suggest a stack if no scenario name is close.
   if (stack !== undefined && !names.includes(text) && nearest(text, names).length === 0)
     throw new UsageError(`unknown scenario or stack ${inQuotes(text)}`, `did you mean ${stack}?`);
   return scenarioNamed(text);

@@ -6,10 +6,10 @@ import { serversOf, Topology } from '../../machines/topology.ts';
 import type { Edition, Plan } from '../../stack/plans/plan.ts';
 import type { OwnStack } from '../../run/lab-folder.ts';
 import type { Setting, Stack } from '../../stack.ts';
-import { rememberFile } from '../../stack/settings-command.ts';
+import { rememberStackFile } from '../../stack/settings-command.ts';
 import { resolveSettings } from '../../stack/settings.ts';
 import { LabError, messageOf } from '../../util/errors.ts';
-import { complaints, oneOf, strictShape } from '../../util/strict-schema.ts';
+import { schemaProblems, oneOf, strictShape } from '../../util/strict-schema.ts';
 import { stackNamed, stacks } from '../registry.ts';
 import { checkedExport, isPath, ownExports, invalidFile } from './own-file.ts';
 import { placeOf } from './own-module.ts';
@@ -117,7 +117,7 @@ export async function stackAt(path: string, context: CliContext): Promise<Stack>
  */
 export async function loadStack(file: string, exported?: Readonly<Record<string, unknown>>): Promise<Stack> {
   const stack = checkedExport(file, 'stack', exported ?? (await ownExports(file)), StackShape) as Stack;
-  rememberFile(stack.name, file);
+  rememberStackFile(stack.name, file);
   for (const each of stack.editions) {
     const problems = problemsOf(file, stack, each);
     if (problems.length > 0)
@@ -134,7 +134,7 @@ function problemsOf(file: string, stack: Stack, edition: Edition): string[] {
     const settings = resolveSettings(stack, edition, defaults);
     currentCall = 'topology()';
     const topology = Topology.safeParse(stack.topology(edition, settings));
-    if (!topology.success) return complaints(topology.error).map((each) => `topology(): ${each}`);
+    if (!topology.success) return schemaProblems(topology.error).map((each) => `topology(): ${each}`);
     currentCall = 'plan()';
     const plan = defaultPlan(stack, edition);
     currentCall = 'preferredActive()';
@@ -142,10 +142,10 @@ function problemsOf(file: string, stack: Stack, edition: Edition): string[] {
     const servers = serversOf(topology.data).map(({ name }) => name);
     const nodes = topology.data.nodes.map(({ name }) => name);
     return [
-      ...strayNodes(plan, nodes),
+      ...unknownNodeProblems(plan, nodes),
       ...(servers.includes(preferred)
         ? []
-        : [`preferredActive(): ${preferred} is none of the servers ${servers.join(', ')}`]),
+        : [`preferredActive(): ${preferred} is not one of the servers ${servers.join(', ')}`]),
     ];
   } catch (error) {
     const place = error instanceof LabError ? undefined : placeOf(error);
@@ -155,7 +155,7 @@ function problemsOf(file: string, stack: Stack, edition: Edition): string[] {
   }
 }
 
-function strayNodes({ sections }: Plan, nodes: readonly string[]): string[] {
+function unknownNodeProblems({ sections }: Plan, nodes: readonly string[]): string[] {
   return sections
     .flatMap(({ steps }) => steps)
     .flatMap((step) =>

@@ -40,10 +40,10 @@ const stageMembers = Object.keys({
 } satisfies Record<keyof Stage, true>);
 
 /**
- * Returns a message for each unknown member of the stage that `run` uses. Only the source text is searched, because running it could
- * have any effect. Unusual ways to access the stage are not recognised.
+ * Finds typos such as `stage.basline()` in a scenario's `run` function, and returns a message for each. It searches the source
+ * text, because calling `run` could have side effects, so it misses indirect uses of the stage.
  */
-export function unknownStageWords({ run }: Pick<Scenario, 'run'>): string[] {
+export function unknownStageMembers({ run }: Pick<Scenario, 'run'>): string[] {
   return [...new Set(membersUsedIn(run.toString()))]
     .filter((word) => !stageMembers.includes(word))
     .map((word) => `run: a stage has no ${inQuotes(word)}; ${didYouMean(word, stageMembers)}`);
@@ -51,17 +51,19 @@ export function unknownStageWords({ run }: Pick<Scenario, 'run'>): string[] {
 
 function membersUsedIn(source: string): string[] {
   // run({ inject, heal: mend }) { ... }
-  const pattern = /^[^(]*\(\s*\{([^{}[\]()]*)\}/.exec(source)?.[1];
-  if (pattern !== undefined)
-    return pattern
+  const destructured = /^[^(]*\(\s*\{([^{}[\]()]*)\}/.exec(source)?.[1];
+  if (destructured !== undefined)
+    return destructured
       .split(',')
       .map((part) => part.trim().split(/[\s:=]/)[0] ?? '')
       .filter((word) => /^[\w$]+$/.test(word));
   // run(stage) { stage.inject(...) }, or stage => ...
-  const name = /^(?:async\s+)?(?:function\b[^(]*|[\w$]*\s*(?=\())?\(?\s*([\w$]+)\s*(?:\)|=>)/.exec(
+  const parameter = /^(?:async\s+)?(?:function\b[^(]*|[\w$]*\s*(?=\())?\(?\s*([\w$]+)\s*(?:\)|=>)/.exec(
     source,
   )?.[1];
-  if (name === undefined) return [];
-  const uses = source.matchAll(new RegExp(`(?<![\\w$.'"])${name.replaceAll('$', '\\$')}\\.([\\w$]+)`, 'g'));
+  if (parameter === undefined) return [];
+  const uses = source.matchAll(
+    new RegExp(`(?<![\\w$.'"])${parameter.replaceAll('$', '\\$')}\\.([\\w$]+)`, 'g'),
+  );
   return [...uses].map(([, word = '']) => word);
 }

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { errorOfAll } from '../../machines/host/candidates.ts';
+import { combinedHostError } from '../../machines/host/candidates.ts';
 import { cacheFolder } from '../../machines/host/folders.ts';
 import type { Machine } from '../../machines/machine.ts';
 import type { Topology } from '../../machines/topology.ts';
@@ -39,7 +39,7 @@ const machineSetup = String.raw`mount --bind / /mnt &&
   sed -i -E 's/^hacluster:x:[0-9]+:[0-9]+/hacluster:x:0:0/; s/^haclient:x:[0-9]+/haclient:x:0/' /etc/passwd /etc/group`;
 
 /** Returns the reason why the audit's tools must run in a virtual machine; undefined if they can run on this host. */
-export function whyInMachine(
+export function whyToolsNeedVm(
   { platform, arch }: Pick<NodeJS.Process, 'platform' | 'arch'>,
   env: CliContext['env'],
 ): string | undefined {
@@ -47,7 +47,7 @@ export function whyInMachine(
   return env['LAB_AUDIT_MACHINE'] === 'on' ? 'LAB_AUDIT_MACHINE is on' : undefined;
 }
 
-/** Starts a machine for the work, and removes it afterwards. */
+/** Starts a virtual machine, passes it to `work`, and removes it afterwards. */
 export type WithMachine = (work: (machine: Machine) => Promise<void>) => Promise<void>;
 
 /**
@@ -80,12 +80,12 @@ export async function withMachineTools<T>(
     const file = join(folder, `${createHash('sha256').update(key).digest('hex')}.json`);
     const line = ['unshare', ...inNamespaces('/mnt', command)].map(shellQuote).join(' ');
     return await (queue = queue.then(async () => {
-      const kept = await readIfExists(file);
-      if (kept !== undefined) return kept;
+      const cached = await readIfExists(file);
+      if (cached !== undefined) return cached;
       const { stdout } = await (
         await (machine ??= start())
       ).exec(line, { input, signal, timeoutMs: 600_000 });
-      // The Python scripts that run the tools report a hung tool with these words. That may be a busy host, so do not cache the answer.
+      // Do not cache a timeout, which may just mean that the host was busy. The text comes from the tools' Python wrappers.
       if (stdout.includes(' timed out after ')) return stdout;
       // The cache is private, because answers quote the user's files.
       await makeFolder(folder, { mode: 0o700 });
@@ -129,11 +129,11 @@ export function vagrantMachine(context: CliContext, config: LabConfig, why: stri
     try {
       await removeScratchMachine(folder);
       await withScratchMachine(folder, async () => {
-        const lab = await progress.step('start the machine of the audit', (inner) =>
+        const lab = await progress.step('start a virtual machine for the audit', (inner) =>
           provider.up({ name, topology, platform: twinSystem }, inner, signal),
         );
         await progress
-          .step('read the files in it', () => work(lab.machine('tools')))
+          .step('parse the configuration files', () => work(lab.machine('tools')))
           .finally(() => {
             lab.close();
           });
@@ -151,8 +151,8 @@ async function vagrantProviderName(env: CliContext['env'], config: LabConfig): P
   const all = await vagrantCandidates(env, asked);
   const found = all.find((each) => each.name === asked) ?? all.find(({ usable }) => usable) ?? all[0];
   if (found?.usable === true) return found.name;
-  throw errorOfAll(
+  throw combinedHostError(
     found === undefined ? [] : [found, ...(found.further ?? [])],
-    'the machine of the audit cannot start: ',
+    'cannot start a virtual machine for the audit: ',
   );
 }

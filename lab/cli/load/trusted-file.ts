@@ -11,9 +11,9 @@ export function ensureTrusted(namedIn: string, path: string, hint: string): void
   // Skip the check on Windows: Node cannot read its ACLs, and reports user 0 and mode 0666 for every writable file.
   if (process.platform === 'win32') return;
   const { uid, mode } = statSync(namedIn);
-  const isWritable = (mode & 0o002) !== 0;
-  if (!isWritable && (uid === 0 || uid === process.geteuid?.())) return;
-  const why = isWritable ? 'can be changed by every user' : `belongs to user ${uid}`;
+  const isWorldWritable = (mode & 0o002) !== 0;
+  if (!isWorldWritable && (uid === 0 || uid === process.geteuid?.())) return;
+  const why = isWorldWritable ? 'can be changed by every user' : `belongs to user ${uid}`;
   throw new UsageError(`${path} is not loaded, because ${namedIn}, which names it, ${why}`, hint);
 }
 
@@ -23,5 +23,9 @@ export function ensureTrusted(namedIn: string, path: string, hint: string): void
  */
 export function ensureFilesTrusted(namedIn: string, settings: unknown): void {
   if (flattenSettings(settings).some(({ path }) => path.join('.') === 'client.files'))
-    ensureTrusted(namedIn, 'client.files', 'if you trust it, make the file your own');
+    ensureTrusted(
+      namedIn,
+      'client.files',
+      'if you trust it, take ownership of the file and run chmod o-w on it',
+    );
 }

@@ -1,11 +1,11 @@
 import { realpathSync } from 'node:fs';
 import { relative } from 'node:path';
 import { ciJobs, githubMatrix, gitlabPipeline } from '../../campaigns/nightly/ci-matrix.ts';
-import { spoken } from '../../util/duration.ts';
+import { formatDuration } from '../../util/duration.ts';
 import { labNameOf } from '../../campaigns/nightly/lab-name.ts';
 import { nextAttempt } from '../../campaigns/nightly/outcome.ts';
 import { forecast, countSkipped } from '../../campaigns/nightly/schedule.ts';
-import { mostShards } from '../../results/night.ts';
+import { maxShards } from '../../results/night.ts';
 import { counted } from '../../util/counted.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
@@ -28,8 +28,8 @@ export function printPlan(
   const format = options.json === true ? 'json' : options.format;
   if (format === 'github' || format === 'gitlab') {
     const { cells } = prepared.night;
-    const of = shardsOf(options, new Set(cells.map(labNameOf)).size, cells.length);
-    const jobs = ciJobs(cells, of, optionsForJobs(options, prepared.night));
+    const shardCount = shardsOf(options, new Set(cells.map(labNameOf)).size, cells.length);
+    const jobs = ciJobs(cells, shardCount, optionsForJobs(options, prepared.night));
     const pipeline = (): string =>
       gitlabPipeline(jobs, {
         command: commandInJobs(context.cwd, process.argv[1]),
@@ -44,12 +44,12 @@ export function printPlan(
       '--shards is only for job lists of CI systems',
       "add --format, e.g. 'lab nightly --list --format github --shards 3'",
     );
-  const data = listed(request, prepared);
+  const data = planSummary(request, prepared);
   if (format === 'json') printJson(context, data);
   else print(context, textOf(data));
 }
 
-function listed(request: NightRequest, { night, plan, without }: PreparedNight) {
+function planSummary(request: NightRequest, { night, plan, without: notApplicable }: PreparedNight) {
   const tasks = plan.tasks.filter(({ cell, repeat }) => nextAttempt(night, cell.key, repeat) !== null);
   const { budgetSeconds } = request;
   const expected = forecast(tasks, { fits: plan.fits, budgetSeconds });
@@ -66,7 +66,7 @@ function listed(request: NightRequest, { night, plan, without }: PreparedNight) 
     seconds: Math.round(expected.seconds),
     budgetSeconds: budgetSeconds ?? null,
     leftOut: countSkipped(expected.leftOut),
-    without,
+    without: notApplicable,
     shard: night.shard,
     seed: night.seed,
     provider: night.provider,
@@ -76,8 +76,8 @@ function listed(request: NightRequest, { night, plan, without }: PreparedNight) 
   };
 }
 
-function textOf(data: ReturnType<typeof listed>): string {
-  const { runs, cells, leftOut, without, labsAtOnce, host, shard } = data;
+function textOf(data: ReturnType<typeof planSummary>): string {
+  const { runs, cells, leftOut, without: notApplicable, labsAtOnce, host, shard } = data;
   const part = shard === null ? '' : `, part ${shard.index} of ${shard.of}`;
   const labs = `${counted(Math.max(1, labsAtOnce), 'cluster')} at a time`;
   const resources = `${host.cores} cores${host.emulated ? ' without hardware virtualisation' : ''}, ${host.memoryMib} MiB free`;
@@ -86,19 +86,19 @@ function textOf(data: ReturnType<typeof listed>): string {
     String(i + 1),
     run.cell,
     `${run.repeat} of ${repeatsOf.get(run.cell) ?? 1}`,
-    `+${spoken(run.atSeconds)}`,
-    spoken(run.seconds),
+    `+${formatDuration(run.atSeconds)}`,
+    formatDuration(run.seconds),
     run.from,
   ]);
   return paragraphs([
     [
-      `${counted(runs.length, 'run')}${part}: about ${spoken(data.seconds)} on ${data.provider}, ${labs} (${resources})`,
+      `${counted(runs.length, 'run')}${part}: about ${formatDuration(data.seconds)} on ${data.provider}, ${labs} (${resources})`,
     ],
     rows.length === 0
       ? ['nothing to run']
       : [table([['#', 'stack/scenario', 'run', 'start', 'time', 'estimated from'], ...rows])],
     leftOut.map(({ cell, repeats, why }) => `skipped: ${cell}, ${counted(repeats, 'run')}: ${why}`),
-    without.map(({ cell, why }) => `not applicable: ${cell}: ${why}`),
+    notApplicable.map(({ cell, why }) => `not applicable: ${cell}: ${why}`),
   ]);
 }
 
@@ -116,17 +116,17 @@ export function commandInJobs(cwd: string, script: string | undefined): string {
 function shardsOf(options: NightOptions, labs: number, cells: number): number {
   if (options.shard !== undefined)
     throw new UsageError(
-      '--shard cannot be used here: job lists for CI systems have all parts',
+      '--shard cannot be used here: a CI job list always covers the whole night',
       'set the number of parts with --shards',
     );
   const count = options.shards === undefined ? labs : Number(options.shards);
-  if (Number.isInteger(count) && count >= 1 && count <= mostShards) return Math.min(count, cells);
+  if (Number.isInteger(count) && count >= 1 && count <= maxShards) return Math.min(count, cells);
   throw new UsageError(
-    `--shards: ${inQuotes(options.shards ?? '')} is not a whole number from 1 to ${mostShards}`,
+    `--shards: ${inQuotes(options.shards ?? '')} is not a whole number from 1 to ${maxShards}`,
   );
 }
 
-/** Options that every job gets, so that all parts have the same seed and provider. */
+/** Returns the options to pass to every CI job, so that all shards plan the same night, with the same seed. */
 function optionsForJobs(options: NightOptions, { seed }: PreparedNight['night']): string[] {
   const flags = (
     [

@@ -9,7 +9,7 @@ import type { Provider } from '../../provider.ts';
 import { vagrantCandidates } from '../labs/candidates.ts';
 import { providerSettings, readConfig, askedProvider } from '../labs/config.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
-import { applicationsOf, assignments, defaultOut, maxStallOf, repeatOf, seedOf } from '../options.ts';
+import { clientAndLoadSettings, assignments, defaultOut, maxStallOf, repeatOf, seedOf } from '../options.ts';
 import { openProvider, scenarios, stacks } from '../registry.ts';
 import type { NightOptions } from '../commands/nightly.ts';
 import type { NewNight } from '../../campaigns/nightly/prepare-night.ts';
@@ -20,7 +20,7 @@ import { stackFrom, type ChosenStack } from '../load/own-stack.ts';
 import { ensureFilesTrusted, ensureTrusted } from '../load/trusted-file.ts';
 import type { NightHost } from '../../campaigns/nightly/plan-night.ts';
 
-/** What options, environment and nightly.yaml ask for. */
+/** The settings of a night, merged from the command line, the environment and nightly.yaml. */
 export interface NightRequest extends NewNight {
   /** Absolute path of the results folder. */
   out: string;
@@ -33,22 +33,22 @@ export async function nightRequest(
   context: Pick<CliContext, 'cwd'>,
   options: NightOptions,
 ): Promise<NightRequest> {
-  const read = (await readNightConfig(context.cwd, options.config)) ?? defaultNight;
-  const { config, lineOf } = read;
+  const loadedConfig = (await readNightConfig(context.cwd, options.config)) ?? defaultNight;
+  const { config, lineOf } = loadedConfig;
   const budget = options.budget ?? config.budget;
-  const budgetAt = options.budget === undefined ? `${lineOf(['budget'])}: budget` : '--budget';
+  const budgetSource = options.budget === undefined ? `${lineOf(['budget'])}: budget` : '--budget';
   return {
-    read,
+    loadedConfig,
     choice: {
       stacks: listOf(options.stacks, '--stacks'),
       scenarios: listOf(options.scenarios, '--scenarios'),
-      set: { ...assignments(options.set ?? []), ...applicationsOf(options) },
+      set: { ...assignments(options.set ?? []), ...clientAndLoadSettings(options) },
       repeats: options.repeat === undefined ? undefined : repeatOf(options.repeat),
     },
     out: resolve(context.cwd, options.out ?? config.out ?? defaultOut),
     seed: seedOf(options.seed, 1) ?? config.seed,
     maxStallSeconds: maxStallOf(options.maxStall) ?? config.maxStall,
-    budgetSeconds: budget === undefined ? undefined : durationSeconds(budget, budgetAt),
+    budgetSeconds: budget === undefined ? undefined : durationSeconds(budget, budgetSource),
     shard: options.shard === undefined ? null : parseShard(options.shard),
     notifyUrl: options.notify === undefined ? config.notify : checkedUrl(options.notify, '--notify'),
   };
@@ -69,12 +69,12 @@ function listOf(text: string | undefined, flag: string): string[] | undefined {
 export async function nightProvider(
   context: CliContext,
   options: GlobalOptions,
-  named: string | undefined,
+  fromNightlyYaml: string | undefined,
 ): Promise<{ provider: Provider; choice: ProviderChoice }> {
   const labConfig = await readConfig(context.cwd);
   const choice =
     askedProvider(options, context.env, {}) ??
-    (named === undefined ? undefined : { name: named, why: `from ${nightlyFile}` }) ??
+    (fromNightlyYaml === undefined ? undefined : { name: fromNightlyYaml, why: `from ${nightlyFile}` }) ??
     askedProvider(options, context.env, labConfig) ??
     bestProvider(await vagrantCandidates(context.env));
   // Choose virtual or real time once, so that all clusters of the night use the same, including clusters that already exist.
@@ -101,14 +101,14 @@ interface OwnParts extends Pick<NightHost, 'stacks' | 'scenarios' | 'ownStacks'>
  * @param file path of the night's configuration file
  * @throws UsageError if a file cannot be loaded
  */
-export async function withOwnParts(
+export async function loadUserFiles(
   request: NightRequest,
   context: CliContext,
   file = nightlyFile,
 ): Promise<OwnParts> {
   const { cwd } = context;
-  const { read, choice } = request;
-  const { config } = read;
+  const { loadedConfig, choice } = request;
+  const { config } = loadedConfig;
   for (const each of [config, ...(config.stacks ?? [])])
     if (typeof each !== 'string') ensureFilesTrusted(resolve(cwd, file), each.settings);
   const own = { stacks: new Map<string, ChosenStack>(), scenarios: new Map<string, Scenario>() };
@@ -131,34 +131,38 @@ export async function withOwnParts(
   };
 
   const chosen = {
-    stacks: choice.stacks && (await inOrder(choice.stacks, stackName)),
-    scenarios: choice.scenarios && (await inOrder(choice.scenarios, scenarioName)),
+    stacks: choice.stacks && (await mapInSequence(choice.stacks, stackName)),
+    scenarios: choice.scenarios && (await mapInSequence(choice.scenarios, scenarioName)),
   };
-  const inFile = (names: readonly string[]): Promise<string[]> =>
-    inOrder(names, (each) => scenarioName(each, file));
-  const entries = await inOrder(config.stacks ?? [], async (entry) => {
+  const namesFromFile = (names: readonly string[]): Promise<string[]> =>
+    mapInSequence(names, (each) => scenarioName(each, file));
+  const entries = await mapInSequence(config.stacks ?? [], async (entry) => {
     if (typeof entry === 'string') return await stackName(entry, file);
     const stack = await stackName(entry.stack, file);
-    return { ...entry, stack, scenarios: entry.scenarios && (await inFile(entry.scenarios)) };
+    return { ...entry, stack, scenarios: entry.scenarios && (await namesFromFile(entry.scenarios)) };
   });
-  // Without a list, every known scenario would run, including the files loaded above. So in that case, list the built-in ones.
+  // Without a top-level `scenarios:`, default to the built-in ones. Otherwise the files loaded above would run on every stack.
   const listed =
     config.scenarios ?? (own.scenarios.size === 0 ? undefined : scenarios.map(({ name }) => name));
-  const changed = {
+  const configWithNames = {
     ...config,
     stacks: config.stacks && entries,
-    scenarios: listed && (await inFile(listed)),
+    scenarios: listed && (await namesFromFile(listed)),
   };
   return {
-    request: { ...request, read: { ...read, config: changed }, choice: { ...choice, ...chosen } },
+    request: {
+      ...request,
+      loadedConfig: { ...loadedConfig, config: configWithNames },
+      choice: { ...choice, ...chosen },
+    },
     stacks: [...stacks, ...[...own.stacks.values()].map(({ stack }) => stack)],
     scenarios: [...scenarios, ...own.scenarios.values()],
     ownStacks: new Map([...own.stacks.values()].map(({ stack, ownStack }) => [stack.name, ownStack])),
   };
 }
 
-/** Maps a list sequentially. In parallel, a file that is listed twice would be loaded twice and give two separate stacks. */
-async function inOrder<T, Result>(
+/** Maps one item at a time. In parallel, a file that is listed twice would be loaded twice, as two separate stacks. */
+async function mapInSequence<T, Result>(
   list: readonly T[],
   change: (each: T) => Promise<Result>,
 ): Promise<Result[]> {

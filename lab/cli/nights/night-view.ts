@@ -1,9 +1,9 @@
 import type { Night, NightCell } from '../../results/night.ts';
-import { spoken } from '../../util/duration.ts';
+import { formatDuration } from '../../util/duration.ts';
 import type { AttemptResult } from '../../campaigns/nightly/engine.ts';
 import type { NightDisplay } from '../../campaigns/nightly/run-prepared.ts';
 import type { Task } from '../../campaigns/nightly/order.ts';
-import { forecast, readyLabs, type Fits } from '../../campaigns/nightly/schedule.ts';
+import { forecast, readyLabs, type HasCapacity } from '../../campaigns/nightly/schedule.ts';
 import { printable, printableLines } from '../../util/printable.ts';
 import { silent } from '../../util/progress.ts';
 import { openScreen, type Row, type ScreenOptions } from '../terminal/screen.ts';
@@ -31,7 +31,7 @@ const maxSymbols = 4;
 interface NightViewOptions extends Omit<ScreenOptions, 'style'> {
   night: Pick<Night, 'id' | 'cells' | 'attempts'>;
   style: 'live' | 'plain' | 'quiet';
-  fits: Fits;
+  fits: HasCapacity;
 }
 
 /**
@@ -60,10 +60,10 @@ export function nightView({
   const timeLeft = (): string => {
     const ready = readyLabs(pending);
     for (const { lab } of running.keys()) ready.add(lab);
-    const rest = [...running].map(([task, { startedMs }]) =>
+    const secondsLeft = [...running].map(([task, { startedMs }]) =>
       Math.max(0, task.cell.estimate.runSeconds - (nowMs() - startedMs) / 1000),
     );
-    return spoken(Math.max(0, ...rest) + forecast(pending, { ready, fits }).seconds);
+    return formatDuration(Math.max(0, ...secondsLeft) + forecast(pending, { ready, fits }).seconds);
   };
   const runsDone = (): string => {
     const all = [...states.values()].flat();
@@ -95,7 +95,7 @@ export function nightView({
       screen.add(row);
       if (style === 'plain')
         line(
-          `${row.text}: started, takes about ${spoken(runSeconds)}; ${runsDone()} done, about ${timeLeft()} left`,
+          `${row.text}: started, takes about ${formatDuration(runSeconds)}; ${runsDone()} done, about ${timeLeft()} left`,
         );
     },
     progressOf: (task) =>
@@ -121,7 +121,9 @@ export function nightView({
       running.delete(task);
       if (row !== undefined) screen.remove(row);
       const symbol = paint(state === 'pass' ? 'green' : state === 'fail' ? 'red' : 'yellow', symbols[state]);
-      const text = printable(`${titleOf(task, attempt)}: ${resultText(result)} (${spoken(tookMs / 1000)})`);
+      const text = printable(
+        `${titleOf(task, attempt)}: ${resultText(result)} (${formatDuration(tookMs / 1000)})`,
+      );
       line(style === 'plain' ? text : `${symbol} ${text}`);
     },
     leftOut: (task, why) => {
@@ -139,7 +141,7 @@ function statesOf({ cells, attempts }: Pick<Night, 'cells' | 'attempts'>): Map<s
   const states = new Map(
     cells.map(({ key, repeats }) => [key, new Array<RepeatState>(repeats).fill('pending')]),
   );
-  // Earlier attempts of a resumed night are shown by their outcome, because their verdicts are stored only in the run records.
+  // In a resumed night, show earlier runs as `measured` rather than pass or fail: only their run records have the verdict.
   for (const { cell, repeat, outcome } of attempts) {
     const row = states.get(cell);
     if (row !== undefined) row[repeat - 1] = outcome;

@@ -14,7 +14,7 @@ import { nightDirectory } from '../../results/store/night-files.ts';
 import { UsageError, exitCode, messageOf } from '../../util/errors.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { layoutOf, print, printColoured, printJson, tell } from '../output.ts';
-import { shown } from '../results/print-run.ts';
+import { displayPath } from '../results/print-run.ts';
 import type { Layout } from '../../../reports/shared/terminal-text.ts';
 import { notify } from '../../campaigns/nightly/webhook.ts';
 import { renderNightCsv } from '../../../reports/night/csv.ts';
@@ -73,7 +73,7 @@ function printNight(
   parts = nightParts,
 ): void {
   if (options.json === true) {
-    printJson(context, dataOf(context, report, parts));
+    printJson(context, jsonOf(context, report, parts));
     return;
   }
   const { judgement } = report;
@@ -84,17 +84,17 @@ function printNight(
     print(context, judgement.sentence);
   }
   const page = join(nightDirectory(out, judgement.night), nightPage);
-  if (existsSync(page)) print(context, `Report: ${shown(context, page)}`);
+  if (existsSync(page)) print(context, `Report: ${displayPath(context, page)}`);
 }
 
 /** Returns the content of report.json, for --json. If that report cannot be generated, returns only the night's judgement. */
-function dataOf(context: CliContext, report: NightReport, { writers } = nightParts): unknown {
+function jsonOf(context: CliContext, report: NightReport, { writers } = nightParts): unknown {
   try {
     const writer = writers.find(({ file }) => file === dataFile);
     if (writer === undefined) throw new Error(`no report is called ${dataFile}`);
     return JSON.parse(writer.render(report));
   } catch (error) {
-    tell(context, `note: ${dataFile} of ${report.night.id} could not be made: ${messageOf(error)}`);
+    tell(context, `note: ${dataFile} of ${report.night.id} could not be generated: ${messageOf(error)}`);
     return { judgement: report.judgement };
   }
 }
@@ -105,30 +105,30 @@ function dataOf(context: CliContext, report: NightReport, { writers } = nightPar
  * @returns the exit code
  * @throws UsageError if there is no such night
  */
-export async function drawNight(
+export async function regenerateNightReports(
   context: CliContext,
   options: GlobalOptions & { reports?: string },
   out: string,
   asked: readonly string[],
 ): Promise<number> {
-  const known = await nightsInOrder(out, await openStore(out).summaries(), tell.bind(undefined, context));
-  const [nightId = known.at(-1)?.id, ...more] = asked;
+  const allNights = await nightsInOrder(out, await openStore(out).summaries(), tell.bind(undefined, context));
+  const [nightId = allNights.at(-1)?.id, ...more] = asked;
   if (nightId === undefined) throw new UsageError(`there is no night in ${out}`, "'lab nightly' runs one");
   if (more.length > 0)
     throw new UsageError('--night takes one night at a time', `lab report --night ${nightId}`);
-  const kept = known.some(({ id }) => id === nightId) ? await readJudgement(out, nightId) : undefined;
-  const read = await readNightConfig(context.cwd, undefined);
+  const earlier = allNights.some(({ id }) => id === nightId) ? await readJudgement(out, nightId) : undefined;
+  const nightConfig = await readNightConfig(context.cwd, undefined);
   const finished = await finishNight(context, options, {
     out,
     nightId,
-    rules: read?.config.rules ?? kept?.rules ?? Rules.parse({}),
+    rules: nightConfig?.config.rules ?? earlier?.rules ?? Rules.parse({}),
     accept: 'never',
     reports: options.reports === undefined ? undefined : resolve(context.cwd, options.reports),
-    again: true,
+    reportsOnly: true,
   });
   const { verdict } = finished.judgement;
-  if (kept !== undefined && kept.verdict !== verdict)
-    tell(context, `note: ${nightId} was ${kept.verdict} when it ended and is ${verdict} now`);
+  if (earlier !== undefined && earlier.verdict !== verdict)
+    tell(context, `note: ${nightId} was ${earlier.verdict} when it ended and is ${verdict} now`);
   return finished.exitCode;
 }
 
@@ -142,19 +142,19 @@ export async function mergeAndPrint(
   const { copied, present } = merged;
   printMergeProblems(context, merged);
   if (options.json === true)
-    printJson(context, { copied, present, nights: nights.map(({ report }) => dataOf(context, report)) });
+    printJson(context, { copied, present, nights: nights.map(({ report }) => jsonOf(context, report)) });
   else {
     const counts = `${counted(copied.length, 'run')} copied, ${present.length} already there`;
-    print(context, `${shown(context, asked.out)}: ${counts}`);
+    print(context, `${displayPath(context, asked.out)}: ${counts}`);
     for (const { report } of nights) printNight(context, options, asked.out, report);
   }
   const codes = nights.map((night) => night.exitCode);
   return [exitCode.fail, exitCode.unknown].find((code) => codes.includes(code)) ?? exitCode.pass;
 }
 
-function printMergeProblems(context: CliContext, { joined, setAside }: Merged): void {
-  for (const { folder, run, problem } of setAside)
-    tell(context, `note: ${shown(context, join(folder, run))} was skipped: ${problem}`);
+function printMergeProblems(context: CliContext, { joined, setAside: skipped }: Merged): void {
+  for (const { folder, run, problem } of skipped)
+    tell(context, `note: ${displayPath(context, join(folder, run))} was skipped: ${problem}`);
   for (const night of joined)
     for (const { run, problem } of missingShards(night))
       tell(context, `note: ${night.id} is incomplete: ${run} is missing: ${problem}`);

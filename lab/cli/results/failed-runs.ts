@@ -17,7 +17,7 @@ import { stackFrom } from '../load/own-stack.ts';
 import { ensureSuited } from '../load/own-scenario.ts';
 import type { RunRecord } from '../../results/record.ts';
 
-/** Runs on one cluster, in order. */
+/** A cluster and the list of runs to execute on it. */
 export interface Batch extends RequestedLab {
   runs: {
     scenario: Scenario;
@@ -58,9 +58,9 @@ export function newestSeries<Run extends Series>(runs: readonly Run[]): Run[][] 
 }
 
 /**
- * Plans to repeat what did not pass, with the same settings and timing. Runs that cannot be repeated are skipped, with a note,
- * and make the plan incomplete.
- * @throws UsageError if there is no run of these scenarios
+ * Plans `lab scenario --failed`: repeats the runs that did not pass, with the same settings and fault timing. If a run cannot be
+ * repeated, prints a note and sets `isIncomplete`.
+ * @throws UsageError if no stored run matches the filter
  */
 export async function failedBatches(
   context: CliContext,
@@ -93,8 +93,8 @@ export async function failedBatches(
         throw new UsageError(
           "it is not built in; add its file, e.g. 'lab scenario --failed ./my-scenario.ts'",
         );
-      const known = planned.find(({ of }) => sameLab(of, run));
-      const batch = known?.batch ?? {
+      const onSameLab = planned.find(({ of }) => sameLab(of, run));
+      const batch = onSameLab?.batch ?? {
         ...(await labOf(context, options, { ...run, stack: chosen?.ownStack?.file ?? run.stack })),
         runs: [],
       };
@@ -103,7 +103,7 @@ export async function failedBatches(
         scenario,
         repeats: repeats.flatMap((each) => Array.from({ length: repeat }, () => each)),
       });
-      if (known === undefined) planned.push({ of: run, batch });
+      if (onSameLab === undefined) planned.push({ of: run, batch });
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       tell(context, `note: ${run.scenario} on ${run.stack} is skipped: ${error.message}`);
@@ -113,22 +113,22 @@ export async function failedBatches(
   return { batches: planned.map(({ batch }) => batch), isIncomplete };
 }
 
-/** Returns each fault timing of a series whose newest run did not pass. Undefined means that the fault was not delayed. */
+/** Returns the fault timings to repeat: those that did not pass the last time they ran. Undefined stands for no delay. */
 async function failedTimings(
   store: Store,
   series: readonly Pick<RunSummary, 'id' | 'seed' | 'verdict'>[],
 ): Promise<(Repeat | undefined)[]> {
   const newest = new Map<number, { timing: Repeat | undefined; passed: boolean }>();
   for (const { id, seed, verdict } of series) {
-    const blow = seed === null ? null : (await store.readRecord(id)).blow;
-    newest.set(blow?.run ?? 0, { timing: timingOf(blow), passed: verdict === 'pass' });
+    const faultDelay = seed === null ? null : (await store.readRecord(id)).blow;
+    newest.set(faultDelay?.run ?? 0, { timing: timingOf(faultDelay), passed: verdict === 'pass' });
   }
   return [...newest.values()].filter(({ passed }) => !passed).map(({ timing }) => timing);
 }
 
-/** Returns the values that give a new run the same fault delay as a recorded run. `blow` is the record's field for that delay. */
-export function timingOf(blow: RunRecord['blow']): Repeat | undefined {
-  return blow === null ? undefined : { seed: blow.seed, run: blow.run, of: blow.of };
+/** Returns the values that give a new run the same fault delay as a recorded run. Records store that delay as `blow`. */
+export function timingOf(faultDelay: RunRecord['blow']): Repeat | undefined {
+  return faultDelay === null ? undefined : { seed: faultDelay.seed, run: faultDelay.run, of: faultDelay.of };
 }
 
 function sameLab(one: Pick<Series, 'stack' | 'edition' | 'settings'>, other: typeof one): boolean {
@@ -149,7 +149,7 @@ export async function labOf(
   return await labRequest(context, options, { stack, edition, set, recorded: withImplied(settings) });
 }
 
-/** The command that repeats what did not pass. Files with the user's own scenarios have to be named again. */
+/** Returns the command that repeats the failed runs. It includes the user's scenario files, which --failed cannot find alone. */
 export function repeatCommand(
   names: readonly string[],
   { out, name, maxStall }: Pick<GlobalOptions, 'name'> & { out: string; maxStall?: string | undefined },

@@ -4,24 +4,24 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 import { table } from '../output.ts';
 import { groupBy } from '../../util/group-by.ts';
 
-const amount = String.raw`(?<amount>[+-]?\d+(?:\.\d+)?)(?<unit>ms|s)?`;
-const sinceFault = new RegExp(`^${amount}$`);
-const sinceEvent = new RegExp(
-  String.raw`^(?:(?<kind>[a-z]+(?:-[a-z]+)*)(?::(?<nth>[1-9]\d*))?|(?<minutes>\d+):(?<seconds>\d\d(?:\.\d+)?))(?:(?=[+-])${amount})?$`,
+const offset = String.raw`(?<amount>[+-]?\d+(?:\.\d+)?)(?<unit>ms|s)?`;
+const offsetOnly = new RegExp(`^${offset}$`);
+const eventOrTime = new RegExp(
+  String.raw`^(?:(?<kind>[a-z]+(?:-[a-z]+)*)(?::(?<nth>[1-9]\d*))?|(?<minutes>\d+):(?<seconds>\d\d(?:\.\d+)?))(?:(?=[+-])${offset})?$`,
 );
 
 /**
- * Parses a point in time of a recorded run. It can be an event after the first fault (`promoted`, or `promoted:2` for its second
- * occurrence), a time as reports print it (`1:02.500`), or the seconds since the first fault (`12.5`). Events and times may have an offset
- * (`promoted-50ms`).
- * @returns milliseconds on the clock of the run
- * @throws UsageError if the run has no such moment; the hint lists its events
+ * Parses the value of `lab replay --until`: an event after the first fault (`promoted`, or `promoted:2` for the second one), a
+ * time as reports print it (`1:02.500`), or the seconds since the first fault (`12.5`). An event or a time may be followed by an
+ * offset (`promoted-50ms`).
+ * @returns milliseconds since the start of the run
+ * @throws UsageError if the text is malformed, the event did not occur, or the time is outside the run
  */
 export function momentOf(record: RunRecord, text: string): number {
   const { events, durationMs } = record;
   const faultMs = firstFaultMs(record);
-  const parts = (sinceFault.exec(text) ?? sinceEvent.exec(text))?.groups;
-  if (parts === undefined) throw invalidMomentError(record, `${inQuotes(text)} is not a moment`);
+  const parts = (offsetOnly.exec(text) ?? eventOrTime.exec(text))?.groups;
+  if (parts === undefined) throw invalidMomentError(record, `${inQuotes(text)} is not a valid event or time`);
   const { kind, nth = '1', minutes, seconds } = parts;
   let atMs = faultMs;
   if (minutes !== undefined) atMs = Number(minutes) * 60_000 + Number(seconds) * 1000;
@@ -32,8 +32,8 @@ export function momentOf(record: RunRecord, text: string): number {
       throw invalidMomentError(
         record,
         found.length === 0
-          ? `nothing in ${record.id} is called ${inQuotes(kind)}`
-          : `${record.id} has ${kind} only ${found.length === 1 ? 'once' : `${found.length} times`}`,
+          ? `run ${record.id} has no event ${inQuotes(kind)} after its first fault`
+          : `after the first fault of run ${record.id}, event ${kind} occurs only ${found.length === 1 ? 'once' : `${found.length} times`}`,
       );
     atMs = event.atMs;
   }
@@ -45,7 +45,7 @@ export function momentOf(record: RunRecord, text: string): number {
   );
 }
 
-/** When the first fault was injected, or the first window opened. */
+/** Returns when the first fault was injected or the first window opened, whichever is earlier; 0 if there is neither. */
 function firstFaultMs({ faults, windows }: RunRecord): number {
   const starts = [...faults.map(({ injectedMs }) => injectedMs), ...windows.map(({ startMs }) => startMs)];
   const known = starts.filter((startMs) => startMs !== null);
@@ -62,6 +62,6 @@ function invalidMomentError(record: RunRecord, message: string): UsageError {
   });
   return new UsageError(
     message,
-    `give an event (promoted-50ms, promoted:2), a time (1:02.5) or seconds since the fault (12.5); this run has:\n${table([['event', 'times', 'first', 'node', ''], ...rows])}`,
+    `give an event (promoted; promoted:2 for the second one; promoted-50ms for 50 ms earlier), a time from the report (1:02.5) or seconds since the first fault (12.5).\nEvents since the first fault:\n${table([['event', 'count', 'first at', 'node', 'text'], ...rows])}`,
   );
 }

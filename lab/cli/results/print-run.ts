@@ -27,7 +27,7 @@ export function exitCodeOf(records: readonly Pick<RunRecord, 'verdict'>[]): numb
  * because the record is already saved.
  * @param options `isOnly` is true if no other run follows, so that the printed paths can use the `latest` link
  */
-export async function present(
+export async function reportRun(
   context: CliContext,
   options: GlobalOptions & { out: string; isOnly: boolean },
   record: RunRecord,
@@ -42,7 +42,7 @@ export async function present(
   if (page === undefined) {
     print(
       context,
-      `${record.scenario} on ${record.stack}: ${record.verdict}; record: ${shown(context, join(directory, 'record.json'))}`,
+      `${record.scenario} on ${record.stack}: ${record.verdict}; record: ${displayPath(context, join(directory, 'record.json'))}`,
     );
     return;
   }
@@ -57,7 +57,7 @@ export async function present(
   }
   const results = resolve(context.cwd, options.out);
   const isLatest = options.isOnly && (await pointsTo(join(results, latestLink), directory));
-  const folder = shown(context, isLatest ? join(results, latestLink) : directory);
+  const folder = displayPath(context, isLatest ? join(results, latestLink) : directory);
   const isDefault = isLatest && options.out === (context.env['LAB_OUT'] ?? defaultOut);
   print(
     context,
@@ -75,9 +75,9 @@ async function pointsTo(link: string, directory: string): Promise<boolean> {
 /** Writes the HTML report of a run next to its record. @returns the path of the report */
 export async function writePage(record: RunRecord, directory: string): Promise<string> {
   const page = join(directory, 'report.html');
-  // The footer of every page has these words.
-  const isPage = (text: string): boolean => text.includes(', record schema ');
-  await replaceOwnFile(page, renderHtml(record), isPage, { flush: false });
+  // Recognise lab's own reports by their footer, so that a user's file of the same name is not overwritten.
+  const isLabReport = (text: string): boolean => text.includes(', record schema ');
+  await replaceOwnFile(page, renderHtml(record), isLabReport, { flush: false });
   return page;
 }
 
@@ -98,7 +98,7 @@ export function printRuns(
 }
 
 /** Shortens a path for display: relative if it is inside the working folder, otherwise unchanged. */
-export function shown(context: CliContext, path: string): string {
+export function displayPath(context: CliContext, path: string): string {
   const short = relative(context.cwd, path);
   return short.startsWith('..') ? path : short;
 }

@@ -46,7 +46,7 @@ export async function readRun(cwd: string, results: string, run: string): Promis
 
 /** Older records contain no log lines. Adds them from the log files next to the record, if those files still exist. */
 async function withLogs(record: RunRecord, directory: string): Promise<RunRecord> {
-  // This release may know more about a line than the one that recorded it.
+  // Parse the stored lines again: this version of lab may extract more details than the version that recorded them.
   if (record.logs !== undefined) return { ...record, logs: record.logs.map(withDetails) };
   const read = async (file: string): Promise<[string, string]> => [
     file,
@@ -91,7 +91,7 @@ export async function readRuns(
 }
 
 /** Returns true for entries of a results folder that are not runs. The shell pattern `lab-results/*` matches these too. */
-export function isNoRun(path: string): boolean {
+export function isNonRunEntry(path: string): boolean {
   const name = basename(path);
   return (
     ['index.jsonl', 'baseline.json', 'nights', latestLink, 'runs.html'].includes(name) ||
@@ -99,7 +99,7 @@ export function isNoRun(path: string): boolean {
   );
 }
 
-/** Judges a record with today's checks. A user's own scenario is not at hand, so most of its checks keep their stored results. */
+/** Runs the current checks on a stored record. A user's scenario file is not loaded, so most of its checks keep their results. */
 export function judgedAgain(record: RunRecord): RunRecord {
   return judgeRun(withProvenPhases(record), scenarios.find(({ name }) => name === record.scenario)?.checks);
 }

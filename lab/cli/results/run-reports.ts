@@ -7,7 +7,7 @@ import { replaceFile, replaceOwnFile } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { layoutOf, print, printColoured, printJson, tell } from '../output.ts';
-import { shown } from './print-run.ts';
+import { displayPath } from './print-run.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { renderSweepHtml } from '../../../reports/sweep/html.ts';
 import { renderSweep } from '../../../reports/sweep/text.ts';
@@ -17,10 +17,10 @@ import type { FinishedRun } from '../../run/run-once.ts';
 /** File name of the HTML overview of several runs, in the results folder. */
 const runsPage = 'runs.html';
 /** Recognises a report that lab wrote, in any of the formats. */
-const ownReport =
+const labReportPattern =
   /Runs of one command|<testsuites name="lab scenario"|^run,stack,|^\| Scenario \| Stack \| Verdict /m;
 
-const writers: readonly { file: string; render: (runs: readonly ListedRun[]) => string }[] = [
+const allFormats: readonly { file: string; render: (runs: readonly ListedRun[]) => string }[] = [
   { file: runsPage, render: renderRunsHtml },
   { file: 'junit.xml', render: renderRunsJunit },
   { file: 'runs.md', render: renderRunsMarkdown },
@@ -37,7 +37,7 @@ export async function writeReports(
   runs: readonly FinishedRun[],
 ): Promise<void> {
   if (runs.length === 0) return;
-  const write = async (folder: string, formats: typeof writers): Promise<boolean> => {
+  const write = async (folder: string, formats: typeof allFormats): Promise<boolean> => {
     const listed = runs.map(({ record, directory }) => ({
       record,
       page: relative(folder, join(directory, 'report.html')).split(sep).join('/'),
@@ -45,7 +45,7 @@ export async function writeReports(
     try {
       await makeFolder(folder);
       for (const { file, render } of formats)
-        await replaceOwnFile(join(folder, file), render(listed), (text) => ownReport.test(text));
+        await replaceOwnFile(join(folder, file), render(listed), (text) => labReportPattern.test(text));
       return true;
     } catch (error) {
       tell(context, `note: the reports could not be written to ${folder}: ${messageOf(error)}`);
@@ -53,14 +53,14 @@ export async function writeReports(
     }
   };
   const results = resolve(context.cwd, options.out);
-  const hasPage = runs.length > 1 && (await write(results, writers.slice(0, 1)));
-  if (options.reports !== undefined) await write(resolve(context.cwd, options.reports), writers);
+  const hasPage = runs.length > 1 && (await write(results, allFormats.slice(0, 1)));
+  if (options.reports !== undefined) await write(resolve(context.cwd, options.reports), allFormats);
   if (hasPage && options.json !== true)
-    print(context, `All runs: ${shown(context, join(results, runsPage))}`);
+    print(context, `All runs: ${displayPath(context, join(results, runsPage))}`);
 }
 
-/** Writes sweep.html and sweep.json. If that fails, a note says so. */
-export async function drawSweep(
+/** Writes sweep.html and sweep.json. If that fails, prints a note instead of throwing. */
+export async function writeSweepReports(
   context: CliContext,
   folder: string,
   records: readonly RunRecord[],
@@ -84,6 +84,6 @@ export function printSweep(
   if (options.json === true) printJson(context, sweep);
   else {
     printColoured(context, renderSweep(sweep, layoutOf(context, options)));
-    print(context, `Report: ${shown(context, join(folder, 'sweep.html'))}`);
+    print(context, `Report: ${displayPath(context, join(folder, 'sweep.html'))}`);
   }
 }

@@ -5,13 +5,13 @@ import { earlierRuns } from '../../results/store/earlier-runs.ts';
 import type { Scenario } from '../../scenario.ts';
 import { whyUnsupported } from '../../stack/provider-support.ts';
 import { HostError } from '../../util/errors.ts';
-import { sideBySide } from '../../campaigns/workers/side-by-side.ts';
+import { runInParallel } from '../../campaigns/workers/side-by-side.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
-import { aboutKept, isWorthKeeping } from '../labs/kept-cluster.ts';
+import { keptClusterHelp, isWorthKeeping } from '../labs/kept-cluster.ts';
 import { isRunning, prepareHost } from '../labs/ready-host.ts';
 import { tell } from '../output.ts';
 import type { Batch } from '../results/failed-runs.ts';
-import { present } from '../results/print-run.ts';
+import { reportRun } from '../results/print-run.ts';
 import type { DrawnProgress } from '../terminal/progress.ts';
 import { jobsOf, withRunner } from '../workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
@@ -40,7 +40,7 @@ export async function runBatch(
 ): Promise<boolean> {
   const outDirectory = resolve(context.cwd, options.out);
   const note = tell.bind(undefined, context);
-  let takeDown = false;
+  let stopsAfterwards = false;
   const tasks = runs.flatMap(({ scenario, repeats }) =>
     repeats.map((repeat, i) => ({
       scenario,
@@ -52,17 +52,17 @@ export async function runBatch(
   const failed: RunRecord[] = [];
   try {
     if (options.quiet !== true) note(`provider: ${spec.provider.name} (${provider.why})`);
-    const noCapture = options.pcap && whyUnsupported(spec.provider, ['fabric']);
-    if (noCapture) throw new HostError(noCapture, 'omit --pcap, or use --provider qemu');
+    const whyNoCapture = options.pcap && whyUnsupported(spec.provider, ['fabric']);
+    if (whyNoCapture) throw new HostError(whyNoCapture, 'omit --pcap, or use --provider qemu');
     await prepareHost(context, spec, progress);
-    takeDown = !options.keep && !(await isRunning(spec));
-    const isTemporary = takeDown && options.keepFailed !== true;
+    stopsAfterwards = !options.keep && !(await isRunning(spec));
+    const isTemporary = stopsAfterwards && options.keepFailed !== true;
     const jobs = await jobsOf(context, options, spec, tasks.length);
     const view = progressOfRuns(context, options, { runs: tasks.length, jobs }, progress);
     const earlierByScenario = new Map<Scenario, Promise<RunRecord[]>>();
     const schedule = { jobs, clusterOf: () => spec, isWanted: () => failed.length === 0 };
     await withRunner(context, { home: spec.home, inWorkers: jobs > 1, keepsClusters: true, view }, (runner) =>
-      sideBySide(tasks, schedule, async (task) => {
+      runInParallel(tasks, schedule, async (task) => {
         const { scenario, repeat, title } = task;
         const reading =
           earlierByScenario.get(scenario) ?? earlierRuns(outDirectory, spec.stack.name, scenario.name, note);
@@ -80,7 +80,7 @@ export async function runBatch(
         );
         finished.set(task, record);
         earlier.push(record);
-        await view.aside(() => present(context, options, record, directory, spec.stack.scripts?.()));
+        await view.aside(() => reportRun(context, options, record, directory, spec.stack.scripts?.()));
         context.signal.throwIfAborted();
         if (options.keepFailed === true && isWorthKeeping(record)) failed.push(record);
       }),
@@ -89,7 +89,7 @@ export async function runBatch(
   } finally {
     records.push(...tasks.flatMap((task) => finished.get(task) ?? []));
     if (options.keep || failed.length > 0) {
-      if (options.quiet !== true && (await isRunning(spec))) note(aboutKept(spec));
-    } else if (takeDown) await progress.step('stop the cluster', () => down(spec, { purge: false }));
+      if (options.quiet !== true && (await isRunning(spec))) note(keptClusterHelp(spec));
+    } else if (stopsAfterwards) await progress.step('stop the cluster', () => down(spec, { purge: false }));
   }
 }

@@ -42,12 +42,9 @@ export function styleOf({ stderr, env }: CliContext, options: GlobalOptions): Sc
   return allowsAnimation(stderr, env, options) ? 'live' : 'plain';
 }
 
-/** Top-level steps and steps with substeps are sections: they leave a permanent line when they end. Other steps do so only if they fail. */
-const sectionDepth = 1;
-
 /**
- * Displays steps. The `live` style shows one line with a timer per running step, and a permanent line for each finished section. The
- * `plain` style prints a timestamped line whenever a step begins or ends.
+ * Displays steps. The `live` style shows a timer for each running step. A step leaves a permanent line if it fails or is a
+ * section: a top-level step, or one with substeps. The `plain` style prints a timestamped line when any step begins or ends.
  */
 export function drawProgress({
   stream,
@@ -67,7 +64,7 @@ export function drawProgress({
     },
     step: async (rawTitle, work) => {
       onStep();
-      let isSection = path.length < sectionDepth;
+      let isSection = path.length === 0;
       const title = printable(rawTitle);
       const key = [...path, title].join(' > ');
       const expectedMs = durations.expectedMs(key);

@@ -3,7 +3,7 @@ import { printable } from '../../util/printable.ts';
 import type { OutputStream } from '../program.ts';
 
 export interface Row {
-  /** May be changed while it is shown. */
+  /** The caller may change this at any time; the next redraw shows it. */
   text: string;
   startedMs: number;
   expectedMs: number | undefined;
@@ -15,9 +15,8 @@ export interface ScreenOptions {
   nowMs?: () => number;
 }
 
-/** Where progress is drawn. */
 export interface Screen {
-  /** Prints a line that stays. */
+  /** Prints a permanent line above the rows. */
   line: (text: string) => void;
   /** Shows a row until it is removed. */
   add: (row: Row) => void;
@@ -56,16 +55,16 @@ export function openScreen(
     const spinner = frames[frame % frames.length] ?? '';
     return truncate(`${indent}${spinner} ${text.slice(indent.length)} ${elapsed}${expected}`);
   };
-  /** ECMA-48: CUU moves up, ED 0 clears to the end of the screen. */
+  /** Erases the rows, prints `above`, and draws the rows again. ESC[nA moves up n lines, ESC[0J clears below (ECMA-48). */
   const redraw = (above = ''): void => {
     if (style === 'plain' || (drawnLines === 0 && rows.size === 0 && above === '')) return;
-    const back = drawnLines === 0 ? '' : `\u001b[${drawnLines}A\r\u001b[0J`;
+    const erase = drawnLines === 0 ? '' : `\u001b[${drawnLines}A\r\u001b[0J`;
     const shown = hideCount > 0 ? [] : [...rows].map(lineOf);
     const top = shown.length === 0 ? [] : head().map(truncate);
     // Omit the header if it does not fit, because lines that have scrolled off the screen cannot be erased.
     const lines = top.length + shown.length < (stream.rows ?? 24) ? [...top, ...shown] : shown;
     drawnLines = lines.length;
-    stream.write(back + above + lines.map((line) => `${line}\n`).join(''));
+    stream.write(erase + above + lines.map((line) => `${line}\n`).join(''));
   };
   const animate = (): void => {
     frame += 1;

@@ -4,7 +4,7 @@ import { scenarioNamed } from '../registry.ts';
 import { loadScenario, nameAndFileOf } from '../load/own-scenario.ts';
 import { stackFrom } from '../load/own-stack.ts';
 
-// A worker of `--jobs`. It loads the user's own files again, and refuses them if they have changed since the command started.
+// Entry point of a `--jobs` worker. It reloads the user's stack and scenario, and fails if they changed since the command began.
 await work(async ({ spec, twin: twinFacts, scenario: { name, file } }, signal) => {
   const { env, stdin, stdout, stderr } = process;
   const context = { cwd: process.cwd(), env, stdin, stdout, stderr, signal, exitWith: () => undefined };

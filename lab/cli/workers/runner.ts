@@ -20,7 +20,7 @@ export interface Runner extends RunHost {
 }
 
 interface RunnerOptions extends Pick<PoolOptions, 'home' | 'keepsClusters'> {
-  /** Gives each run a process and a copy of the cluster, so that several can happen at a time. */
+  /** Gives each run a process and a copy of the cluster, so that runs can execute in parallel. */
   inWorkers: boolean;
   /** The progress display of the runs. `withRunner` ends it. */
   view?: DrawnProgress;

@@ -1,4 +1,4 @@
-import { spoken } from '../../util/duration.ts';
+import { formatDuration } from '../../util/duration.ts';
 import { printable, printableLines } from '../../util/printable.ts';
 import { median } from '../../util/statistics.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
@@ -44,12 +44,13 @@ export function workersView({
     if (runs === Infinity) return `${tookMs.length} done`;
     const done = `${tookMs.length} of ${runs} runs done`;
     if (tookMs.length === 0 || tookMs.length === runs) return done;
-    const eachMs = median(tookMs);
-    const untilFreeMs = [...rows].map(({ startedMs }) => Math.max(0, startedMs + eachMs - nowMs()));
+    const medianMs = median(tookMs);
+    // Estimate the time left by assigning each remaining run to the worker that becomes free first.
+    const untilFreeMs = [...rows].map(({ startedMs }) => Math.max(0, startedMs + medianMs - nowMs()));
     while (untilFreeMs.length < jobs) untilFreeMs.push(0);
     for (let left = runs - tookMs.length - rows.size; left > 0; left--)
-      untilFreeMs.push(eachMs + (untilFreeMs.sort((a, b) => b - a).pop() ?? 0));
-    return `${done}, about ${spoken(Math.max(1000, ...untilFreeMs) / 1000)} left`;
+      untilFreeMs.push(medianMs + (untilFreeMs.sort((a, b) => b - a).pop() ?? 0));
+    return `${done}, about ${formatDuration(Math.max(1000, ...untilFreeMs) / 1000)} left`;
   };
   const screen = openScreen({ stream, style, nowMs }, () => [tally()]);
   const { line } = screen;
@@ -84,7 +85,7 @@ export function workersView({
         rows.delete(row);
         const ms = nowMs() - row.startedMs;
         if (!failed) tookMs.push(ms);
-        const end = `${failed ? 'failed after' : 'done in'} ${spoken(ms / 1000)}`;
+        const end = `${failed ? 'failed after' : 'done in'} ${formatDuration(ms / 1000)}`;
         if (style === 'plain') line(`${title}: ${end}; ${tally()}`);
         else line(`${failed ? paint('red', '✘') : paint('green', '✔')} ${title} ${paint('dim', end)}`);
       }

@@ -46,7 +46,7 @@ const mount = {
     .string()
     .regex(/^\/[^\n]*$/, 'must begin with /')
     .optional()
-    .describe('mount point, e.g. / (default: that of the data)'),
+    .describe('mount point, e.g. / (default: the data file system)'),
 };
 const disk = {
   path: z
@@ -155,7 +155,7 @@ export const namedFaults: readonly NamedFault[] = [
         .transform(Math.floor)
         .default(1000)
         .describe('largest packet that passes (default: 1000)'),
-      network: z.string().optional().describe('network (default: that of the replication)'),
+      network: z.string().optional().describe('network (default: the replication network)'),
     },
     ({ bytes, network }, { targets, topology }, limits) =>
       largeFrames(
@@ -246,7 +246,7 @@ export const namedFaults: readonly NamedFault[] = [
     'the fence agent reports it',
     {
       act: amount(0.1, 3600).optional().describe('seconds until it cuts the power'),
-      answer: amount(0.1, 3600).optional().describe('seconds from then until it answers'),
+      answer: amount(0.1, 3600).optional().describe('seconds from the power cut until it answers'),
       device: z
         .string()
         .regex(/^\w[\w.-]*$/, 'must be the id of a resource')
@@ -281,7 +281,7 @@ export const namedFaults: readonly NamedFault[] = [
   ),
 ];
 
-/** @throws UsageError with the nearest names */
+/** @throws UsageError for an unknown name, suggesting similar names */
 export function faultNamed(name: string): NamedFault {
   return named('fault', name, namedFaults);
 }

@@ -22,6 +22,7 @@ export function nicOf({ nic }: { nic?: string | undefined }, { node, topology, t
   return found.guestName ?? found.name;
 }
 
+/** Validates the options peer= and network=. By default, selects all networks that the node shares with the peer. */
 export function betweenOf(
   {
     peer,
@@ -30,10 +31,10 @@ export function betweenOf(
   }: { peer?: string | undefined; network?: string | undefined; direction?: Between['direction'] },
   { node, topology }: FaultSite,
 ): Between {
-  const reached = (each: string): string[] =>
+  const networksOf = (each: string): string[] =>
     named('node', each, topology.nodes).nics.map((nic) => nic.network);
   const shared = [
-    ...new Set(reached(node).filter((each) => peer === undefined || reached(peer).includes(each))),
+    ...new Set(networksOf(node).filter((each) => peer === undefined || networksOf(peer).includes(each))),
   ];
   if (peer === node || shared.length === 0)
     throw new UsageError(
@@ -64,6 +65,6 @@ export function diskOf({ path }: AtPath, { targets: { replication } }: FaultSite
   if (found !== undefined) return found;
   throw new UsageError(
     `this fault cannot act on ${inQuotes(path ?? '')}, only on the disks of ${[...disks.keys()].join(', ')}`,
-    'disk-full takes any file system',
+    'choose one of these with path=; disk-full works on any file system',
   );
 }

@@ -12,10 +12,11 @@ export interface GuestFault {
   id: string;
   /** A program that must be running before the fault is injected. Otherwise healing would start it on the wrong node. */
   mustRun?: { what: string; command: string };
-  /** Commands for a POSIX sh; the status of the last one counts. */
+  /** Commands for a POSIX sh, run with `set -e`. */
   inject: string;
   /** Must do no harm if nothing is broken, or if it runs twice. */
   heal: string;
+  /** Passes once the fault has taken effect. */
   proven: OutputCheck;
   /** Returns the proof, given the output that `proven` accepted. */
   proof: (output: string) => string;
@@ -32,10 +33,10 @@ export function guestFault(
   { name, title, id, mustRun, inject, heal, proven, proof, healed, outlastsBoot }: GuestFault,
   { ttlMs = defaultTtlMs, provenWithinMs = proven.withinMs }: FaultTimeLimits = {},
 ): Fault {
-  /** For each node, the boot in which the fault was injected. */
-  const boots = new Map<string, string>();
-  const gone = (node: string): OutputCheck => {
-    const boot = boots.get(node) ?? '';
+  /** The boot id of each node when the fault was injected. A different id later means that the node has rebooted. */
+  const bootIds = new Map<string, string>();
+  const healedOrRebooted = (node: string): OutputCheck => {
+    const boot = bootIds.get(node) ?? '';
     if (outlastsBoot === true || boot === '') return healed;
     return {
       ...healed,
@@ -55,7 +56,7 @@ export function guestFault(
       if (mustRun !== undefined) await ensureRunning(context, mustRun);
       const script = `${readBootId}; echo "$boot"\n${injectScript({ id, inject, heal, ttlMs })}`;
       const { stdout } = await lab.machine(node).exec(script, { timeoutMs: 60_000, signal });
-      boots.set(node, stdout.split('\n')[0] ?? '');
+      bootIds.set(node, stdout.split('\n')[0] ?? '');
     },
 
     proven: async (context) => {
@@ -73,7 +74,7 @@ export function guestFault(
     ended: async ({ lab, node, signal }) => {
       if (outlastsBoot === true) return undefined;
       if ((await lab.powerState(node)) === 'off') return `${title} ended when ${node} lost its power`;
-      const { command, accepts } = gone(node);
+      const { command, accepts } = healedOrRebooted(node);
       const { stdout } = await lab
         .machine(node)
         .exec(command, { timeoutMs: 20_000, signal, allowFailure: true });
@@ -82,7 +83,7 @@ export function guestFault(
     },
 
     healed: async (context) => {
-      await untilOutput(context, gone(context.node));
+      await untilOutput(context, healedOrRebooted(context.node));
     },
   };
 }

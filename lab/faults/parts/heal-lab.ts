@@ -5,7 +5,7 @@ import { healAllScript } from './reversible-command.ts';
 import { ruleInWords, unpluggedNics } from './standing-faults.ts';
 import { bootTimeoutMs } from '../../fault.ts';
 
-/** Healing may have to wait for a service or a disk. */
+/** Generous, because a heal script may have to wait for a service or a disk. */
 const healTimeoutMs = 120_000;
 
 /**
@@ -46,9 +46,7 @@ async function healNode(lab: Lab, node: string, signal: AbortSignal): Promise<st
   ];
 }
 
-/**
- * Resumes or boots a node if needed. The last line of its console distinguishes a halted node from one that is booting, e.g. after fencing.
- */
+/** Resumes or boots a node if needed. If it has power but does not answer, its console shows whether it is halted or booting. */
 async function wake(lab: Lab, node: string, signal: AbortSignal): Promise<string[]> {
   const state = await lab.powerState(node);
   if (state === 'paused') {

@@ -2,7 +2,7 @@ import type { Fault } from '../../fault.ts';
 
 /**
  * Explains to the user how a fault will end, after it was injected by hand and left active.
- * @param place.isFenced true if the cluster switches a lost node off and on
+ * @param place.isFenced true if the cluster uses fencing, i.e. power-cycles a lost node
  */
 export function howItEnds(
   { name, needs, ttlMs }: Pick<Fault, 'name' | 'needs' | 'ttlMs'>,
@@ -20,5 +20,5 @@ function whenFenced(name: string, needs: Fault['needs'], node: string): string {
   if (name === 'power-off') return `Fencing does not switch ${node} on again.`;
   return needs.includes('link') || needs.includes('network-rules')
     ? 'The cluster may fence a server meanwhile, which restarts the server but does not end the fault.'
-    : `If the cluster fences ${node} meanwhile, its boot ends the fault.`;
+    : `If the cluster fences ${node} meanwhile, the reboot ends the fault.`;
 }

@@ -14,16 +14,17 @@ export function keepOpen(
   column: 'TARGET' | 'SOURCE',
   limits?: FaultTimeLimits,
 ): Fault {
-  const pid = `${faultFolder}/${name}.pid`;
+  const pidFile = `${faultFolder}/${name}.pid`;
   const find = `findmnt -fno ${column} -M ${shellQuote(mountPoint)}`;
   const program = perlCommand(guestProgram(new URL('keep-open.pl', import.meta.url)));
-  const held = `[ ! -s ${pid} ] || for child in $(pgrep -P "$(cat ${pid})"); do readlink /proc/$child/fd/3; done`;
+  // Prints the path that the process holds open, or nothing.
+  const held = `[ ! -s ${pidFile} ] || for child in $(pgrep -P "$(cat ${pidFile})"); do readlink /proc/$child/fd/3; done`;
   return guestFault(
     {
       ...{ name, title, id: name },
       mustRun: { what: `the file system ${mountPoint}`, command: find },
-      inject: `setsid ${program} "$(${find})" </dev/null >/dev/null 2>&1 &\necho $! >${pid}`,
-      heal: `[ ! -s ${pid} ] || { kill -s KILL -- -"$(cat ${pid})" 2>/dev/null; rm -f ${pid}; }`,
+      inject: `setsid ${program} "$(${find})" </dev/null >/dev/null 2>&1 &\necho $! >${pidFile}`,
+      heal: `[ ! -s ${pidFile} ] || { kill -s KILL -- -"$(cat ${pidFile})" 2>/dev/null; rm -f ${pidFile}; }`,
       proven: { until: `the ${title} to show`, command: held, accepts: (output) => output.startsWith('/') },
       proof: (output) => `a process has ${output} open`,
       healed: { until: `the end of the ${title}`, command: held, accepts: (output) => output === '' },

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Fault, FaultTimeLimits } from '../../fault.ts';
 import { UsageError } from '../../util/errors.ts';
-import { complaints, strictShape } from '../../util/strict-schema.ts';
+import { schemaProblems, strictShape } from '../../util/strict-schema.ts';
 import type { FaultSite } from './fault-site.ts';
 
 /** A fault for `lab inject`: a name, and options of the form name=value. */
@@ -40,13 +40,13 @@ export function faultOf<Shape extends z.ZodRawShape>(
     make: (given, site, limits) => {
       const parsed = schema.safeParse(given);
       if (!parsed.success)
-        throw new UsageError(`${name}: ${complaints(parsed.error).join('; ')}`, 'lab list faults');
+        throw new UsageError(`${name}: ${schemaProblems(parsed.error).join('; ')}`, 'lab list faults');
       return make(parsed.data, site, limits);
     },
   };
 }
 
-/** An option that is a number. */
+/** Returns the schema of a numeric option with this range. */
 export const amount = (least: number, most: number) =>
   z
     .string()

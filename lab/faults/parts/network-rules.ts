@@ -14,12 +14,12 @@ const idleAfterShare = 0.1;
  * Makes a fault from network rules. It is proven when the network reports all rules as active. On a busy link, the proof waits a
  * moment for matching frames, which are better evidence.
  * @param requests returns the rules for the node that the fault is injected on
- * @param counted what happens to a frame that matches, e.g. `dropped`
+ * @param verb used in the proof, e.g. `dropped` in "the fabric dropped 3 frames"
  */
 export function rulesFault(
   what: Pick<Fault, 'name' | 'title'>,
   requests: (context: FaultContext) => RuleRequest[],
-  counted: string,
+  verb: string,
   { ttlMs = defaultTtlMs, provenWithinMs = 30_000 }: FaultTimeLimits = {},
 ): Fault {
   const added: string[] = [];
@@ -30,7 +30,7 @@ export function rulesFault(
 
     inject: async (context) => {
       const { network } = context.lab;
-      await forEach(network, requests(context), async (request) =>
+      await changeRules(network, requests(context), async (request) =>
         added.push(await network.addRule({ ...request, ttlMs })),
       );
     },
@@ -44,11 +44,11 @@ export function rulesFault(
         `the rules of the ${what.title} to be active`,
         async () => {
           const found = await network.rules();
-          const inForce = expected.flatMap((request) => found.find((rule) => isSame(rule, request)) ?? []);
-          if (inForce.length < expected.length)
-            return { done: false, state: `${inForce.length} of ${expected.length} rules are active` };
-          return inForce.every(({ hits }) => hits > 0) || labClock.nowMs() >= idleFromMs
-            ? { done: true, value: inForce }
+          const active = expected.flatMap((request) => found.find((rule) => isSame(rule, request)) ?? []);
+          if (active.length < expected.length)
+            return { done: false, state: `${active.length} of ${expected.length} rules are active` };
+          return active.every(({ hits }) => hits > 0) || labClock.nowMs() >= idleFromMs
+            ? { done: true, value: active }
             : { done: false, state: 'the rules are active' };
         },
         { timeoutMs: provenWithinMs, everyMs: 200, signal: context.signal },
@@ -56,14 +56,14 @@ export function rulesFault(
       return {
         proof: rules.map((rule) =>
           rule.hits === 0
-            ? `no frame ${directionOf(rule)} on ${rule.network} was ${counted} yet; the rule is active`
-            : `${observer} ${counted} ${rule.hits === 1 ? '1 frame' : `${rule.hits} frames`} ${directionOf(rule)} on ${rule.network}`,
+            ? `no frame ${directionOf(rule)} on ${rule.network} was ${verb} yet; the rule is active`
+            : `${observer} ${verb} ${rule.hits === 1 ? '1 frame' : `${rule.hits} frames`} ${directionOf(rule)} on ${rule.network}`,
         ),
       };
     },
 
     heal: async ({ lab }) => {
-      await forEach(lab.network, added, (id) => lab.network.removeRule(id));
+      await changeRules(lab.network, added, (id) => lab.network.removeRule(id));
       added.length = 0;
     },
 
@@ -88,7 +88,7 @@ export function rulesFault(
  * Applies a change to each rule. If the rules live in the guests, the changes run in parallel: each takes seconds, and a partition would
  * otherwise be one-way in the meantime.
  */
-async function forEach<T>(
+async function changeRules<T>(
   { observer }: LabNetwork,
   items: readonly T[],
   change: (item: T) => Promise<unknown>,

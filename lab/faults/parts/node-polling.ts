@@ -47,7 +47,7 @@ export async function untilCarrier(
   });
 }
 
-/** Path of a file that the kernel keeps about a NIC, quoted for a shell. */
+/** Returns the path already quoted for a shell. */
 export function nicSysfsPath(nic: string, file: 'carrier' | 'carrier_changes'): string {
   return shellQuote(`/sys/class/net/${nic}/${file}`);
 }
@@ -58,7 +58,7 @@ const defaultSilenceMs = 1500;
 interface SilenceOptions {
   /** Counts only frames on this network. */
   network?: string;
-  /** What is silent, for messages (default: the node). */
+  /** How messages refer to the sender, e.g. "eth1 of nfs01" (default: the node's name). */
   where?: string;
   forMs?: number | undefined;
 }

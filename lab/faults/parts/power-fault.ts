@@ -2,7 +2,7 @@ import { bootTimeoutMs, type Fault, type FaultContext, type FaultTimeLimits } fr
 import { waitFor } from '../../util/wait.ts';
 import { untilOutput, untilSilent } from './node-polling.ts';
 
-/** A fault that takes a node down until it has power and has booted. */
+/** A fault that takes a node down. It is healed once the node is powered on and has booted. */
 export interface PowerFault extends Pick<Fault, 'name' | 'title' | 'inject'> {
   /** Waits for evidence other than the node's silence on the network, and returns a sentence about it. */
   evidence: (context: FaultContext, withinMs: number) => Promise<string>;
@@ -45,17 +45,17 @@ export function powerFault(
 export function restartFault(restart: Omit<PowerFault, 'silentForMs'>, limits?: ProofTimeLimit): Fault {
   const fault = powerFault({ ...restart, silentForMs: 0 }, limits);
   const command = 'cat /proc/sys/kernel/random/boot_id';
-  let before: string | undefined;
+  let oldBootId: string | undefined;
   return {
     ...fault,
     inject: async (context) => {
       const { lab, node, signal } = context;
-      before = (await lab.machine(node).exec(command, { signal })).stdout.trim();
+      oldBootId = (await lab.machine(node).exec(command, { signal })).stdout.trim();
       await fault.inject(context);
     },
     healed: async (context) => {
       await fault.healed(context);
-      const accepts = (output: string): boolean => output !== '' && output !== before;
+      const accepts = (output: string): boolean => output !== '' && output !== oldBootId;
       await untilOutput(context, { until: 'a new boot id', command, accepts, withinMs: 10_000 });
     },
   };

@@ -19,7 +19,7 @@ export function injectScript({ id, inject, heal, ttlMs }: ReversibleCommand, fol
   const seconds = Math.ceil(ttlMs / 1000);
   const timer = `sleep ${seconds}; sh ${file}.undo; rm -f ${file}.undo ${file}.timer`;
   return [
-    // The timer of an earlier run that was killed would heal this fault too early.
+    // Stop any timer left by a killed run, because it would heal this fault too early.
     stopTimer(file),
     'set -e',
     `mkdir -p ${folder}`,

@@ -5,7 +5,7 @@ import { messageOf } from '../../util/errors.ts';
 import { faultFolder, lastingFaultFolder } from './reversible-command.ts';
 import type { ActiveRule } from '../../machines/fabric/network.ts';
 
-/** Names every fault that has not been healed, and every place that could not be checked. */
+/** Returns a line for each active fault. If a node or the network cannot be checked, that gets a line too. */
 export async function standingFaults(lab: Lab, signal: AbortSignal): Promise<string[]> {
   const unchecked = (place: string) => (error: unknown) => [
     `${place} could not be checked: ${messageOf(error)}`,

@@ -13,7 +13,7 @@ import { InfrastructureError, messageOf } from '../../util/errors.ts';
 import { hostClock, hostWork } from '../../util/lab-clock.ts';
 import { RemoteMachine, type CommandChannel, type Connection } from '../remote-machine.ts';
 
-interface Running {
+interface RunningCommand {
   channel: CommandChannel;
   /** Bytes of input that the guest has not yet written to the command. */
   waitingBytes: number;
@@ -28,19 +28,18 @@ export function commandMachine(name: string, path: string): RemoteMachine {
   return new RemoteMachine(name, (onClose) => connectCommands(name, path, onClose));
 }
 
-/** How long a connection may take; a guest that has not booted refuses at once. */
+/** Time limit for connecting. It does not cover a boot: the relay refuses at once if the guest has not booted. */
 const readyWithinMs = 20_000;
 
-/** Connects to the command relay of a guest. `path` is the relay's socket. */
 function connectCommands(node: string, path: string, onClose: () => void): Connection {
   const socket = connect(path);
-  const running = new Map<number, Running>();
-  let last = 0;
-  let cause = 'it has not booted, or it boots again';
-  let welcome: () => void = () => undefined;
+  const running = new Map<number, RunningCommand>();
+  let lastNumber = 0;
+  let cause = 'it has not booted, or is rebooting';
+  let onReady: () => void = () => undefined;
   const ready = new Promise<void>((resolve, reject) => {
     const cancel = hostClock.after(readyWithinMs, () => socket.destroy(new Error('no answer')));
-    welcome = () => {
+    onReady = () => {
       cancel();
       resolve();
     };
@@ -60,37 +59,38 @@ function connectCommands(node: string, path: string, onClose: () => void): Conne
     if (!socket.destroyed) socket.write(encodeMessage(kind, number, data));
   };
   const close = (number: number): void => {
-    const held = running.get(number);
-    if (held === undefined) return;
+    const entry = running.get(number);
+    if (entry === undefined) return;
     running.delete(number);
-    held.channel.push(null);
-    held.channel.stderr.push(null);
-    held.onRoom?.();
-    held.channel.destroy();
+    entry.channel.push(null);
+    entry.channel.stderr.push(null);
+    entry.onRoom?.();
+    entry.channel.destroy();
   };
+  // From the relay: L ready, O stdout, R stderr, X exit status, A input acknowledged, C command closed.
   const handle = ({ kind, number, data }: Message): void => {
-    if (kind === 'L') welcome();
-    const held = running.get(number);
-    if (held === undefined) return;
-    const { channel } = held;
+    if (kind === 'L') onReady();
+    const entry = running.get(number);
+    if (entry === undefined) return;
+    const { channel } = entry;
     switch (kind) {
       case 'O':
       case 'R':
         (kind === 'O' ? channel : channel.stderr).push(data);
-        held.readBytes += data.length;
+        entry.readBytes += data.length;
         // Output is acknowledged in batches, because each acknowledgement wakes the guest.
-        if (held.readBytes < windowBytes / 4) break;
-        send('A', number, encodeCount(held.readBytes));
-        held.readBytes = 0;
+        if (entry.readBytes < windowBytes / 4) break;
+        send('A', number, encodeCount(entry.readBytes));
+        entry.readBytes = 0;
         break;
       case 'X':
         channel.emit('exit', /^\d+$/.test(data.toString()) ? Number(data.toString()) : null);
         break;
       case 'A': {
-        held.waitingBytes -= data.readUInt32BE(0);
-        if (held.waitingBytes >= windowBytes) break;
-        const { onRoom } = held;
-        held.onRoom = undefined;
+        entry.waitingBytes -= data.readUInt32BE(0);
+        if (entry.waitingBytes >= windowBytes) break;
+        const { onRoom } = entry;
+        entry.onRoom = undefined;
         onRoom?.();
         break;
       }
@@ -100,9 +100,10 @@ function connectCommands(node: string, path: string, onClose: () => void): Conne
   };
   readMessages(socket, handle);
 
+  // To the relay: S start, I input, E end of input, H hang up.
   const start = (command: string): CommandChannel => {
-    const number = ++last;
-    const held: Running = {
+    const number = ++lastNumber;
+    const entry: RunningCommand = {
       waitingBytes: 0,
       onRoom: undefined,
       readBytes: 0,
@@ -112,9 +113,9 @@ function connectCommands(node: string, path: string, onClose: () => void): Conne
           write: (chunk: Buffer, _encoding, done) => {
             for (let at = 0; at < chunk.length; at += chunkBytes)
               send('I', number, chunk.subarray(at, at + chunkBytes));
-            held.waitingBytes += chunk.length;
-            if (held.waitingBytes < windowBytes) done();
-            else held.onRoom = done;
+            entry.waitingBytes += chunk.length;
+            if (entry.waitingBytes < windowBytes) done();
+            else entry.onRoom = done;
           },
           final: (done) => {
             send('E', number);
@@ -130,10 +131,10 @@ function connectCommands(node: string, path: string, onClose: () => void): Conne
         },
       ),
     };
-    running.set(number, held);
+    running.set(number, entry);
     if (socket.destroyed) setImmediate(close, number);
     else send('S', number, Buffer.from(command));
-    return held.channel;
+    return entry.channel;
   };
   return {
     ready: ready.then(() => ({

@@ -1,8 +1,9 @@
 import type { Duplex } from 'node:stream';
 
 /**
- * Messages between the host and the program that runs commands in a guest; server.pl describes them. Each begins with its kind, the
- * number of its command and the length of its data.
+ * The first byte of a message between the host and the guest's command server (server.pl).
+ * To the guest: S start, I input, E end of input, H hang up, A acknowledge output, Q request a greeting, W accept the greeting.
+ * To the host: L greeting, O stdout, R stderr, X exit status, C command closed, A acknowledge input.
  */
 export type Kind = 'S' | 'I' | 'E' | 'H' | 'A' | 'Q' | 'W' | 'L' | 'O' | 'R' | 'X' | 'C';
 
@@ -22,16 +23,14 @@ export const chunkBytes = 32_768;
 /** Flow control: how much of a command's input or output may be unacknowledged. */
 export const windowBytes = 1024 * 1024;
 
-export function encodeMessage(kind: string, number: number, data: Buffer = nothing): Buffer {
-  const text = Buffer.allocUnsafe(headBytes + data.length);
-  text.write(kind, 'latin1');
-  text.writeUInt32BE(number, 1);
-  text.writeUInt32BE(data.length, 5);
-  data.copy(text, headBytes);
-  return text;
+export function encodeMessage(kind: string, number: number, data: Buffer = Buffer.alloc(0)): Buffer {
+  const encoded = Buffer.allocUnsafe(headBytes + data.length);
+  encoded.write(kind, 'latin1');
+  encoded.writeUInt32BE(number, 1);
+  encoded.writeUInt32BE(data.length, 5);
+  data.copy(encoded, headBytes);
+  return encoded;
 }
-
-const nothing = Buffer.alloc(0);
 
 export function encodeCount(count: number): Buffer {
   const data = Buffer.alloc(4);

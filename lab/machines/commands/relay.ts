@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { encodeMessage, readMessages, type Kind, type Message } from './protocol.ts';
 
-/** Lets several clients of the host run commands on one guest, although the guest's port accepts only one connection. */
+/** Lets several host processes (clients) run commands on one guest, although the guest's port accepts only one connection. */
 export interface CommandRelay {
   /** Attaches the connection from the guest's machine. A new connection replaces the old one. */
   attachGuest: (socket: Duplex) => void;
@@ -9,14 +9,14 @@ export interface CommandRelay {
   attachClient: (socket: Duplex) => void;
 }
 
-/** Where the messages of a command go. */
+/** Maps a command back to the client that started it. The relay renumbers commands, because clients' numbers can collide. */
 interface Route {
   client: Duplex;
   /** The number that the client gave the command. */
   number: number;
 }
 
-/** @param beforeNotify a callback that runs before anything is sent to a client */
+/** The letters in this function are message kinds; see `Kind`. @param beforeNotify runs before a client gets a message */
 export function createCommandRelay(
   node: string,
   log: (line: string) => void,
@@ -25,7 +25,7 @@ export function createCommandRelay(
   let guest: Duplex | undefined;
   /** The number in the greeting of the guest's command server; undefined while that server is not running. */
   let bootNumber: number | undefined;
-  let last = 0;
+  let lastNumber = 0;
   const routes = new Map<number, Route>();
   const clients = new Set<Duplex>();
 
@@ -75,7 +75,7 @@ export function createCommandRelay(
       send('Q', 0);
     },
     attachClient: (client) => {
-      const own = new Map<number, number>();
+      const guestNumbers = new Map<number, number>();
       if (bootNumber === undefined) {
         client.destroy();
         return;
@@ -84,13 +84,13 @@ export function createCommandRelay(
       client.write(encodeMessage('L', 0));
       const fromClient = ({ kind, number, data }: Message): void => {
         if (kind === 'S') {
-          own.set(number, ++last);
-          routes.set(last, { client, number });
+          guestNumbers.set(number, ++lastNumber);
+          routes.set(lastNumber, { client, number });
         }
-        const known = own.get(number);
-        if (known === undefined || !routes.has(known)) return;
-        send(kind as Kind, known, data);
-        if (kind === 'H') routes.delete(known);
+        const guestNumber = guestNumbers.get(number);
+        if (guestNumber === undefined || !routes.has(guestNumber)) return;
+        send(kind as Kind, guestNumber, data);
+        if (kind === 'H') routes.delete(guestNumber);
       };
       readMessages(client, fromClient);
       client.on('error', (error) => {
@@ -98,7 +98,7 @@ export function createCommandRelay(
       });
       client.on('close', () => {
         clients.delete(client);
-        for (const number of own.values()) if (routes.delete(number)) send('H', number);
+        for (const number of guestNumbers.values()) if (routes.delete(number)) send('H', number);
       });
     },
   };

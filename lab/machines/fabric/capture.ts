@@ -4,7 +4,6 @@ import { HostError, messageOf } from '../../util/errors.ts';
 import { hasVirtualTime, labClock } from '../../util/lab-clock.ts';
 import { addTap, type Segment, type Tap } from './port.ts';
 
-/** A pcap file that is being written. */
 export interface Capture {
   readonly file: string;
   /** Flushes and closes the file. @throws HostError when it could not be written */
@@ -49,7 +48,7 @@ export async function startCapture(segment: Segment, file: string): Promise<Capt
       return;
     }
     const wallNs = BigInt(Math.round(atMs * 1000)) * 1000n + wallMinusLabNs;
-    stream.write(record(chunk, start, end, wallNs));
+    stream.write(packetRecord(chunk, start, end, wallNs));
     frames++;
   };
   const removeTap = addTap(segment, tap);
@@ -83,7 +82,7 @@ function fileHeader(): Buffer {
   return header;
 }
 
-function record(chunk: Buffer, start: number, end: number, wallNs: bigint): Buffer {
+function packetRecord(chunk: Buffer, start: number, end: number, wallNs: bigint): Buffer {
   const bytes = Buffer.allocUnsafe(16 + end - start);
   bytes.writeUInt32LE(Number(wallNs / 1_000_000_000n), 0);
   bytes.writeUInt32LE(Number(wallNs % 1_000_000_000n), 4);

@@ -24,7 +24,7 @@ import { validJson } from '../../util/strict-schema.ts';
 export interface FabricConnection extends Fabric {
   /** Settles, with the reason, when the connection ends other than by close(): the fabric died. */
   readonly lost: Promise<InfrastructureError>;
-  /** Process and configuration of the fabric at the other end. */
+  /** Returns the pid and configuration of the running fabric. */
   hello(): Promise<{ pid: number; config: unknown }>;
   /** Makes this process follow the lab's virtual clock until the connection ends. Does nothing if the lab runs in real time. */
   takePart(): Promise<void>;
@@ -111,9 +111,9 @@ export async function connectFabric(
     lost,
     hello: () => ask({ op: 'hello' }, resultSchema.hello),
     takePart: async () => {
-      const own = await ask({ op: 'takePart' }, resultSchema.takePart);
-      if (own === null || clock !== undefined) return;
-      clock = takePart(own.clockFile, {
+      const joined = await ask({ op: 'takePart' }, resultSchema.takePart);
+      if (joined === null || clock !== undefined) return;
+      clock = takePart(joined.clockFile, {
         sleep: async (untilMs, paced) => {
           const endMs = untilMs === Infinity ? null : untilMs;
           await ask({ op: 'sleep', untilMs: endMs, paced }, resultSchema.nothing, Infinity);

@@ -28,10 +28,7 @@ const fields = z.strictObject({
   directory: z.string().refine(isAbsolute, 'must be an absolute path'),
   networks: z.array(name).min(1),
   ports: z.array(z.strictObject({ node: name, nic: name, network: name, socket: fileName })),
-  /**
-   * Servers that may fence each other: the socket for a server's requests, and a QEMU monitor of its machine that is reserved for
-   * fencing.
-   */
+  /** One entry per server: `channel` is the socket for its fencing requests, `monitor` the QEMU monitor used to fence it. */
   powerSwitch: z.array(z.strictObject({ node: name, channel: fileName, monitor: fileName })).default([]),
   /** For each node, the socket on which its guest receives commands, and the socket on which clients submit them. */
   commands: z.array(z.strictObject({ node: name, guest: fileName, clients: fileName })).default([]),
@@ -60,25 +57,25 @@ const fabricConfigSchema = fields.superRefine((config, context) => {
     context.addIssue({ code: 'custom', message });
   };
   const sockets = [...socketsOf(config), ...config.powerSwitch.map(({ monitor }) => monitor)];
-  for (const twice of repeated(config.networks)) refuse(`network ${twice} is named twice`);
-  for (const twice of repeated(sockets)) refuse(`socket ${twice} is used twice`);
-  for (const twice of repeated(config.ports.map(({ node, nic }) => `${node} ${nic}`)))
-    refuse(`the port of ${twice} is named twice`);
-  for (const twice of repeated(config.powerSwitch.map(({ node }) => node)))
-    refuse(`the power of ${twice} is named twice`);
+  for (const duplicate of repeated(config.networks)) refuse(`network ${duplicate} is named twice`);
+  for (const duplicate of repeated(sockets)) refuse(`socket ${duplicate} is used twice`);
+  for (const duplicate of repeated(config.ports.map(({ node, nic }) => `${node} ${nic}`)))
+    refuse(`the port of ${duplicate} is named twice`);
+  for (const duplicate of repeated(config.powerSwitch.map(({ node }) => node)))
+    refuse(`the power of ${duplicate} is named twice`);
   for (const { node, nic, network } of config.ports)
     if (!config.networks.includes(network)) refuse(`${node} ${nic} is on the unknown network ${network}`);
   for (const socket of sockets) {
     const bytes = Buffer.byteLength(join(config.directory, socket));
     if (bytes > socketPathBytes)
-      refuse(`the path of socket ${socket} has ${bytes} bytes, ${socketPathBytes} are possible`);
+      refuse(`the path of socket ${socket} has ${bytes} bytes, but the limit is ${socketPathBytes}`);
   }
 });
 
 export type FabricConfig = z.output<typeof fabricConfigSchema>;
 export type FabricSettings = z.input<typeof fabricConfigSchema>;
 
-/** Settings that end a fabric soon after its last command ends or is killed. In virtual time, the machines exit too. */
+/** Makes a fabric exit 5 s after the last `lab` process disconnects. In virtual time, the machines exit with it. */
 export const shortLivedFabricSettings = { endsWithoutClients: true, idleMs: 5000 };
 
 function repeated(names: readonly string[]): string[] {
@@ -104,7 +101,7 @@ export function parseFabricConfig(given: unknown): FabricConfig {
   if (parsed.success) return parsed.data;
   throw new UsageError(
     `the fabric's configuration is not valid: ${reasonOf(parsed.error)}`,
-    'a long socket path is shortened with a runtime folder nearer to /',
+    'if a socket path is too long, use a runtime folder with a shorter path',
   );
 }
 

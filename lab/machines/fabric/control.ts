@@ -17,11 +17,11 @@ import { addTap } from './port.ts';
 
 /** How many bytes of network events are queued for a client that does not read. Further events are dropped and counted. */
 const maxNetworkEventBytes = 1024 * 1024;
-/** A client that does not even read its replies is cut off. */
+/** A client is disconnected once this many bytes are queued for it, because replies cannot be dropped like events. */
 const maxReplyBytes = 8 * 1024 * 1024;
 
 /** The state that all control clients of a fabric share. */
-export interface ControlRoom {
+export interface ControlState {
   readonly fabric: Switch;
   readonly fencing: FenceQueue;
   readonly config: FabricConfig;
@@ -33,14 +33,14 @@ export interface ControlRoom {
 }
 
 /** Serves one control client until it disconnects. Its observers and captures end then; its rules stay until they expire. */
-export function serveControl(room: ControlRoom, socket: Socket): void {
-  const { fabric, fencing, config } = room;
+export function serveControl(shared: ControlState, socket: Socket): void {
+  const { fabric, fencing, config } = shared;
   const observers = new Map<number, () => void>();
   const captures = new Set<string>();
   let participant: Participant | undefined;
   const send = (message: Message): void => {
     if (socket.destroyed) return;
-    if ('observer' in message) room.time?.notify();
+    if ('observer' in message) shared.time?.notify();
     socket.write(`${JSON.stringify(message)}\n`);
     if (socket.writableLength > maxReplyBytes) socket.destroy(new Error('replies are not read'));
   };
@@ -60,7 +60,7 @@ export function serveControl(room: ControlRoom, socket: Socket): void {
         return removeRule(fabric, request.rule);
       case 'observe':
         observers.get(request.observer)?.();
-        observers.set(request.observer, startObserver(room, socket, request, send));
+        observers.set(request.observer, startObserver(shared, socket, request, send));
         return null;
       case 'stopObserving':
         observers.get(request.observer)?.();
@@ -68,18 +68,18 @@ export function serveControl(room: ControlRoom, socket: Socket): void {
         return null;
       case 'startCapture': {
         const capture = await startCapture(segmentNamed(fabric, request.network), request.file);
-        const id = `c${++room.lastCapture}`;
-        room.captures.set(id, capture);
+        const id = `c${++shared.lastCapture}`;
+        shared.captures.set(id, capture);
         captures.add(id);
-        if (socket.destroyed) await stopCapture(room, id);
+        if (socket.destroyed) await stopCapture(shared, id);
         return id;
       }
       case 'stopCapture':
-        return (await stopCapture(room, request.capture)) ?? null;
+        return (await stopCapture(shared, request.capture)) ?? null;
       case 'takePart':
-        if (room.time === undefined) return null;
-        participant ??= room.time.join();
-        return { clockFile: room.time.clockFile };
+        if (shared.time === undefined) return null;
+        participant ??= shared.time.join();
+        return { clockFile: shared.time.clockFile };
       case 'sleep':
         await participant?.sleep(request.untilMs ?? Infinity, request.paced);
         return null;
@@ -89,7 +89,7 @@ export function serveControl(room: ControlRoom, socket: Socket): void {
     }
   };
   const onLine = (line: string): void => {
-    // The connection was already closed after a line without an id.
+    // Ignore lines that follow a request without an id, which closes the connection (see below).
     if (!socket.writable) return;
     const { id, request } = readRequest(line);
     if (request instanceof UsageError) {
@@ -115,7 +115,7 @@ export function serveControl(room: ControlRoom, socket: Socket): void {
     participant?.leave();
     for (const stop of observers.values()) stop();
     for (const id of captures)
-      stopCapture(room, id).catch((error: unknown) => {
+      stopCapture(shared, id).catch((error: unknown) => {
         fabric.log(`control: ${messageOf(error)}`);
       });
   });
@@ -123,19 +123,19 @@ export function serveControl(room: ControlRoom, socket: Socket): void {
 
 /** Stops a capture and forgets it; returns undefined if no capture has this id. */
 async function stopCapture(
-  room: ControlRoom,
+  shared: ControlState,
   id: string,
 ): Promise<{ file: string; frames: number } | undefined> {
-  const capture = room.captures.get(id);
+  const capture = shared.captures.get(id);
   if (capture === undefined) return undefined;
-  room.captures.delete(id);
+  shared.captures.delete(id);
   const { file, frames, missed } = await capture.stop();
-  if (missed > 0) room.fabric.log(`capture ${file}: ${missed} frames are missing, the disk was slow`);
+  if (missed > 0) shared.fabric.log(`capture ${file}: ${missed} frames are missing, the disk was slow`);
   return { file, frames };
 }
 
 function startObserver(
-  { fabric, fencing }: ControlRoom,
+  { fabric, fencing }: ControlState,
   socket: Socket,
   { observer, filter }: Extract<Request, { op: 'observe' }>,
   send: (message: Message) => void,

@@ -28,8 +28,8 @@ export function hold(line: DelayLine, path: Path, frame: Buffer, releaseMs: numb
   if (releaseMs < line.dueMs) schedule(line, releaseMs);
 }
 
-/** Releases every frame that is due, and all frames on paths without delay or rate rules. */
-export function release(line: DelayLine): void {
+/** Sends the frames that are due. If a path's last delay or rate rule has been removed, sends all of its frames. */
+export function sendDueFrames(line: DelayLine): void {
   const nowMs = labClock.nowMs();
   let nextMs = Infinity;
   for (const path of line.paths) {
@@ -81,6 +81,6 @@ function schedule(line: DelayLine, dueMs: number): void {
   line.dueMs = dueMs;
   if (dueMs === Infinity) return;
   line.cancel = labClock.after(Math.max(0, dueMs - labClock.nowMs()), () => {
-    release(line);
+    sendDueFrames(line);
   });
 }

@@ -14,7 +14,6 @@ export type PressPower = (
 
 type FenceNetworkEvent = Extract<NetworkEvent, { kind: 'fencing' }>;
 
-/** Serves the fencing requests of a lab's servers. */
 export interface FenceQueue {
   /** Serves the channel of a server until it is closed. Each server has its own channel, so the channel identifies the sender (`asker`). */
   serve(asker: string, socket: Duplex): void;
@@ -34,14 +33,14 @@ const maxWaiting = 8;
 export function createFenceQueue(
   servers: readonly string[],
   log: (line: string) => void,
-  press: PressPower,
+  switchPower: PressPower,
 ): FenceQueue {
-  const last = new Map<string, Fencing>();
+  const lastFencing = new Map<string, Fencing>();
   const watchers = new Set<(networkEvent: FenceNetworkEvent) => void>();
-  let turn = Promise.resolve();
+  let queue = Promise.resolve();
   let waiting = 0;
   const wasFencedSince = (asker: string, askedMs: number): boolean => {
-    const done = last.get(asker);
+    const done = lastFencing.get(asker);
     return done !== undefined && done.action !== 'on' && done.atMs >= askedMs;
   };
   const perform = async (
@@ -49,7 +48,7 @@ export function createFenceQueue(
     { action, node }: Exclude<FenceRequest, { action: 'list' }>,
   ): Promise<string> => {
     if (!servers.includes(node)) throw new UsageError(`there is no server ${node} in this lab`);
-    if (action === 'status') return (await press(node, action)).state;
+    if (action === 'status') return (await switchPower(node, action)).state;
     if (node === asker) throw new UsageError(`${asker} cannot fence itself`);
     const announce = (outcome: FenceNetworkEvent['outcome'], atMs: number, reason?: string): void => {
       log(`${asker} fences ${node} (${action}): ${outcome}${reason === undefined ? '' : `: ${reason}`}`);
@@ -66,8 +65,8 @@ export function createFenceQueue(
     };
     announce('asked', labClock.nowMs());
     try {
-      const { state, atMs } = await press(node, action);
-      last.set(node, { atMs, by: asker, node, action, state });
+      const { state, atMs } = await switchPower(node, action);
+      lastFencing.set(node, { atMs, by: asker, node, action, state });
       announce('done', atMs);
       return state;
     } catch (error) {
@@ -113,7 +112,7 @@ export function createFenceQueue(
         }
         const askedMs = labClock.nowMs();
         waiting++;
-        turn = turn.then(async () => {
+        queue = queue.then(async () => {
           try {
             if (socket.destroyed) return;
             const text = await answer(asker, request, askedMs);
@@ -130,7 +129,7 @@ export function createFenceQueue(
         log(`fence channel of ${asker}: ${error.message}`);
       });
     },
-    fencings: () => [...last.values()],
+    fencings: () => [...lastFencing.values()],
     watch: (report) => {
       watchers.add(report);
       return () => void watchers.delete(report);

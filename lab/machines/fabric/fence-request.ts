@@ -24,14 +24,14 @@ export function requestId(line: string): string | undefined {
 export function parseFenceRequest(line: string): FenceRequest {
   const id = requestId(line);
   const [action, node, ...more] = line.split(' ').slice(1);
-  if (id === undefined || line.length > maxRequestLength || more.length > 0) throw noRequest(line);
+  if (id === undefined || line.length > maxRequestLength || more.length > 0) throw invalidRequest(line);
   if (action === 'list' && node === undefined) return { id, action };
   const wanted = (['status', ...fenceActions] as const).find((each) => each === action);
-  if (wanted === undefined) throw noRequest(line);
+  if (wanted === undefined) throw invalidRequest(line);
   if (node === undefined || !nodePattern.test(node)) throw new UsageError(`${wanted} of which server?`);
   return { id, action: wanted, node };
 }
 
-function noRequest(line: string): UsageError {
+function invalidRequest(line: string): UsageError {
   return new UsageError(`not a request: ${JSON.stringify(line.slice(0, 60))}`);
 }

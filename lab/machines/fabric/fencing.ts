@@ -2,12 +2,11 @@ import { z } from 'zod';
 
 /** Servers ask the host to power each other off and on: over a serial port under qemu, and over an SSH terminal with Vagrant. */
 
-/** Name of the channel's end in the guest (virtio-serial). */
+/** The virtio-serial port on which a guest sends its fencing requests. */
 export const fencePort = 'lab.fence';
 /** The device that udev creates for that port. */
 export const fenceDevice = `/dev/virtio-ports/${fencePort}`;
 
-/** The fence agent in the guest. */
 export const fenceAgentPath = '/usr/sbin/fence_lab';
 
 /** How the fence agent imitates a real device. */
@@ -31,7 +30,7 @@ export function fenceBehaviourLine(device: string, behaviour: FenceBehaviour): s
 export const fenceActions = ['off', 'on', 'reboot'] as const;
 export type FenceAction = (typeof fenceActions)[number];
 
-/** A machine that is stopped at its reset vector counts as off. */
+/** With qemu, fencing stops and resets a machine but keeps its process. That counts as `off`. */
 const powerState = z.enum(['on', 'off']);
 export type PowerState = z.output<typeof powerState>;
 

@@ -21,25 +21,25 @@ export function attachPort(fabric: Switch, port: Port, socket: Duplex): void {
   let partial = partialFrom(Buffer.alloc(0));
   socket.on('data', (read: Buffer) => {
     const touched: Port[] = [];
-    let garbage: string | undefined;
+    let framingError: string | undefined;
     let chunk = read;
     const switchNow = (bytes: Buffer): void => {
       const switched = switchChunk(fabric, port, bytes, touched);
-      garbage = switched.garbage;
-      if (garbage === undefined) partial = partialFrom(bytes.subarray(switched.consumedBytes));
+      framingError = switched.garbage;
+      if (framingError === undefined) partial = partialFrom(bytes.subarray(switched.consumedBytes));
     };
     // Only a frame that is split across reads is reassembled by copying; the rest of the chunk is used in place.
-    while (partial.heldBytes > 0 && chunk.length > 0 && garbage === undefined) {
+    while (partial.heldBytes > 0 && chunk.length > 0 && framingError === undefined) {
       const taken = chunk.subarray(0, partial.wantedBytes - partial.heldBytes);
       chunk = chunk.subarray(taken.length);
       partial.parts.push(taken);
       partial.heldBytes += taken.length;
       if (partial.heldBytes === partial.wantedBytes) switchNow(Buffer.concat(partial.parts));
     }
-    if (chunk.length > 0 && garbage === undefined) switchNow(chunk);
+    if (chunk.length > 0 && framingError === undefined) switchNow(chunk);
     for (const target of touched) flush(target);
-    if (garbage === undefined) return;
-    fabric.log(`${port.node} ${port.nic}: ${garbage}; the connection is closed`);
+    if (framingError === undefined) return;
+    fabric.log(`${port.node} ${port.nic}: ${framingError}; the connection is closed`);
     unplug(fabric, port, socket);
   });
   socket.on('error', (error) => {
@@ -53,15 +53,14 @@ export function attachPort(fabric: Switch, port: Port, socket: Duplex): void {
   });
 }
 
-/** The start of an incomplete frame. */
-interface Partial {
+interface PartialFrame {
   parts: Buffer[];
   heldBytes: number;
   /** The size of the complete frame with its length prefix, or only the size of the prefix while that is incomplete. */
   wantedBytes: number;
 }
 
-function partialFrom(rest: Buffer): Partial {
+function partialFrom(rest: Buffer): PartialFrame {
   const wantedBytes = lengthBytes + (rest.length < lengthBytes ? 0 : rest.readUInt32BE(0));
   return { parts: rest.length === 0 ? [] : [rest], heldBytes: rest.length, wantedBytes };
 }

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createCommandRelay } from '../commands/relay.ts';
 import { HostError, UsageError, messageOf } from '../../util/errors.ts';
 import { clockFile, logFile, pidFile, readFabricConfig, socketsOf, type FabricConfig } from './config.ts';
-import { serveControl, type ControlRoom } from './control.ts';
+import { serveControl, type ControlState } from './control.ts';
 import { createFenceQueue } from './fence-channel.ts';
 import { identify, identityText, runningFabric } from './identity.ts';
 import { attachPort, listen } from './listen.ts';
@@ -18,8 +18,8 @@ import { closeSwitch, createSwitch } from './switch.ts';
 import { readOrEmpty } from '../../util/files.ts';
 
 /** How often the fabric checks that its folder still exists. */
-const lookEveryMs = 250;
-/** The shortest idle limit before the first connection, because on a busy host the process that started the fabric connects late. */
+const folderCheckMs = 250;
+/** Wait at least this long for the first connection, because the parent process may be slow to connect on a busy host. */
 const firstClientMs = 30_000;
 
 async function main(configPath: string | undefined): Promise<void> {
@@ -31,12 +31,12 @@ async function main(configPath: string | undefined): Promise<void> {
   };
   const pidText = await claim(directory);
   const time = config.gates === undefined ? undefined : startVirtualTime(config, config.gates, log);
-  const fabric = createSwitch(config, log, time === undefined ? Math.random : repeatable());
+  const fabric = createSwitch(config, log, time === undefined ? Math.random : repeatableRandom());
   const monitors = new Map(config.powerSwitch.map(({ node, monitor }) => [node, join(directory, monitor)]));
   const fencing = createFenceQueue([...monitors.keys()], log, (node, action) =>
     (time?.pressPower ?? pressPower)(monitors.get(node) ?? '', node, action),
   );
-  const room: ControlRoom = { fabric, fencing, config, captures: new Map(), lastCapture: 0, time };
+  const shared: ControlState = { fabric, fencing, config, captures: new Map(), lastCapture: 0, time };
   const clients = new Set<Socket>();
   const servers: Server[] = [];
   let ending = false;
@@ -47,7 +47,7 @@ async function main(configPath: string | undefined): Promise<void> {
     log(`ends: ${why}`);
     time?.end();
     closeSwitch(fabric);
-    await Promise.allSettled([...room.captures.values()].map((capture) => capture.stop()));
+    await Promise.allSettled([...shared.captures.values()].map((capture) => capture.stop()));
     // Closing a server deletes its socket file, which may belong to another fabric by now. In that case, exit without any cleanup.
     if (existsSync(join(directory, pidFile)) && !owns(directory, pidText))
       process.kill(process.pid, 'SIGKILL');
@@ -120,17 +120,16 @@ async function main(configPath: string | undefined): Promise<void> {
   for (const { node, socket: name } of config.gates ?? [])
     await listenForGuest(name, (_line, socket) => time?.attach(node, socket));
   await listenForClients(config.controlSocket, (socket) => {
-    serveControl(room, socket);
+    serveControl(shared, socket);
   });
   setInterval(() => {
     if (!owns(directory, pidText)) endBecause('the folder is gone or belongs to another fabric');
-  }, lookEveryMs);
+  }, folderCheckMs);
   if (clients.size === 0) startIdleTimer();
   log(`pid ${process.pid} listens on ${fabric.ports.length} ports`);
 }
 
-/** Random numbers that are the same in every run. */
-function repeatable(): () => number {
+function repeatableRandom(): () => number {
   let count = 0;
   return () => seededRandom(0, String(++count));
 }
@@ -158,7 +157,7 @@ async function claim(directory: string): Promise<string> {
       if (!messageOf(error).includes('EEXIST')) throw error;
     }
     const other = await runningFabric(directory);
-    if (other !== undefined) throw new HostError(`fabric ${other.pid} already runs for ${directory}`);
+    if (other !== undefined) throw new HostError(`fabric ${other.pid} is already running in ${directory}`);
     await rm(path, { force: true });
   }
 }

@@ -48,7 +48,7 @@ const effectSchema = z.discriminatedUnion('kind', [
   }),
 ]);
 
-/** What happens to frames from one node to another. Several rules on one path add up; drop wins. */
+/** A rule for frames from one node to another. If several rules match, their effects add up; a drop rule overrides the rest. */
 export const ruleSchema = z.strictObject({
   network: name,
   /** Sender and receiver; absent means any. A rule has one direction. */

@@ -23,7 +23,7 @@ interface Step {
 /** What `admit` returns for a frame that a rule drops. */
 export const refused = -1;
 
-const order = { drop: 0, loss: 1, rate: 2, delay: 3 } as const;
+const effectOrder = { drop: 0, loss: 1, rate: 2, delay: 3 } as const;
 
 /** The path between two ports, up to date with the rules of their segment. */
 export function pathBetween(from: Port, to: Port): Path {
@@ -44,7 +44,7 @@ export function refreshRules(path: Path): void {
     path.steps = rules
       .filter(({ from: sender }) => sender === undefined || sender === from.node)
       .filter(({ to: receiver }) => receiver === undefined || receiver === to.node)
-      .sort((a, b) => order[a.effect.kind] - order[b.effect.kind])
+      .sort((a, b) => effectOrder[a.effect.kind] - effectOrder[b.effect.kind])
       .map((rule) => before.get(rule) ?? { rule, busyUntilMs: 0 });
     path.version = rulesVersion;
   }
@@ -84,7 +84,7 @@ export function admit(path: Path, frameBytes: number, nowMs: number, random: () 
   return Math.max(leavesMs, path.waiting.length === 0 ? 0 : path.lastReleaseMs);
 }
 
-/** Whether frames on this path no longer have to wait. */
+/** Returns true if no delay or rate rule applies to this path. */
 export function passesAtOnce(path: Path): boolean {
   return path.steps.every(({ rule }) => rule.effect.kind !== 'delay' && rule.effect.kind !== 'rate');
 }

@@ -47,14 +47,14 @@ export interface Port {
   runChunk: Buffer | undefined;
   runStart: number;
   runEnd: number;
-  /** The room that is left in the queue to the node. It is computed anew after each `flush`. */
+  /** The room that is left in the queue to the node. It is recalculated after each `flush`. */
   budgetBytes: number;
 }
 
 /** The size of the queue to a node that does not read. Further frames are dropped. */
 export const maxQueueBytes = 4 * 1024 * 1024;
 
-/** In a queue longer than this, small frames are copied: they must not keep whole 64 KiB read buffers alive. */
+/** Above this queue size, small frames are copied, so that each does not keep a whole 64 KiB read buffer in memory. */
 const copyAboveBytes = 64 * 1024;
 
 export function createSegment(name: string): Segment {
@@ -144,12 +144,12 @@ export function flush(port: Port): void {
   port.runs = [];
   port.runChunk = undefined;
   if (socket === undefined) return;
-  const crowded = socket.writableLength > copyAboveBytes;
+  const isBacklogged = socket.writableLength > copyAboveBytes;
   const [only] = runs;
-  if (runs.length === 1 && only !== undefined) socket.write(crowded ? compact(only) : only);
+  if (runs.length === 1 && only !== undefined) socket.write(isBacklogged ? compact(only) : only);
   else {
     socket.cork();
-    for (const run of runs) socket.write(crowded ? compact(run) : run);
+    for (const run of runs) socket.write(isBacklogged ? compact(run) : run);
     socket.uncork();
   }
 }

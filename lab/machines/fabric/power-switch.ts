@@ -5,8 +5,8 @@ import type { PowerState } from './fencing.ts';
 import { connectQmp, runState, type Qmp } from '../qmp.ts';
 import { pause } from '../../util/wait.ts';
 
-/** Time limit for a killed process to end. */
-const dyingMs = 5000;
+/** How long to retry the monitor of a QEMU process that may be exiting. */
+const exitTimeoutMs = 5000;
 
 /**
  * Switches a machine off or on. Its QEMU process keeps running, so that fencing is not mistaken for a crash: "off" means that the
@@ -28,7 +28,7 @@ export async function pressPower(
       await qmp.command('stop');
       await reset(qmp);
     }
-    if (action === 'on' || action === 'reboot') await letRun(qmp);
+    if (action === 'on' || action === 'reboot') await powerOn(qmp);
     const state = await powerOf(qmp);
     const atMs = labClock.nowMs();
     if (action !== 'status' && state !== (action === 'off' ? 'off' : 'on'))
@@ -43,7 +43,7 @@ async function reset(qmp: Qmp): Promise<void> {
   await Promise.all([qmp.event('RESET'), qmp.command('system_reset')]);
 }
 
-async function letRun(qmp: Qmp): Promise<void> {
+async function powerOn(qmp: Qmp): Promise<void> {
   const status = await runState(qmp);
   if (status === 'shutdown') await reset(qmp);
   if (status !== 'running') await qmp.command('cont');
@@ -59,7 +59,7 @@ async function powerOf(qmp: Qmp): Promise<PowerState> {
  * so that case is retried.
  */
 async function monitorOf(monitor: string, node: string): Promise<Qmp | undefined> {
-  const deadline = hostClock.nowMs() + dyingMs;
+  const deadline = hostClock.nowMs() + exitTimeoutMs;
   for (;;) {
     try {
       return await connectQmp(monitor, node);

@@ -5,7 +5,7 @@ import { fencingSchema } from './fencing.ts';
 import { activeRuleSchema, ruleSchema } from './network.ts';
 import { filterSchema, networkEventSchema } from './network-event.ts';
 
-/** The control protocol: one JSON document per line. Each request gets a reply with its id. A longer line is an error. */
+/** The longest line of the control protocol. Each line is a JSON document, and each reply carries the id of its request. */
 export const maxMessageLength = 1024 * 1024;
 
 const id = z.number().int().positive();
@@ -58,7 +58,7 @@ export const messageSchema = z.union([
       hint: z.exactOptional(z.string()),
     }),
   }),
-  // A network event. The key is still called `sighting`, because a running fabric of an earlier release uses that name.
+  // A network event. The key must stay `sighting`, because a fabric started by an older version of lab may still be running.
   z.strictObject({ observer: id, sighting: networkEventSchema }),
 ]);
 

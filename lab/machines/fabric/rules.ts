@@ -2,7 +2,7 @@ import type { ActiveRule, NetworkRule } from './network.ts';
 import { labClock } from '../../util/lab-clock.ts';
 import { UsageError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
-import { release } from './delay-line.ts';
+import { sendDueFrames } from './delay-line.ts';
 import type { Segment } from './port.ts';
 import type { Switch } from './switch.ts';
 
@@ -16,10 +16,7 @@ export interface RuleState extends NetworkRule {
   readonly cancel: () => void;
 }
 
-/**
- * Returns the network with this name.
- * @throws UsageError that suggests similar names
- */
+/** @throws UsageError for an unknown network, suggesting similar names */
 export function segmentNamed(fabric: Switch, network: string): Segment {
   const segment = fabric.segments.get(network);
   if (segment !== undefined) return segment;
@@ -42,7 +39,7 @@ export function addRule(fabric: Switch, rule: NetworkRule): string {
       throw new UsageError(`network ${rule.network} has no node ${node}`, didYouMean(node, nodes));
   const id = `r${++fabric.lastRule}`;
   const cancel = labClock.after(rule.ttlMs, () => {
-    if (removeRule(fabric, id)) fabric.log(`rule ${id} on ${rule.network} ended: its time was over`);
+    if (removeRule(fabric, id)) fabric.log(`rule ${id} on ${rule.network} ended: its time to live expired`);
   });
   segment.rules.push({ ...rule, id, endsAtMs: labClock.nowMs() + rule.ttlMs, hits: 0, cancel });
   rulesChanged(fabric, segment);
@@ -74,5 +71,5 @@ export function activeRules(fabric: Switch): ActiveRule[] {
 
 function rulesChanged(fabric: Switch, segment: Segment): void {
   segment.rulesVersion++;
-  if (segment.delayedFrames > 0) release(fabric.delayLine);
+  if (segment.delayedFrames > 0) sendDueFrames(fabric.delayLine);
 }

@@ -27,10 +27,9 @@ const stopTimeoutMs = 5000;
 const pollEveryMs = 20;
 
 /**
- * Makes sure that a fabric with this configuration runs, as a process of its own that outlives the caller, and that its control socket
- * answers. The runtime folder is made when it is missing.
+ * Starts the fabric (the lab's virtual switch) as a detached process, unless it is already running, and waits until it answers.
  * @throws UsageError for an invalid configuration; HostError if a fabric with a different configuration runs in the folder;
- * InfrastructureError with the last lines of its log when it does not come up
+ * InfrastructureError with the last lines of its log if it does not start
  */
 export async function startFabric(settings: FabricSettings): Promise<{ pid: number }> {
   const config = parseFabricConfig(settings);
@@ -52,18 +51,18 @@ export async function startFabric(settings: FabricSettings): Promise<{ pid: numb
     stdio: ['ignore', log.fd, log.fd],
     cwd: '/',
   });
-  let death: string | undefined;
+  let exitReason: string | undefined;
   child.once('error', (error) => {
-    death = error.message;
+    exitReason = error.message;
   });
   child.once('exit', (status, signal) => {
-    death = signal === null ? `it ended with status ${String(status)}` : `it was ended by ${signal}`;
+    exitReason = signal === null ? `it ended with status ${String(status)}` : `it was ended by ${signal}`;
   });
   child.unref();
   try {
-    return await waitUntilItAnswers(config, () => death);
+    return await waitUntilItAnswers(config, () => exitReason);
   } catch (error) {
-    if (death === undefined && !(error instanceof HostError)) child.kill('SIGKILL');
+    if (exitReason === undefined && !(error instanceof HostError)) child.kill('SIGKILL');
     throw error;
   } finally {
     await log.close();
@@ -71,7 +70,7 @@ export async function startFabric(settings: FabricSettings): Promise<{ pid: numb
 }
 
 /**
- * Ends the folder's fabric and removes its sockets. Does nothing when none runs; never signals another process.
+ * Ends the folder's fabric and removes its sockets. A process that has merely reused the fabric's pid is left alone.
  * @throws InfrastructureError when it survives SIGKILL
  */
 export async function stopFabric(directory: string): Promise<void> {
@@ -80,7 +79,7 @@ export async function stopFabric(directory: string): Promise<void> {
     if (running === undefined || !isAlive(running)) break;
     try {
       process.kill(running.pid, signal);
-      await waitForTheEnd(running);
+      await waitForExit(running);
     } catch (error) {
       if (signal === 'SIGKILL' && isAlive(running)) throw error;
     }
@@ -94,7 +93,7 @@ function isAlive({ pid, startedAt }: ProcessIdentity): boolean {
   return identify(pid)?.startedAt === startedAt;
 }
 
-async function waitForTheEnd(fabric: ProcessIdentity): Promise<void> {
+async function waitForExit(fabric: ProcessIdentity): Promise<void> {
   await waitFor(
     `the end of fabric ${fabric.pid}`,
     () => (isAlive(fabric) ? { done: false, state: 'it runs' } : { done: true, value: undefined }),
@@ -104,30 +103,30 @@ async function waitForTheEnd(fabric: ProcessIdentity): Promise<void> {
 
 async function waitUntilItAnswers(
   config: FabricConfig,
-  death: () => string | undefined,
+  exitReason: () => string | undefined,
 ): Promise<{ pid: number }> {
   const found = await waitFor<{ pid: number } | Error>(
     `the fabric in ${config.directory}`,
     async () => {
-      const dead = death();
+      const whyExited = exitReason();
       try {
-        return { done: true, value: await ask(config) };
+        return { done: true, value: await verifyConfig(config) };
       } catch (error) {
         if (error instanceof HostError) return { done: true, value: error };
-        if (dead !== undefined && (await runningFabric(config.directory)) === undefined)
-          return { done: true, value: await deathReport(config.directory, dead) };
+        if (whyExited !== undefined && (await runningFabric(config.directory)) === undefined)
+          return { done: true, value: await startupError(config.directory, whyExited) };
         return { done: false, state: messageOf(error) };
       }
     },
     { timeoutMs: startTimeoutMs, everyMs: pollEveryMs, clock: hostClock },
   ).catch(async (error: unknown) => {
-    throw await deathReport(config.directory, messageOf(error));
+    throw await startupError(config.directory, messageOf(error));
   });
   if (found instanceof Error) throw found;
   return found;
 }
 
-async function ask(config: FabricConfig): Promise<{ pid: number }> {
+async function verifyConfig(config: FabricConfig): Promise<{ pid: number }> {
   const connection = await connectFabric(config.directory, { timeoutMs: 2000 });
   try {
     const { pid, config: running } = await connection.hello();
@@ -141,7 +140,7 @@ async function ask(config: FabricConfig): Promise<{ pid: number }> {
   }
 }
 
-async function deathReport(directory: string, why: string): Promise<InfrastructureError> {
+async function startupError(directory: string, why: string): Promise<InfrastructureError> {
   const path = join(directory, logFile);
   const last = await lastConsoleLines(path, 10);
   return new InfrastructureError(

@@ -127,7 +127,7 @@ function isGroup(chunk: Buffer, at: number): boolean {
   return ((chunk[at] ?? 0) & 1) === 1;
 }
 
-/** Notes the port of a source address, unless it has the group bit. Also drops the port's cached target lookup if that may be stale. */
+/** Learns which port a unicast source address is on. Also clears the port's cached destination, which may now be stale. */
 function learn(segment: Segment, port: Port, mac: number): void {
   if (port.lastSource === mac && port.lastVersion === segment.macsVersion) return;
   if (segment.macs.get(mac) !== port && Math.floor(mac / 0x100_0000_0000) % 2 === 0) {

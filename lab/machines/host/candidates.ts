@@ -17,20 +17,20 @@ export interface Candidate {
   warning?: Warning | undefined;
 }
 
-/** Something on this host that may get in the way. */
+/** A problem on this host (`why`), and how to fix it (`hint`). */
 export interface Warning {
   why: string;
   hint: string;
 }
 
 /** Returns one error that lists all obstacles, so that the user can fix them at once. */
-export function errorOfAll(obstacles: readonly Warning[], prefix = ''): HostError {
+export function combinedHostError(obstacles: readonly Warning[], prefix = ''): HostError {
   const hints = new Set(obstacles.map(({ hint }) => hint));
   return new HostError(prefix + obstacles.map(({ why }) => why).join('\n'), [...hints].join('\nhint: '));
 }
 
 export const kvmHint =
-  "KVM has the processor's virtualisation: run sudo modprobe -r kvm_intel kvm_amd, or use --provider qemu";
+  "KVM is using the CPU's virtualisation extensions: run sudo modprobe -r kvm_intel kvm_amd, or use --provider qemu";
 
 export interface ProviderChoice {
   name: string;
@@ -50,8 +50,8 @@ export function bestProvider(
       name: candidates.find(({ usable }) => usable)?.name ?? 'libvirt',
       why: 'default; qemu needs x86-64',
     };
-  const proven = candidates.find(({ usable, hasStarted }) => usable && hasStarted === true);
-  if (proven !== undefined) return { name: proven.name, why: `default; found ${proven.found.join(', ')}` };
+  const tested = candidates.find(({ usable, hasStarted }) => usable && hasStarted === true);
+  if (tested !== undefined) return { name: tested.name, why: `default; found ${tested.found.join(', ')}` };
   const untried = candidates.find(({ usable }) => usable);
   const reasons =
     untried === undefined

@@ -41,7 +41,7 @@ export async function freeCores(): Promise<number> {
   const idleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle + times.nice, 0);
   const [beforeMs, beganMs] = [idleMs(), performance.now()];
   await pause(sampleMs);
-  // Some sandboxes do not count idle time.
+  // Some sandboxes always report an idle time of 0. Assume that all cores are free there.
   const idle = beforeMs === 0 ? Infinity : (idleMs() - beforeMs) / (performance.now() - beganMs);
   return Math.min(usableCores(), Math.round(idle));
 }
@@ -57,7 +57,7 @@ export function neededMemoryMib(nodesMib: readonly number[]): number {
   return nodesMib.reduce((sum, mib) => sum + mib + overheadMib, 0);
 }
 
-/** Returns what a lab of this size lacks, with the figures. */
+/** Returns a warning for each shortage of memory or disk space, with the needed and the free amount. */
 export function shortages(
   capacity: Capacity,
   needed: { memoryMib: number; imageIsBuilt: boolean },
@@ -85,11 +85,11 @@ function noSpace(
   what: string,
   neededMib: number,
   freeMib: number,
-  otherDisk: string,
+  howToUseOtherDisk: string,
 ): Warning {
   return {
     why: `not enough disk space in ${folder}: ${what} needs ${neededMib} MiB, but only ${freeMib} MiB are free`,
-    hint: `free some space, e.g. with 'lab down --all --purge', or use another disk: ${otherDisk}`,
+    hint: `free some space, e.g. with 'lab down --all --purge', or use another disk: ${howToUseOtherDisk}`,
   };
 }
 

@@ -2,10 +2,10 @@ import { bestProvider, type Candidate, type ProviderChoice } from './candidates.
 import { imageSpaceMib, labSpaceMib } from './capacity.ts';
 import type { Findings } from './findings.ts';
 import { isAtLeast, type FoundRequirement } from './programs.ts';
-import { mendCommand, packageManagerOf, type Requirement } from './requirements.ts';
+import { installRequirementsCommand, packageManagerOf, type Requirement } from './requirements.ts';
 import { sizeInWords } from '../../util/disk-usage.ts';
 
-/** One line of the doctor's table. */
+/** One row of the table that `lab doctor` prints. */
 export interface Diagnosed {
   what: string;
   found: string;
@@ -29,9 +29,8 @@ export interface Diagnosis {
   pace: string;
 }
 
-/** Draws conclusions from the findings. */
 export function diagnose(findings: Findings, arch: string = process.arch): Diagnosis {
-  if (findings.host.platform !== 'linux' || arch !== 'x64') return withoutQemu(findings, arch);
+  if (findings.host.platform !== 'linux' || arch !== 'x64') return diagnoseVagrantOnlyHost(findings, arch);
   const rows = [
     row('Node.js', findings.nodeVersion, 'ok'),
     ...findings.requirements.map((each) => requirementRow(each, findings)),
@@ -53,12 +52,12 @@ export function diagnose(findings: Findings, arch: string = process.arch): Diagn
     ready: qemuIsReady || usable !== undefined,
     installable: findings.requirements.filter(isUnusable).map((each) => each.requirement),
     provider: needsFlag ? { name: usable.name, why: `give --provider ${usable.name} the first time` } : best,
-    pace: paceOf(findings),
+    pace: startupTimeText(findings),
   };
 }
 
 /** Diagnoses a host on which the provider `qemu` cannot run. Only the Vagrant providers count; on macOS and Windows, only VirtualBox. */
-function withoutQemu({ candidates, host, nodeVersion }: Findings, arch: string): Diagnosis {
+function diagnoseVagrantOnlyHost({ candidates, host, nodeVersion }: Findings, arch: string): Diagnosis {
   const possible = candidates.filter(({ name }) => name === 'virtualbox' || host.platform === 'linux');
   const ready = possible.some(({ usable }) => usable);
   const linux = host.platform === 'win32' && arch === 'x64' ? 'WSL 2' : 'Linux on x86-64';
@@ -79,7 +78,7 @@ function withoutQemu({ candidates, host, nodeVersion }: Findings, arch: string):
     ready,
     installable: [],
     provider: bestProvider(candidates, host.platform, arch),
-    pace: 'The first start downloads about 600 MB from Debian and makes a box of it. Later clusters are clones of that.',
+    pace: 'The first start downloads about 600 MB from Debian and builds a Vagrant box. Later clusters are cloned from that box.',
   };
 }
 
@@ -98,7 +97,7 @@ function requirementRow(found: FoundRequirement, { host }: Findings): Diagnosed 
   const what = requirement.name.split('/').at(-1) ?? requirement.name;
   if (!isUnusable(found)) return row(what, version ?? where ?? '', 'ok');
   const manager = packageManagerOf(host.osRelease, host.platform);
-  const mend = mendCommand([requirement], manager, { root: host.root });
+  const mend = installRequirementsCommand([requirement], manager, { root: host.root });
   if (where === undefined) return row(what, 'not installed', 'missing', `it ${requirement.why}`, mend);
   return row(
     what,
@@ -109,36 +108,37 @@ function requirementRow(found: FoundRequirement, { host }: Findings): Diagnosed 
   );
 }
 
-/** Namespaces are only needed to build the system image, so a refusal is only a note if the image exists. */
+/** Namespaces are needed just to build the system image. Once it exists, a host that forbids them can still run labs. */
 function namespaceRow({ namespaces, imageIsBuilt }: Findings): Diagnosed {
   const what = 'namespaces';
   if (namespaces === 'allowed') return row(what, 'allowed', 'ok');
-  if (namespaces === 'not tested') return row(what, 'not tested', 'note', 'the programs for it are missing');
+  if (namespaces === 'not tested')
+    return row(what, 'not tested', 'note', 'the required programs are missing');
   const follows = `the system image cannot be built: ${namespaces.why}`;
   return row(what, 'refused', imageIsBuilt ? 'note' : 'missing', follows, namespaces.remedy);
 }
 
 function capacityRows({ capacity, folders, neededMemoryMib, imageIsBuilt }: Findings): Diagnosed[] {
-  const enough = (what: string, freeMib: number, neededMib: number, mend: string): Diagnosed => {
+  const capacityRow = (what: string, freeMib: number, neededMib: number, mend: string): Diagnosed => {
     const found = `${sizeInWords(freeMib * 2 ** 20)} free`;
     return freeMib >= neededMib
       ? row(what, found, 'ok')
       : row(what, found, 'missing', `a cluster needs ${sizeInWords(neededMib * 2 ** 20)}`, mend);
   };
   return [
-    enough(
+    capacityRow(
       'memory',
       capacity.memoryMib,
       neededMemoryMib,
       "close other programs, or stop other labs with 'lab down --all'",
     ),
-    enough(
+    capacityRow(
       `disk for images (${folders.cache})`,
       capacity.cacheMib,
       imageIsBuilt ? 0 : imageSpaceMib,
       'free some space, or set XDG_CACHE_HOME to a folder on a larger disk',
     ),
-    enough(
+    capacityRow(
       `disk for labs (${folders.labs})`,
       capacity.labsMib,
       labSpaceMib,
@@ -153,8 +153,8 @@ function capacityRows({ capacity, folders, neededMemoryMib, imageIsBuilt }: Find
   ];
 }
 
-/** A CI job cannot log in again, so it opens the device to everyone. */
-const kvmPermission =
+/** A new group membership needs a new login, which a CI job cannot do. So the advice for CI opens /dev/kvm to all users. */
+const kvmPermissionHint =
   'sudo usermod -aG kvm "$USER", then log in again. In a CI job: ' +
   `echo 'KERNEL=="kvm", MODE="0666"' | sudo tee /etc/udev/rules.d/99-kvm.rules && ` +
   'sudo udevadm control --reload && sudo udevadm trigger --name-match=kvm';
@@ -170,7 +170,7 @@ function kvmRow({ kvm, host }: Findings): Diagnosed {
       slow,
       'enable hardware virtualisation in the firmware, or nested virtualisation if this host is a virtual machine',
     );
-  const remedy = host.root ? 'start the container with --device /dev/kvm' : kvmPermission;
+  const remedy = host.root ? 'start the container with --device /dev/kvm' : kvmPermissionHint;
   return row('/dev/kvm', 'no permission', 'note', slow, remedy);
 }
 
@@ -196,7 +196,7 @@ function virtualTimeRow({ virtualTimeRefusal: why, accelerator }: Findings): Dia
   return row('virtual time', 'possible', 'ok', accelerator.name === 'kvm' ? 'with --time virtual' : 'used');
 }
 
-function paceOf({ accelerator, imageIsBuilt, capacity }: Findings): string {
+function startupTimeText({ accelerator, imageIsBuilt, capacity }: Findings): string {
   const image = imageIsBuilt ? '' : ', plus one to three minutes to build the system image';
   if (accelerator.name === null)
     return `The first start takes one to three minutes${image}. Later ones take seconds.`;

@@ -4,7 +4,7 @@ import type { Candidate } from './candidates.ts';
 import type { Capacity, KvmDevice } from './capacity.ts';
 import type { FoundRequirement, HostKind } from './programs.ts';
 
-/** What was found on this host. */
+/** The facts about this host that `lab doctor` collects. diagnose.ts evaluates them. */
 export interface Findings {
   host: HostKind;
   nodeVersion: string;
@@ -25,13 +25,12 @@ export interface Findings {
   candidates: Candidate[];
 }
 
-/** Whether there is a complete system image. */
 export function imageIsBuilt(cache: string): boolean {
-  return finishedKernel(cache) !== undefined;
+  return kernelOfCachedImage(cache) !== undefined;
 }
 
 /** Returns the kernel of a complete system image. An image is complete if it has an image.json. */
-export function finishedKernel(cache: string): string | undefined {
+export function kernelOfCachedImage(cache: string): string | undefined {
   const images = join(cache, 'images');
   if (!existsSync(images)) return undefined;
   return readdirSync(images)

@@ -7,10 +7,10 @@ export function cacheFolder(env: NodeJS.ProcessEnv): string {
   return join(configured === undefined || configured === '' ? join(homedir(), '.cache') : configured, 'lab');
 }
 
-/** Where lab remembers what it made in other folders: `$XDG_STATE_HOME/lab`, else `~/.local/state/lab`. */
+/** Returns the folder for per-user state, e.g. the list of all labs: `$XDG_STATE_HOME/lab`, else `~/.local/state/lab`. */
 export function stateFolder(env: NodeJS.ProcessEnv): string {
   const configured = env['XDG_STATE_HOME'];
-  // On Windows, only some shells set HOME.
+  // Ignore HOME on Windows: only some shells set it, and all shells must use the same folder.
   const home = (process.platform === 'win32' ? undefined : env['HOME']) ?? homedir();
   const base =
     configured !== undefined && isAbsolute(configured) ? configured : join(home, '.local', 'state');

@@ -5,9 +5,14 @@ import { holdLock } from '../../util/file-lock.ts';
 import type { Progress } from '../../util/progress.ts';
 import { lastLines, runProgram } from '../../util/run-program.ts';
 import { pause } from '../../util/wait.ts';
-import { errorOfAll, type Warning } from './candidates.ts';
+import { combinedHostError, type Warning } from './candidates.ts';
 import { missingRequirements, type HostKind } from './programs.ts';
-import { mendCommand, packageManagerOf, packagesOf, type Requirement } from './requirements.ts';
+import {
+  installRequirementsCommand,
+  packageManagerOf,
+  packagesOf,
+  type Requirement,
+} from './requirements.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import pRetry from 'p-retry';
 
@@ -26,8 +31,8 @@ export interface InstallOptions {
 
 const installTimeoutMs = 20 * 60_000;
 const busyTimeoutMs = 5 * 60_000;
-/** Package lists older than this name versions that mirrors no longer have. */
-const listsAgeMs = 24 * 3_600_000;
+/** Older package lists are updated first, because they may refer to versions that the mirrors have removed. */
+const maxListAgeMs = 24 * 3_600_000;
 
 /**
  * Makes sure that this host has what the QEMU provider needs. As root on Debian or Ubuntu, lists and installs the missing packages.
@@ -36,15 +41,15 @@ const listsAgeMs = 24 * 3_600_000;
 export async function ensureHostPackages(options: InstallOptions): Promise<void> {
   const missing = missingRequirements(options.host, options.wanted);
   if (missing.length === 0) return;
-  if (!canInstall(options.host)) throw errorOfAll([lackOf(missing, options.host)]);
+  if (!canInstall(options.host)) throw combinedHostError([missingPackagesWarning(missing, options.host)]);
   await makeFolder(options.folder);
   const lock = await holdLock(join(options.folder, 'apt.lock'), 'installing host packages', {
     waitMs: installTimeoutMs,
     signal: options.signal,
   });
   try {
-    const still = missingRequirements(options.host, options.wanted);
-    if (still.length > 0) await installPackages(still, options);
+    const missingAfterLock = missingRequirements(options.host, options.wanted);
+    if (missingAfterLock.length > 0) await installPackages(missingAfterLock, options);
   } finally {
     await lock.release();
   }
@@ -54,10 +59,12 @@ export function canInstall({ root, osRelease, platform }: HostKind): boolean {
   return root && packageManagerOf(osRelease, platform) === 'apt';
 }
 
-export function lackOf(missing: readonly Requirement[], host: HostKind): Warning {
+export function missingPackagesWarning(missing: readonly Requirement[], host: HostKind): Warning {
   return {
     why: `lab needs ${missing.map((each) => each.name).join(', ')}, which this host does not have`,
-    hint: mendCommand(missing, packageManagerOf(host.osRelease, host.platform), { root: host.root }),
+    hint: installRequirementsCommand(missing, packageManagerOf(host.osRelease, host.platform), {
+      root: host.root,
+    }),
   };
 }
 
@@ -80,10 +87,10 @@ async function installPackages(missing: readonly Requirement[], options: Install
       await apt(install);
     }
   });
-  const left = missingRequirements(options.host, options.wanted);
-  if (left.length > 0)
+  const stillMissing = missingRequirements(options.host, options.wanted);
+  if (stillMissing.length > 0)
     throw new HostError(
-      `apt-get installed ${packages.join(' ')}, but ${left.map((each) => each.name).join(', ')} is still missing`,
+      `apt-get installed ${packages.join(' ')}, but ${stillMissing.map((each) => each.name).join(', ')} is still missing`,
       `see ${logFileIn(options.folder)}`,
     );
 }
@@ -106,7 +113,7 @@ function aptGet(options: InstallOptions): (parameters: readonly string[]) => Pro
   return async (parameters) => {
     const deadline = performance.now() + busyTimeoutMs;
     for (;;) {
-      const end = await runProgram('apt-get', parameters, {
+      const result = await runProgram('apt-get', parameters, {
         env: {
           ...options.env,
           PATH: options.host.path,
@@ -120,15 +127,15 @@ function aptGet(options: InstallOptions): (parameters: readonly string[]) => Pro
           if (/^(Need to get|Fetched) /.test(line)) options.progress.note(line);
         },
       });
-      await appendFile(logFile, `$ apt-get ${parameters.join(' ')}\n${end.output}\n`);
-      if (end.succeeded) return;
-      const busy = /Could not get lock|Unable to lock/.test(end.output);
+      await appendFile(logFile, `$ apt-get ${parameters.join(' ')}\n${result.output}\n`);
+      if (result.succeeded) return;
+      const busy = /Could not get lock|Unable to lock/.test(result.output);
       if (busy && performance.now() < deadline) {
         await pause(2000, options.signal);
         continue;
       }
       throw new HostError(
-        `apt-get ${parameters.join(' ')} ${end.how}:\n${lastLines(end.output, 12)}`,
+        `apt-get ${parameters.join(' ')} ${result.how}:\n${lastLines(result.output, 12)}`,
         `the full output is in ${logFile}; 'dpkg --configure -a' repairs an interrupted installation`,
       );
     }
@@ -141,13 +148,11 @@ export function logFileIn(folder: string): string {
 
 async function hasFreshLists(folder: string): Promise<boolean> {
   try {
-    const lists = (await readdir(folder)).filter(
-      (name) => name.endsWith('_Packages') || name.includes('_Packages.'),
-    );
+    const lists = (await readdir(folder)).filter((name) => /_Packages(?:\.|$)/.test(name));
     const ages = await Promise.all(
       lists.map(async (name) => Date.now() - (await stat(join(folder, name))).mtimeMs),
     );
-    return ages.length > 0 && Math.min(...ages) < listsAgeMs;
+    return ages.length > 0 && Math.min(...ages) < maxListAgeMs;
   } catch {
     return false;
   }

@@ -20,13 +20,13 @@ const memoryFiles = [
 /** @param root the folder that contains /proc and /sys */
 export function limitsOf(root = '/'): Limits {
   return {
-    cores: Math.min(...groupsOf(root, 'cpu').map(coresOf)),
-    freeMemoryMib: Math.floor(Math.min(...groupsOf(root, 'memory').flatMap(freeBytesOf)) / 2 ** 20),
+    cores: Math.min(...cgroupFoldersOf(root, 'cpu').map(coresOf)),
+    freeMemoryMib: Math.floor(Math.min(...cgroupFoldersOf(root, 'memory').flatMap(freeBytesOf)) / 2 ** 20),
   };
 }
 
 /** Returns the folders of this process's cgroup and of all its ancestors. A container sees its own group as the topmost one. */
-function groupsOf(root: string, controller: string): string[] {
+function cgroupFoldersOf(root: string, controller: string): string[] {
   return textOf(root, 'proc/self/cgroup')
     .split('\n')
     .flatMap((line) => {

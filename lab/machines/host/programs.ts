@@ -5,11 +5,11 @@ import { readOrEmpty } from '../../util/files.ts';
 import { requirements, type Requirement } from './requirements.ts';
 
 /** Debian keeps mke2fs here, and leaves these folders out of the PATH of ordinary users. */
-const administratorFolders = ['/usr/local/sbin', '/usr/sbin', '/sbin'];
+const sbinFolders = ['/usr/local/sbin', '/usr/sbin', '/sbin'];
 
 /** The facts about a host that decide what it needs. */
 export interface HostKind {
-  /** The value of PATH. */
+  /** The environment variable PATH. */
   path: string;
   root: boolean;
   platform: NodeJS.Platform;
@@ -28,13 +28,13 @@ export function thisHost(env: NodeJS.ProcessEnv): HostKind {
 
 /** Returns the full path of a program in PATH or in the sbin folders; undefined if it is not found. */
 export function findProgram(name: string, path: string): string | undefined {
-  return [...path.split(delimiter), ...administratorFolders]
+  return [...path.split(delimiter), ...sbinFolders]
     .filter((folder) => folder !== '')
     .flatMap((folder) => programNames(name).map((each) => join(folder, each)))
     .find(isExecutable);
 }
 
-/** Windows recognises programs by their extension (the usual ones of PATHEXT). */
+/** Returns the file names to look for. On Windows, these have the usual extensions from PATHEXT. */
 function programNames(name: string): string[] {
   return process.platform === 'win32' ? [`${name}.exe`, `${name}.bat`, `${name}.cmd`] : [name];
 }
@@ -59,10 +59,7 @@ export function whereIs(requirement: Requirement, host: Pick<HostKind, 'path'>):
   return findProgram(name, host.path) ?? (isExecutable(elsewhere) ? elsewhere : undefined);
 }
 
-/**
- * The first dotted number that a program prints about itself, on either stream.
- * @returns undefined when it prints none, fails to start, or takes longer than 5 s
- */
+/** Returns the first dotted number in a program's stdout or stderr; undefined if it prints none within 5 s. */
 export async function versionOf(program: string, argument: string): Promise<string | undefined> {
   const { all } = await execa(program, [argument], {
     timeout: 5000,

@@ -24,7 +24,7 @@ export function qemuProgram(): string {
 }
 
 /** The QEMU features that machines need. Red Hat leaves many devices out, and some systems package them separately. */
-const neededParts = {
+const requiredFeatures = {
   '-machine': ['pc'],
   '-netdev': ['user', 'stream', 'hubport'],
   '-device': [
@@ -36,7 +36,7 @@ const neededParts = {
 /** @throws HostError if this QEMU was built without something that machines need */
 export async function ensureQemuParts(): Promise<void> {
   const missing = await Promise.all(
-    Object.entries(neededParts).map(async ([option, names]) => {
+    Object.entries(requiredFeatures).map(async ([option, names]) => {
       const { output } = await runProgram(qemuProgram(), [option, 'help'], { timeoutMs: 20_000 });
       return names
         .filter((name) => !new RegExp(`^(?:name ")?${name}(?:["\\s]|$)`, 'm').test(output))
@@ -57,16 +57,13 @@ export interface QemuVersion {
   build: string;
 }
 
-/**
- * Returns the version of the installed QEMU.
- * @throws HostError when it is missing or does not answer
- */
+/** @throws HostError if QEMU is missing or prints no version */
 export async function qemuVersion(): Promise<QemuVersion> {
-  const end = await runProgram(qemuProgram(), ['--version'], { timeoutMs: 20_000 });
-  const [build = ''] = end.stdout.split('\n');
+  const result = await runProgram(qemuProgram(), ['--version'], { timeoutMs: 20_000 });
+  const [build = ''] = result.stdout.split('\n');
   const number = /version (\S+)/.exec(build)?.[1];
   if (number !== undefined) return { number, build };
-  throw new HostError(`${qemuProgram()} --version ${end.how}: ${end.output}`, 'run lab doctor --fix');
+  throw new HostError(`${qemuProgram()} --version ${result.how}: ${result.output}`, 'run lab doctor --fix');
 }
 
 /** Value of `-netdev` for a NIC that is connected to a Unix socket. */

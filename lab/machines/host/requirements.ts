@@ -2,9 +2,8 @@ import { oldestQemu, redHatQemu } from './qemu-versions.ts';
 
 /** A program or file that lab needs on this host, and the packages that provide it. */
 export interface Requirement {
-  /** A program that is looked for in PATH, or a file. */
   kind: 'program' | 'file';
-  /** Name of the program, or path of the file. */
+  /** The name of a program in PATH, or the path of a file. */
   name: string;
   /** The path of a program on systems that have it under another name. */
   elsewhere?: string;
@@ -12,7 +11,6 @@ export interface Requirement {
   why: string;
   /** The oldest supported version, and the argument that makes the program print its version. */
   version?: { least: string; argument: string };
-  /** Who needs it: everyone, or only users other than root. */
   who: 'everyone' | 'not root';
   /** The name of its package on each system; null if that system has none. */
   packages: { debian: string; fedora: string | null; homebrew: string | null };
@@ -102,8 +100,7 @@ export function packageManagerOf(osRelease: string, platform: NodeJS.Platform): 
   return ids.some((id) => id === 'fedora' || id === 'rhel') ? 'dnf' : 'unknown';
 }
 
-/** Returns the command that installs the missing requirements. */
-export function mendCommand(
+export function installRequirementsCommand(
   missing: readonly Requirement[],
   manager: PackageManager,
   options: { root: boolean },

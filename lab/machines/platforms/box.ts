@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { UsageError } from '../../util/errors.ts';
-import { complaints, oneOf, strictShape } from '../../util/strict-schema.ts';
+import { schemaProblems, oneOf, strictShape } from '../../util/strict-schema.ts';
 
 /** A Vagrant box, from which the Vagrant providers clone the nodes. */
 export const Box = strictShape({
@@ -29,16 +29,12 @@ export const Box = strictShape({
 });
 export type Box = z.infer<typeof Box>;
 
-/**
- * Validates a box from parsed YAML.
- * @param origin the source of the value; error messages begin with it
- * @throws UsageError with one line for each problem
- */
+/** @throws UsageError that begins with `origin`, the source of the value, and has one line for each problem */
 export function parseBox(value: unknown, origin: string): Box {
   const parsed = Box.safeParse(value);
   if (parsed.success) return parsed.data;
   throw new UsageError(
-    `${origin}: invalid box:${complaints(parsed.error)
+    `${origin}: invalid box:${schemaProblems(parsed.error)
       .map((each) => `\n  ${each}`)
       .join('')}`,
   );

@@ -1,7 +1,6 @@
 import { debianImage } from './debian-image.ts';
 import type { Platform } from './platform.ts';
 
-/** Debian 12 "bookworm". */
 export const debian12: Platform = {
   name: 'debian-12',
   title: 'Debian 12 (bookworm)',

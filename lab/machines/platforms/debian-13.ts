@@ -2,7 +2,6 @@ import { debian12 } from './debian-12.ts';
 import { debianImage } from './debian-image.ts';
 import type { Platform } from './platform.ts';
 
-/** Debian 13 "trixie". */
 export const debian13: Platform = {
   ...debian12,
   name: 'debian-13',

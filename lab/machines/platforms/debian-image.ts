@@ -50,7 +50,7 @@ export function debianImage(suite: string): NonNullable<Platform['image']> {
       'mariadb-server',
       'user-mode-linux',
       'busybox-static',
-      // These unpack the kernel.
+      // Needed to decompress the kernel.
       'xz-utils',
       'zstd',
     ],

@@ -22,7 +22,7 @@ function hasPlainLogin(url: string): boolean {
   }
 }
 
-/** Where the packages of the system image come from. What is absent is taken from the apt settings of this host. */
+/** Where the packages of the system image come from. Omitted values are taken from this host's apt settings. */
 export const PackageSource = strictShape({
   mirror: matching(address, 'expected an address such as http://mirror.example.com/debian')
     .optional()

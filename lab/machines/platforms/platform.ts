@@ -19,9 +19,9 @@ export interface Platform {
     disabledUnits?: readonly string[];
     own?: OwnPackages;
   };
-  /** The base platform, to which this platform's image adds packages. This platform's box is prepared from the base platform's box. */
+  /** The platform that this one extends with more packages. This platform's box is prepared from that platform's box. */
   addsTo?: Platform;
-  /** A public Vagrant box with this system. A platform with `cloudImage` uses this box only if the user gives a version or an address. */
+  /** A public Vagrant box with this system. With `cloudImage`, it is used only if the user gives a version or a URL. */
   box?: Box;
   /** The public box for VirtualBox, if it differs from `box`. */
   virtualboxBox?: Box;
@@ -50,7 +50,6 @@ export function publicBox({ box, virtualboxBox }: Platform, provider: string): B
   return provider === 'virtualbox' ? (virtualboxBox ?? box) : box;
 }
 
-/** The box for users who name none. */
 export function defaultBox(platform: Platform, provider: string): Box | undefined {
   return baseBox(platform) ?? publicBox(platform, provider);
 }

@@ -4,7 +4,7 @@ import { debianImage } from './debian-image.ts';
 import type { Platform } from './platform.ts';
 
 /** Packages that twins (copies of a user's cluster) leave out. Only the built-in stacks use them. */
-const unused = ['user-mode-linux', 'busybox-static', 'opensmtpd', 'bsd-mailx'];
+const omitted = ['user-mode-linux', 'busybox-static', 'opensmtpd', 'bsd-mailx'];
 
 const added = [
   ...['crmsh', 'pcs', 'python3-packaging'],
@@ -41,13 +41,13 @@ function twinSystemOf(release: number, addsTo: Platform, extraPackages: readonly
     addsTo,
     image: {
       ...image,
-      packages: [...image.packages.filter((name) => !unused.includes(name)), ...added, ...extraPackages],
+      packages: [...image.packages.filter((name) => !omitted.includes(name)), ...added, ...extraPackages],
       disabledUnits,
     },
   };
 }
 
-/** The usual system of twins. */
+/** The default guest system for twins. */
 export const twinSystem = twinSystemOf(12, debian12, ['sosreport']);
 
 /** The system with Pacemaker 3. It is used only on request. */

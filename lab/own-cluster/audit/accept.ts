@@ -27,8 +27,8 @@ export function withAccepted(
     }),
     ...unused.map(({ id, at }) =>
       finding('unused-accept', 'note', at, {
-        message: `This entry for ${id} fits no finding.`,
-        consequence: 'It may hide a later one.',
+        message: `This entry for ${id} matches no finding.`,
+        consequence: 'It could hide a future finding.',
         remedy: 'Remove it.',
       }),
     ),

@@ -23,7 +23,7 @@ import { rejectedByAgent, rejectedByCorosync, rejectedByPacemaker } from './reje
 import {
   handlerOfOtherVersion,
   needsDrbd9,
-  protection,
+  staleDataProtection,
   riskyOptions,
   hangingHandler,
 } from './replication.ts';
@@ -36,7 +36,7 @@ const rules: readonly Rule[] = [
   ...[forcedPromotion, stopKeepsDisk, weightWithoutPreemption],
   ...[watchdogWithoutSbd, sbdWithoutMajority, watchdogBeforeVote],
   ...[unknownNode, ignoredFile, votes, ignoresQuorum, oneLink, clientsUnwatched],
-  ...[twoPrimaries, promotedTwice, protection, handlerOfOtherVersion, needsDrbd9, riskyOptions],
+  ...[twoPrimaries, promotedTwice, staleDataProtection, handlerOfOtherVersion, needsDrbd9, riskyOptions],
   ...[earlyAcknowledgement, notReplicated, hangingHandler],
   ...[neverPromoted, withoutNotify, runsTwice, notTiedToData, addressElsewhere],
   ...[noTakeover, failsBack, notRestarted, unwatched],

@@ -58,7 +58,7 @@ const entries = {
     source: 'ha.cf(5), crm; drbd.conf(5), include',
   },
   votes: {
-    finds: 'the votes do not fit the nodes, or the survivor of two has no quorum',
+    finds: 'the votes do not match the nodes, or the survivor of two has no quorum',
     scenario: 'hard-halt',
     source: 'votequorum(5)',
   },
@@ -68,7 +68,7 @@ const entries = {
     source: 'Pacemaker Explained, no-quorum-policy; votequorum(5), two_node',
   },
   'one-link': {
-    finds: 'the servers hear each other over one link only',
+    finds: 'the servers exchange heartbeats over only one link',
     scenario: 'cluster-link-cut',
     source: 'corosync.conf(5), ringX_addr; ha.cf(5), bcast',
   },
@@ -78,7 +78,7 @@ const entries = {
     source: 'the agents ping and ethmonitor; ha.cf(5), ping',
   },
   'two-primaries': {
-    finds: 'DRBD allows them under a file system for one machine, or only Pacemaker expects them',
+    finds: 'two primaries under a non-cluster file system, or in Pacemaker but not in DRBD',
     source: 'drbd.conf(5), allow-two-primaries',
   },
   'async-export': {
@@ -154,11 +154,11 @@ const entries = {
     source: 'the agent ocf:linbit:drbd',
   },
   'runs-twice': {
-    finds: 'an address, or a file system for one machine, is cloned',
+    finds: 'an address or a non-cluster file system is cloned',
     source: 'the agents IPaddr2 and Filesystem',
   },
   'not-tied-to-data': {
-    finds: 'a resource can start where its data is not, or before it',
+    finds: 'a resource can start before its storage, or on another server',
     scenario: 'hard-halt',
     source: 'crm_simulate(8)',
   },
@@ -215,12 +215,12 @@ const entries = {
     source: 'crm_verify(8); corosync(8)',
   },
   'servers-differ': { finds: 'a line that only one server has' },
-  'not-checked': { finds: 'a part that matters is missing, empty or unreadable; the exit code is 2' },
+  'not-checked': { finds: 'an important part is missing, empty or unreadable; the exit code is 2' },
   placeholder: { finds: 'a value that was never filled in; the exit code is 2' },
   'not-read': { finds: 'files and commands that lab did not use' },
-  'unused-accept': { finds: 'an entry of accept in lab.yaml that fits no finding' },
+  'unused-accept': { finds: 'an entry of accept in lab.yaml that matches no finding' },
   'stand-in': { finds: 'what the twin replaces' },
-  'no-twin': { finds: 'why there can be no twin' },
+  'no-twin': { finds: 'why no twin can be built' },
 } satisfies Record<string, Entry>;
 
 export type FindingId = keyof typeof entries;

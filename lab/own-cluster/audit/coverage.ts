@@ -15,7 +15,7 @@ import { basename } from 'node:path/posix';
 const addFilesRemedy = `Add the missing files; ${collectHint}.`;
 const checkByHand = 'Check that it replicates synchronously, and then accept this line in lab.yaml.';
 
-function gap({ text, at }: Line, remedy = addFilesRemedy): AuditFinding {
+function notChecked({ text, at }: Line, remedy = addFilesRemedy): AuditFinding {
   return finding('not-checked', 'warning', at, {
     message: asSentence(text),
     consequence: 'A fault there would go unnoticed.',
@@ -23,11 +23,10 @@ function gap({ text, at }: Line, remedy = addFilesRemedy): AuditFinding {
   });
 }
 
-/** Returns what could not be read. */
 export function unreadParts({ unread, unchecked, placeholders }: OwnCluster): AuditFinding[] {
   return [
-    ...unread.map(({ at, reason, hint }) => gap({ text: reason, at }, asSentence(hint ?? ''))),
-    ...unchecked.map((each) => gap(each, `Use what the servers really have; ${collectHint}.`)),
+    ...unread.map(({ at, reason, hint }) => notChecked({ text: reason, at }, asSentence(hint ?? ''))),
+    ...unchecked.map((each) => notChecked(each, `Audit the live configuration; ${collectHint}.`)),
     ...[...groupBy(placeholders, ({ at }) => at.file).values()].map((inFile) => {
       const all = [...new Set(inFile.map(({ text }) => text))];
       return finding('placeholder', 'warning', inFile[0].at, {
@@ -51,7 +50,7 @@ export function missingParts(configuration: Configuration, { simulations }: Answ
       : haCf === undefined
         ? 'haresources, keepalived.conf or the configuration of Pacemaker'
         : 'haresources';
-  const uses = resources.flatMap((each) => {
+  const drbdReferences = resources.flatMap((each) => {
     const device = deviceOf(each);
     const name =
       kindOf(each) === 'drbd'
@@ -61,19 +60,20 @@ export function missingParts(configuration: Configuration, { simulations }: Answ
           : undefined;
     return name === undefined || name === 'all' ? [] : { name, at: each.at };
   });
-  const undefinedResource = uses.find(
+  const undefinedResource = drbdReferences.find(
     ({ name }) => drbd?.resources.some((each) => each.name === name) !== true,
   );
   const [unused] =
-    resources.length === 0 || uses.length + resourcesOf(configuration, 'drbd').length > 0
+    resources.length === 0 || drbdReferences.length + resourcesOf(configuration, 'drbd').length > 0
       ? []
       : (drbd?.resources ?? []);
   const isSetUpByPcs = cib?.source.kind === 'pcs' && cib.nodes.length > 0;
-  const [nfs] = exportsOf(configuration).length === 0 ? resourcesOf(configuration, 'nfs') : [];
-  // Only `lab collect` provides a host name. It has already copied the files that match each include pattern without braces.
+  const [nfsWithoutExports] = exportsOf(configuration).length === 0 ? resourcesOf(configuration, 'nfs') : [];
+  // A host name shows that `lab collect` copied the files. It follows wildcard includes (except those with braces), so one that
+  // matches nothing is not reported as a missing file.
   const isCollected = sources.some(({ kind }) => kind === 'hostname');
   const lines: (Line | false)[] = [
-    manager === undefined && { text: `Nothing says what the cluster runs: ${managerFiles} is missing`, at },
+    manager === undefined && { text: `The cluster resources are unknown: ${managerFiles} is missing`, at },
     manager !== undefined &&
       resources.length === 0 && { text: 'These files have no resource that serves clients', at },
     manager === 'heartbeat' &&
@@ -86,16 +86,16 @@ export function missingParts(configuration: Configuration, { simulations }: Answ
       haCf === undefined &&
       !isSetUpByPcs && { text: 'corosync.conf is missing, so quorum and links are unknown', at },
     undefinedResource !== undefined && {
-      text: `No file of DRBD that could be read defines ${undefinedResource.name}`,
+      text: `No readable DRBD file defines ${undefinedResource.name}`,
       at: undefinedResource.at,
     },
     unused !== undefined && {
       text: `Nothing in these files promotes or uses the DRBD resource ${unused.name}`,
       at: unused.at,
     },
-    nfs !== undefined && {
-      text: `Nothing says what ${nfs.id} exports: /etc/exports is missing or empty`,
-      at: nfs.at,
+    nfsWithoutExports !== undefined && {
+      text: `Nothing says what ${nfsWithoutExports.id} exports: /etc/exports is missing or empty`,
+      at: nfsWithoutExports.at,
     },
     simulations?.doubt !== undefined && {
       text: `The scheduler's answers are not certain: ${simulations.doubt}`,
@@ -107,16 +107,16 @@ export function missingParts(configuration: Configuration, { simulations }: Answ
     ),
     ...(keepalived?.lines ?? [])
       .filter(({ text }) => include.test(text) && !(isCollected && /^[^{]*\*[^{]*$/.test(text)))
-      .map((each) => ({ ...each, text: `'${each.text.trim()}' finds none of these files` })),
+      .map((each) => ({ ...each, text: `'${each.text.trim()}' matches none of these files` })),
     ...resourcesOf(configuration, 'filesystem')
       .filter((each) => manager === 'keepalived' && deviceOf(each) === undefined)
       .map((each) => ({ text: `/etc/fstab is missing, or does not have ${each.id}`, at: each.at })),
   ];
   const selfReplicatingGaps = selfReplicating(configuration).map(({ id, at: place }) =>
-    gap({ text: `lab does not check how ${id} replicates its data`, at: place }, checkByHand),
+    notChecked({ text: `lab does not check how ${id} replicates its data`, at: place }, checkByHand),
   );
   const unanswered = (cib?.unanswered ?? []).map(({ id, at: place }) =>
-    gap(
+    notChecked(
       {
         text: `The agent of ${id} did not answer within 20 s, so its parameters were not checked`,
         at: place,
@@ -125,7 +125,7 @@ export function missingParts(configuration: Configuration, { simulations }: Answ
     ),
   );
   return [
-    ...lines.flatMap((each) => (each === false ? [] : gap(each))),
+    ...lines.flatMap((each) => (each === false ? [] : notChecked(each))),
     ...selfReplicatingGaps,
     ...unanswered,
   ];
@@ -151,7 +151,7 @@ function withoutNodeName(line: string): string {
   return `SBD_OPTS=${options.replace(/(?:^| )-n ?\S+/, '').trim()}`;
 }
 
-export function serversDiffer({ configurations: [first, ...further] }: OwnCluster): AuditFinding[] {
+export function serversDiffer({ configurations: [first, ...otherServers] }: OwnCluster): AuditFinding[] {
   // Ignore the lines that name the server itself or its peer, because they are expected to differ.
   const comparableLines = (source: Source): Line[] =>
     statementsOf(source)
@@ -170,7 +170,7 @@ export function serversDiffer({ configurations: [first, ...further] }: OwnCluste
         }),
       );
   };
-  return further
+  return otherServers
     .flatMap(({ sources }) => sources)
     .filter(({ kind }) => /^(?:ha\.cf|haresources|corosync|drbd|exports|nfs\.conf|sbd)$/.test(kind))
     .flatMap((source) => {

@@ -1,6 +1,6 @@
 import type { Configuration } from '../cluster.ts';
 import type { Host } from '../formats/drbd.ts';
-import { isAmong, membersNamed } from '../nodes.ts';
+import { isAmong, clusterMembersOf } from '../nodes.ts';
 import {
   drbdResourceOf,
   exportsOf,
@@ -16,7 +16,7 @@ import { deviceOf, isUnknownStorage } from './needs.ts';
 import { drbdOptionLists } from './replication.ts';
 
 const areClusterNodes = (configuration: Configuration, hosts: readonly Host[]): boolean =>
-  hosts.length > 0 && hosts.every((host) => isAmong(membersNamed(configuration), host));
+  hosts.length > 0 && hosts.every((host) => isAmong(clusterMembersOf(configuration), host));
 
 const writableExports = (configuration: Configuration) =>
   exportsOf(configuration).filter(({ options }) => options.findLast((each) => /^r[ow]$/.test(each)) === 'rw');
@@ -38,10 +38,10 @@ export const earlyAcknowledgement: Rule = (configuration) => [
     if (protocol === undefined || !/^[AB]$/i.test(protocol.value)) return [];
     // Protocols A and B are the usual choice for a remote replica outside the cluster, so that case is only a warning.
     const { hosts = [] } = configuration.drbd?.resources[n] ?? {};
-    const isSure = configuration.keepalived !== undefined || areClusterNodes(configuration, hosts);
-    return finding('async-replication', seriousIf(isSure), protocol.at, {
+    const isPeerInCluster = configuration.keepalived !== undefined || areClusterNodes(configuration, hosts);
+    return finding('async-replication', seriousIf(isPeerInCluster), protocol.at, {
       message: `DRBD uses protocol ${protocol.value}, so it does not wait for the disk of its peer.`,
-      consequence: `${isSure ? 'The' : 'Unless the peer is only a backup, the'} last acknowledged writes can be lost if ${/A/i.test(protocol.value) ? 'the active server crashes' : 'both servers lose power'}.`,
+      consequence: `${isPeerInCluster ? 'The' : 'Unless the peer is only a backup, the'} last acknowledged writes can be lost if ${/A/i.test(protocol.value) ? 'the active server crashes' : 'both servers lose power'}.`,
       remedy: 'Use protocol C between servers that take over from each other.',
       about: [protocol.value.toUpperCase()],
       set: ['drbd.protocol=C'],
@@ -61,7 +61,6 @@ export const earlyAcknowledgement: Rule = (configuration) => [
   }),
 ];
 
-/** Finds data that never reaches the other server. */
 export const notReplicated: Rule = (configuration) => [
   ...bypassesDrbd(configuration),
   ...oneReplica(configuration),
@@ -69,14 +68,14 @@ export const notReplicated: Rule = (configuration) => [
 ];
 
 function bypassesDrbd(configuration: Configuration): AuditFinding[] {
-  return resourcesOf(configuration, 'filesystem', 'lun').flatMap((user) => {
-    const device = deviceOf(user) ?? 'none';
+  return resourcesOf(configuration, 'filesystem', 'lun').flatMap((resource) => {
+    const device = deviceOf(resource) ?? 'none';
     const owner = configuration.drbd?.resources.find(({ hosts }) =>
       hosts.some(({ volumes }) => volumes.some(({ disk }) => disk === device)),
     );
     if (owner === undefined || !device.startsWith('/dev/')) return [];
-    return finding('not-replicated', 'serious', user.at, {
-      message: `${user.id} uses ${device}, which is the disk below the DRBD resource ${owner.name}.`,
+    return finding('not-replicated', 'serious', resource.at, {
+      message: `${resource.id} uses ${device}, which is the disk below the DRBD resource ${owner.name}.`,
       consequence: 'It cannot start while DRBD holds that disk. If it does start, nothing is replicated.',
       remedy: `Use the device of ${owner.name}.`,
     });
@@ -91,7 +90,7 @@ function oneReplica(configuration: Configuration): AuditFinding[] {
     if (cloneMax?.value !== '1' || hosts.length < 2 || !areClusterNodes(configuration, hosts)) return [];
     return finding('not-replicated', 'serious', cloneMax.at, {
       message: `${disk.id} has clone-max=1, so DRBD runs on only one server.`,
-      consequence: 'The other server gets no write. It cannot take over, or does so with old data.',
+      consequence: 'The other server receives no writes. It cannot take over, or does so with old data.',
       remedy: `Set clone-max=${hosts.length}.`,
     });
   });
@@ -104,7 +103,7 @@ function outsideMounts(configuration: Configuration): AuditFinding[] {
     ({ params }) => valueOf(params, 'directory') ?? [],
   );
   if (mounts.length === 0 || all.some(isUnknownStorage) || configuration.cib?.isPartial === true) return [];
-  const moving = [...mounts, ...all.flatMap(({ params }) => valueOf(params, 'link') ?? [])];
+  const shared = [...mounts, ...all.flatMap(({ params }) => valueOf(params, 'link') ?? [])];
   const folders = [
     ...writableExports(configuration).map(({ directory, at }) => ({ value: directory, at })),
     ...resourcesOf(configuration, 'mariadb', 'postgresql')
@@ -112,7 +111,7 @@ function outsideMounts(configuration: Configuration): AuditFinding[] {
       .flatMap(({ params }) => optionOf(params, 'datadir', 'pgdata') ?? []),
   ];
   // The NFSv4 root may be a parent directory of the mounts, so a path above a mount is accepted too.
-  const moves = (path: string): boolean => moving.some((each) => isBelow(path, each) || isBelow(each, path));
+  const moves = (path: string): boolean => shared.some((each) => isBelow(path, each) || isBelow(each, path));
   return folders
     .filter(({ value }) => value.startsWith('/') && !moves(value))
     .map(({ value, at }) =>

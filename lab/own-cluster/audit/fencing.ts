@@ -1,17 +1,17 @@
 import type { Configuration } from '../cluster.ts';
 import {
-  devicesAgainst,
+  devicesThatCanFence,
   isFencingOff,
-  isMakeshift,
+  isUnreliableFenceAgent,
   quorumDeviceOf,
   sbdOf,
-  usualWatchdogSeconds,
+  defaultWatchdogSeconds,
   watchdogWaitOf,
 } from '../fencing.ts';
 import { propertyOf } from '../formats/cib-pairs.ts';
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
 import { hasPlaceholder } from '../input/placeholders.ts';
-import { membersNamed, nodeLists } from '../nodes.ts';
+import { clusterMembersOf, nodeLists } from '../nodes.ts';
 import { kindOf, managerOf, metaOf, resourcesOf } from '../resources.ts';
 import { isOff, isOn, optionOf, secondsOf, valueOf, type Place } from '../source.ts';
 import { isOlderThan, versionsOf } from '../versions.ts';
@@ -26,24 +26,24 @@ function splitBrainOf(configuration: Configuration): Pick<AuditFinding, 'severit
   const hasQuorum = replicated.every(({ options }) =>
     /^(?:majority|all)$/.test(quorumOf(options)?.value ?? ''),
   );
-  const isGrave = replicated.length > 0 ? !hasQuorum : all.length === 0 || all.some(mayKeepData);
-  const harm = isGrave
+  const losesWrites = replicated.length > 0 ? !hasQuorum : all.length === 0 || all.some(mayKeepData);
+  const outcome = losesWrites
     ? 'become active, and the writes to one of them are lost'
     : `can have the address. No data is harmed, unless it is outside ${replicated.length > 0 ? 'DRBD and its quorum' : 'these resources'}`;
-  return { severity: seriousIf(isGrave), consequence: `When the servers lose each other, both ${harm}.` };
+  return { severity: seriousIf(losesWrites), consequence: `When the servers lose contact, both ${outcome}.` };
 }
 
 /** Returns the nodes that no other node can fence, although the cluster relies on fencing. */
 export function unfenceable(configuration: Configuration): string[] {
   const { cib, haCf = [] } = configuration;
-  const nodes = membersNamed(configuration).flatMap(({ name }) => (hasPlaceholder(name) ? [] : name));
+  const nodes = clusterMembersOf(configuration).flatMap(({ name }) => (hasPlaceholder(name) ? [] : name));
   if (cib !== undefined)
     return nodes.length < 2 || watchdogWaitOf(configuration) !== undefined
       ? []
-      : nodes.filter((node) => devicesAgainst(configuration, node, nodes).length === 0);
+      : nodes.filter((node) => devicesThatCanFence(configuration, node, nodes).length === 0);
   const fencingHosts = haCf.flatMap(({ name, value }) => {
     const [from = '', type = ''] = (name === 'stonith' ? `* ${value}` : value).toLowerCase().split(' ');
-    return /^stonith(?:_host)?$/.test(name) && !isMakeshift(type) ? from : [];
+    return /^stonith(?:_host)?$/.test(name) && !isUnreliableFenceAgent(type) ? from : [];
   });
   return nodes.filter(
     (node) =>
@@ -67,18 +67,18 @@ export const noFencing: Rule = (configuration, { simulations }) => {
     return data
       ? splitBrainFinding(data.at, `keepalived moves ${data.id} without fencing.`, usePacemaker)
       : [];
-  const about = unfenceable(configuration);
-  const unfenced = `No real device can fence ${about.join(' and ')}.`;
-  const realDevice =
+  const unfenceableNodes = unfenceable(configuration);
+  const noDeviceMessage = `No real device can fence ${unfenceableNodes.join(' and ')}.`;
+  const realDeviceRemedy =
     'Give each server a device that works while the server hangs, such as IPMI, and name the server as the cluster does.';
   if (cib === undefined) {
     const [[node], device] = [wordsOf(haCf, 'node'), optionOf(haCf, 'stonith', 'stonith_host')];
-    if (node === undefined || startsPacemaker(haCf) || about.length === 0) return [];
+    if (node === undefined || startsPacemaker(haCf) || unfenceableNodes.length === 0) return [];
     const addDevice =
       'Add stonith_host for each server. Until then, send heartbeats over two independent paths.';
     return device === undefined
       ? splitBrainFinding(node.at, 'heartbeat has no fence device.', addDevice)
-      : splitBrainFinding(device.at, unfenced, realDevice);
+      : splitBrainFinding(device.at, noDeviceMessage, realDeviceRemedy);
   }
   const enabled = propertyOf(cib.properties, 'fencing-enabled');
   const remedy = `Configure a fence device for each server, and set ${enabled?.name ?? 'stonith-enabled'}=true.`;
@@ -90,7 +90,7 @@ export const noFencing: Rule = (configuration, { simulations }) => {
   const [device] = resourcesOf(configuration, 'fence');
   const blockedFinding = (words: Parameters<typeof finding>[3]): AuditFinding =>
     finding('no-fencing', seriousIf(!cib.isPartial), device?.at ?? at, words);
-  // 'pcs resource config' never shows fence devices.
+  // The output of 'pcs resource config' omits fence devices, so do not report them as missing.
   if (device === undefined && cib.source.kind === 'pcs-config' && cib.isPartial) return [];
   if (device === undefined && watchdogWaitOf(configuration) === undefined)
     return blockedFinding({
@@ -98,10 +98,13 @@ export const noFencing: Rule = (configuration, { simulations }) => {
       consequence: 'If this is the whole configuration, Pacemaker starts no resource.',
       remedy,
     });
-  const waits = 'When it fails, the others wait for its fencing, and nothing takes over.';
-  const usable = `${realDevice} No location constraint may ban the device from the server that has to use it.`;
-  if (about.length > 0)
-    return blockedFinding({ message: unfenced, consequence: waits, remedy: usable, about });
+  if (unfenceableNodes.length > 0)
+    return blockedFinding({
+      message: noDeviceMessage,
+      consequence: 'When it fails, the others wait for its fencing, and nothing takes over.',
+      remedy: `${realDeviceRemedy} No location constraint may ban the device from the server that has to use it.`,
+      about: unfenceableNodes,
+    });
   const takeoverWithoutFencing = simulations?.byNode.find(
     ({ isFenced, loss }) => !isFenced && loss.some(({ resource }) => !resource.agent.startsWith('stonith:')),
   );
@@ -113,12 +116,12 @@ export const noFencing: Rule = (configuration, { simulations }) => {
 const usesFencing = (configuration: Configuration): boolean =>
   configuration.cib !== undefined && !isFencingOff(configuration);
 
-/** Finds servers that are fenced through the same BMC. This is only a warning, because people often mask addresses in shared files. */
+/** Finds servers that are fenced through the same BMC. This is only a warning, because the addresses may be anonymised. */
 export const sameController: Rule = (configuration) => {
-  const nodes = usesFencing(configuration) ? membersNamed(configuration).map(({ name }) => name) : [];
+  const nodes = usesFencing(configuration) ? clusterMembersOf(configuration).map(({ name }) => name) : [];
   const owners = new Map<string, string>();
   return nodes.flatMap((node) =>
-    devicesAgainst(configuration, node, nodes)
+    devicesThatCanFence(configuration, node, nodes)
       .filter(({ type }) => /^(?:fence_(?:ipmilan(?:plus)?|ilo\d?|idrac|imm)|external\/ipmi)$/.test(type))
       .flatMap(({ params }) => {
         const address = optionOf(params, 'ip', 'ipaddr');
@@ -160,24 +163,24 @@ export const skipsFencing: Rule = (configuration) =>
 
 export const fenceRace: Rule = (configuration) => {
   const [devices, { cib }] = [resourcesOf(configuration, 'fence'), configuration];
-  const real = devices.filter(({ type }) => !isMakeshift(type));
+  const real = devices.filter(({ type }) => !isUnreliableFenceAgent(type));
   // One device may fence both servers. Devices that use disk reservations are left out: only one server can win, so there is no race.
   const [shared] =
     unfenceable(configuration).length > 0 ? [] : real.filter(({ type }) => !/scsi|mpath/.test(type));
-  const second = real[1] ?? shared;
+  const deviceToDelay = real[1] ?? shared;
   const isTwoNode = isOn(valueOf(configuration.corosync?.options, 'quorum.two_node'));
   const hasDelay = [...devices.flatMap(({ params }) => params), ...(cib?.properties ?? [])].some(
     ({ name, value }) =>
       /^(?:delay|pcmk_delay_\w+|priority-fencing-delay)$/.test(name) && /[1-9]/.test(value),
   );
-  if (second === undefined || !isTwoNode || hasDelay) return [];
+  if (deviceToDelay === undefined || !isTwoNode || hasDelay) return [];
   if (!usesFencing(configuration) || quorumDeviceOf(configuration)) return [];
   const delay = real.length > 1 ? 'pcmk_delay_base' : 'pcmk_delay_max';
-  return finding('fence-race', 'warning', second.at, {
+  return finding('fence-race', 'warning', deviceToDelay.at, {
     message: 'Each server fences the other without a delay.',
-    consequence: 'When they lose each other, both can be switched off at once.',
+    consequence: 'When they lose contact, both can be switched off at once.',
     remedy: `Set ${delay} on one device, or priority-fencing-delay.`,
-    set: [`${second.id}.${delay}=5s`],
+    set: [`${deviceToDelay.id}.${delay}=5s`],
   });
 };
 
@@ -185,32 +188,33 @@ export const fenceDelayEatsTimeout: Rule = (configuration) => {
   const properties = configuration.cib?.properties ?? [];
   if (!usesFencing(configuration)) return [];
   const isVersionKnown = valueOf(versionsOf(configuration), 'Pacemaker') !== undefined;
-  const isFixed = (release: string): boolean =>
+  const isAtLeastVersion = (release: string): boolean =>
     isVersionKnown && !isOlderThan(configuration, 'Pacemaker', release);
-  const nodes = membersNamed(configuration).map(({ name }) => name);
+  const nodes = clusterMembersOf(configuration).map(({ name }) => name);
   return resourcesOf(configuration, 'fence').flatMap(({ id, type, params }) => {
     const deviceTimeout = optionOf(params, 'pcmk_reboot_timeout', 'pcmk_off_timeout');
     const timeout = deviceTimeout ?? propertyOf(properties, 'fencing-timeout');
     const seconds = secondsOf(timeout?.value ?? '60');
-    // A delay of `most` seconds uses up the timeout. For priority-fencing-delay that is the timeout of the whole fencing operation,
-    // which is 20 % longer than that of the agent. `before` is the part of the message that names the affected releases.
+    const msgwait = type === 'fence_sbd' ? sbdOf(configuration)?.msgwait : undefined;
+    // A delay of `limit` seconds uses up the timeout. For priority-fencing-delay that is the timeout of the whole fencing
+    // operation, which is 20 % longer than the agent's. `versions` names the affected Pacemaker versions in the message.
     const delays = [
-      { option: optionOf(params, 'delay'), most: seconds, before: '' },
-      { option: type === 'fence_sbd' ? sbdOf(configuration)?.msgwait : undefined, most: seconds, before: '' },
+      { option: optionOf(params, 'delay'), limit: seconds, versions: '' },
+      { option: msgwait, limit: seconds, versions: '' },
       {
-        option: isFixed('2.1.6') ? undefined : optionOf(properties, 'priority-fencing-delay'),
-        most: 1.2 * seconds,
-        before: ' before Pacemaker 2.1.6',
+        option: isAtLeastVersion('2.1.6') ? undefined : optionOf(properties, 'priority-fencing-delay'),
+        limit: 1.2 * seconds,
+        versions: ' before Pacemaker 2.1.6',
       },
     ];
-    return delays.flatMap(({ option, most, before }) =>
-      option !== undefined && secondsOf(option.value) >= most
+    return delays.flatMap(({ option, limit, versions }) =>
+      option !== undefined && secondsOf(option.value) >= limit
         ? finding('fence-delay-eats-timeout', 'serious', option.at, {
-            message: `${option.name}=${option.value} counts towards the fencing timeout of ${seconds} s${before}.`,
+            message: `${option.name}=${option.value} counts towards the fencing timeout of ${seconds} s${versions}.`,
             consequence: 'Fencing times out before it is done, and nothing takes over.',
             remedy: `Make ${timeout?.name ?? 'stonith-timeout'} longer than the delay and the device together.`,
             about: nodes.filter((node) =>
-              devicesAgainst(configuration, node, nodes).some((each) => each.id === id),
+              devicesThatCanFence(configuration, node, nodes).some((each) => each.id === id),
             ),
             set: [
               `${deviceTimeout ? id : 'property'}.${timeout?.name ?? 'stonith-timeout'}=${secondsOf(option.value) + 60}s`,
@@ -222,19 +226,19 @@ export const fenceDelayEatsTimeout: Rule = (configuration) => {
 };
 
 export const watchdogWithoutSbd: Rule = (configuration) => {
-  const wait = watchdogWaitOf(configuration);
+  const property = watchdogWaitOf(configuration);
   const sbdTimeout = optionOf(configuration.sbd, 'SBD_WATCHDOG_TIMEOUT');
   const hasSbd = sbdOf(configuration) !== undefined;
-  if (wait === undefined || (hasSbd && !(secondsOf(wait.value) < secondsOf(sbdTimeout?.value ?? '0'))))
-    return [];
-  return finding('watchdog-without-sbd', 'serious', wait.at, {
+  if (property === undefined) return [];
+  if (hasSbd && !(secondsOf(property.value) < secondsOf(sbdTimeout?.value ?? '0'))) return [];
+  return finding('watchdog-without-sbd', 'serious', property.at, {
     message: hasSbd
-      ? `${wait.name}=${wait.value} is shorter than SBD_WATCHDOG_TIMEOUT=${sbdTimeout?.value ?? ''}.`
-      : `${wait.name} is set, but Pacemaker has found no SBD (have-watchdog is false).`,
+      ? `${property.name}=${property.value} is shorter than SBD_WATCHDOG_TIMEOUT=${sbdTimeout?.value ?? ''}.`
+      : `${property.name} is set, but Pacemaker has found no SBD (have-watchdog is false).`,
     consequence: `Pacemaker shuts down on each server ${hasSbd ? 'with this timeout' : 'without SBD'}.`,
     remedy: hasSbd
       ? 'Make it twice as long as the timeout of SBD.'
-      : `Enable sbd.service on all servers, or remove ${wait.name}.`,
+      : `Enable sbd.service on all servers, or remove ${property.name}.`,
   });
 };
 
@@ -252,18 +256,18 @@ export const sbdWithoutMajority: Rule = (configuration) => {
 
 export const watchdogBeforeVote: Rule = (configuration) => {
   const [sbd, device] = [sbdOf(configuration), quorumDeviceOf(configuration)];
-  const seconds = Number(sbd?.watchdog?.value ?? usualWatchdogSeconds);
+  const seconds = Number(sbd?.watchdog?.value ?? defaultWatchdogSeconds);
   if (sbd === undefined || device === undefined || 1000 * seconds >= device.syncMs) return [];
-  const isKnown = sbd.disks.length > 0 ? sbd.watchdog !== undefined : configuration.sbd.length > 0;
+  const isTimeoutKnown = sbd.disks.length > 0 ? sbd.watchdog !== undefined : configuration.sbd.length > 0;
   const at = sbd.watchdog?.at ?? device.at;
-  const message = `The quorum device may take ${device.syncMs / 1000} s to vote (sync_timeout), but the watchdog of SBD waits only ${seconds} s${isKnown ? '' : ' by default'}.`;
+  const message = `The quorum device may take ${device.syncMs / 1000} s to vote (sync_timeout), but the watchdog of SBD waits only ${seconds} s${isTimeoutKnown ? '' : ' by default'}.`;
   return sbd.disks.length > 0
     ? finding('sbd-needs-disk', 'warning', at, {
         message,
         consequence: 'SBD then distrusts the quorum, so every server resets itself if it loses the disk.',
         remedy: 'Make sync_timeout shorter than the watchdog timeout on the disk.',
       })
-    : finding('watchdog-before-vote', seriousIf(isKnown), at, {
+    : finding('watchdog-before-vote', seriousIf(isTimeoutKnown), at, {
         message,
         consequence:
           'When one server fails, the survivor can reset itself before it gets the vote. Newer releases of SBD refuse to start instead.',

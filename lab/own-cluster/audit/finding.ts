@@ -23,7 +23,7 @@ export interface AuditFinding extends Place {
   command?: string;
   /** True if the twin does not reproduce the cause, so a run on the twin would pass. This is not printed. */
   isNotReproducedByTwin?: boolean;
-  /** The servers, resources or values that a run must show to confirm the finding. This is not printed. */
+  /** Servers, resources or values that a run's outage must involve for its report to cite this finding. Not printed. */
   about?: string[];
   /** The remedy as arguments of `--set` for the twin, the most important one first. This is not printed. */
   set?: string[];
@@ -43,7 +43,6 @@ export function finding(
   return { id, severity, file, line, ...words, message, remedy };
 }
 
-/** Returns true if this finding keeps the cluster from starting at all. */
 export function keepsFromStarting({ id, severity, consequence }: AuditFinding): boolean {
   const fatal = ['unknown-node', 'unknown-option', 'never-promoted', 'watchdog-without-sbd'];
   return severity === 'serious' && (fatal.includes(id) || consequence === 'It does not start.');

@@ -15,7 +15,7 @@ export const forcedPromotion: Rule = (configuration) =>
       }),
     );
 
-/** A weighted check only changes the priority, which a standby with nopreempt ignores. */
+/** Finds checks that cannot cause a takeover: a `weight` just changes the priority, which a standby with nopreempt ignores. */
 export const weightWithoutPreemption: Rule = ({ keepalived }) =>
   (keepalived?.instances ?? [])
     .filter(({ options }) => optionOf(options, 'nopreempt') && valueOf(options, 'state') !== 'MASTER')
@@ -39,7 +39,7 @@ export const stopKeepsDisk: Rule = (configuration) => {
   const [disk] = managerOf(configuration) === 'keepalived' ? resourcesOf(configuration, 'drbd') : [];
   const shutdownLine = keepalived?.lines.find(({ text }) => /^[^#!]*\bshutdown_script\s/.test(text));
   const script = keepalived?.scripts.find(({ text: path }) => shutdownLine?.text.includes(path))?.source;
-  // A script that is not among the files may demote the disk, and so may one that calls another script.
+  // Assume that the script demotes DRBD if it is missing, mentions DRBD, or seems to call another script.
   const mayDemote =
     script === undefined || /^[^#\n]*(?:drbd|\.sh\b|\/(?:etc|usr\/local)\/)/m.test(script.text);
   if (disk === undefined || (shutdownLine !== undefined && mayDemote)) return [];

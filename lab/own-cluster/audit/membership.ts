@@ -1,6 +1,6 @@
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
 import { hasPlaceholder } from '../input/placeholders.ts';
-import { corosyncNodes, isAmong, isSameNode, membersNamed, shortName } from '../nodes.ts';
+import { corosyncNodes, isAmong, isSameNode, clusterMembersOf, shortName } from '../nodes.ts';
 import { optionOf, placeText, startOf } from '../source.ts';
 import { possibleDrbdVersions } from '../versions.ts';
 import { finding, seriousIf, type Rule } from './finding.ts';
@@ -8,7 +8,7 @@ import { finding, seriousIf, type Rule } from './finding.ts';
 export const unknownNode: Rule = (configuration) => {
   const { haCf, haresources = [], drbd, cib, corosync, sources } = configuration;
   const haCfNodes = wordsOf(haCf, 'node').map(({ value }) => value.toLowerCase());
-  const members = membersNamed(configuration);
+  const members = clusterMembersOf(configuration);
   // In a template, a node name may be a placeholder such as `{{ host }}`, which cannot be compared.
   if ([...members.map(({ name }) => name), ...haresources.map(({ node }) => node)].some(hasPlaceholder))
     return [];

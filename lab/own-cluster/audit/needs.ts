@@ -15,7 +15,7 @@ import { groupBy } from '../../util/group-by.ts';
 /** A dependency of a resource: it works only on a node that runs one of the resources in `anyOf`. */
 export interface Need {
   anyOf: Resource[];
-  /** True if the parameters of the resource show this need; otherwise it is only likely. */
+  /** True if the resource's parameters show this dependency; false if it is a guess. */
   isSure: boolean;
 }
 
@@ -76,8 +76,8 @@ export function replicatedName(configuration: Configuration, device = ''): strin
 /** Returns the storage resources that each resource depends on. They are derived from its parameters, not from constraints. */
 export function storageNeedsOf(configuration: Configuration): Map<Resource, Need[]> {
   const all = resourcesOf(configuration);
-  const [disks = [], groups = [], mounts = []] = (['drbd', 'volumes', 'filesystem'] as const).map((kind) =>
-    resourcesOf(configuration, kind),
+  const [disks = [], volumeGroups = [], mounts = []] = (['drbd', 'volumes', 'filesystem'] as const).map(
+    (kind) => resourcesOf(configuration, kind),
   );
   const directory = ({ params }: Resource): string => valueOf(params, 'directory') ?? '/';
   const disksUnder = (device = ''): Resource[] => {
@@ -90,7 +90,7 @@ export function storageNeedsOf(configuration: Configuration): Map<Resource, Need
     );
   };
   const volumeGroupsUnder = (device = ''): Resource[] =>
-    groups.filter(({ params }) => {
+    volumeGroups.filter(({ params }) => {
       const name = valueOf(params, 'volgrpname', 'vgname') ?? '';
       return (
         device.startsWith(`/dev/${name}/`) || device.startsWith(`/dev/mapper/${name.replaceAll('-', '--')}-`)

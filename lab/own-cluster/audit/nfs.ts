@@ -2,7 +2,7 @@ import type { Configuration, Resource } from '../cluster.ts';
 import { isBelow, isCloned, kindOf, movingWith, resourcesOf } from '../resources.ts';
 import { isOn, optionOf, valueOf } from '../source.ts';
 import { finding, type Rule } from './finding.ts';
-import { highestSeverity, possibleStarts } from './placement.ts';
+import { missingConstraintSeverity, possibleStarts } from './placement.ts';
 
 export const waitsForLease: Rule = (configuration) => {
   const args = resourcesOf(configuration, 'nfs').map(({ params }) => valueOf(params, 'nfsd_args') ?? '');
@@ -60,7 +60,7 @@ export const stateStaysBehind: Rule = (configuration) => {
   ];
 };
 
-/** Its severity is `note`, because the files do not show the clients' NFS version, and may lack a systemd drop-in that sets the scope. */
+/** Finds a missing server scope. Just a note: the clients' NFS version is unknown, and an unseen systemd drop-in may set it. */
 export const serverScope: Rule = (configuration) =>
   resourcesOf(configuration, 'nfs')
     .filter(
@@ -108,16 +108,16 @@ function isStateShared(configuration: Configuration, sharedInfodir?: string): bo
     ),
   ].flatMap((folder) => folder ?? []);
   // If the files have no file system resource, assume that any folder outside /var/lib/nfs moves with the service.
-  const moves = (folder: string): boolean =>
+  const movesWithService = (folder: string): boolean =>
     mounts.length === 0 ? !isBelow(folder, '/var/lib/nfs') : mounts.some((mount) => isBelow(folder, mount));
   // nfs.conf has one folder for each version of NFS, so every version that is on needs its own setting.
   const confFolders = Object.entries({ vers3: 'statd.state-directory-path', vers4: 'nfsdcld.storagedir' })
     .filter(([version]) => isOn(valueOf(configuration.nfsConf, `nfsd.${version}`) ?? 'y'))
     .map(([, name]) => valueOf(configuration.nfsConf, name) ?? '/var/lib/nfs');
-  return [...stateFolders, '/var/lib/nfs'].some(moves) || confFolders.every(moves);
+  return [...stateFolders, '/var/lib/nfs'].some(movesWithService) || confFolders.every(movesWithService);
 }
 
-/** Only the agent exportfs can export too late. /etc/exports cannot, because the NFS server loads it before it answers clients. */
+/** Finds addresses that can start before an exportfs resource. /etc/exports is safe: it is loaded before nfsd answers. */
 export const addressBeforeExport: Rule = (configuration, answers) => {
   const start =
     possibleStarts(configuration, answers).find((each) =>
@@ -148,7 +148,7 @@ export const addressBeforeExport: Rule = (configuration, answers) => {
     return addresses.flatMap((address) => {
       const lateExport = exportNotAwaitedBy(address);
       if (lateExport === undefined) return [];
-      const severity = hasAddressThatWaits ? 'note' : highestSeverity(configuration, answers);
+      const severity = hasAddressThatWaits ? 'note' : missingConstraintSeverity(configuration, answers);
       return finding('address-before-export', severity, (address.parents[0] ?? address).at, {
         message: `The address ${address.id} can start before the export ${lateExport.id}, and stop after it.`,
         consequence: `${hasAddressThatWaits ? 'If clients mount this address, they' : 'Clients'} reach a server without the export, and get EACCES or ESTALE, even on a hard mount.`,

@@ -15,8 +15,11 @@ export function possibleStarts(configuration: Configuration, { simulations }: An
     : [...byNode.map(({ start }) => start), ...startsWithDisksOnDifferentNodes];
 }
 
-/** Returns the highest severity for a missing constraint. That is `serious` only if all constraints were read and simulated. */
-export function highestSeverity({ cib }: Configuration, { simulations }: Answers): AuditFinding['severity'] {
+/** Returns the severity of a missing constraint: `serious`, or `warning` if the CIB is partial or the simulation uncertain. */
+export function missingConstraintSeverity(
+  { cib }: Configuration,
+  { simulations }: Answers,
+): AuditFinding['severity'] {
   return cib?.isPartial === true || simulations?.doubt !== undefined ? 'warning' : 'serious';
 }
 
@@ -51,7 +54,7 @@ export const notTiedToData: Rule = (configuration, answers) => {
     const state = kindOf(data) === 'drbd' ? 'promoted' : 'started';
     const whileMissing = anyOf.length > 1 ? `none of ${names} is ${state}` : `${names} is not ${state}`;
     const colocationTarget = isPromotable(data) ? `the promoted role of ${outermostOf(data).id}` : data.id;
-    const severity = isSure ? highestSeverity(configuration, answers) : 'warning';
+    const severity = isSure ? missingConstraintSeverity(configuration, answers) : 'warning';
     return finding('not-tied-to-data', severity, resource.at, {
       message: lacksData
         ? `${resource.id} can start on ${node} while ${whileMissing} there.`
@@ -128,7 +131,7 @@ export const addressElsewhere: Rule = (configuration, answers) => {
     if (service === undefined) return [];
     const isSure =
       misplaced.length === addresses.length && services.some(({ resource }) => kindOf(resource) !== 'other');
-    const severity = isSure ? highestSeverity(configuration, answers) : 'warning';
+    const severity = isSure ? missingConstraintSeverity(configuration, answers) : 'warning';
     return misplaced.map(({ resource, node }) =>
       finding('address-elsewhere', severity, resource.at, {
         message: `The address ${resource.id} can run on ${node} while ${service.resource.id} runs on ${service.node}.`,

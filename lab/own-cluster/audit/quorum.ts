@@ -14,27 +14,27 @@ export function votesOf(configuration: Configuration) {
   const { corosync } = configuration;
   const [quorum] = sectionsOf(corosync, 'quorum');
   if (quorum === undefined) return undefined;
-  const listed = sectionsOf(corosync, 'nodelist.node');
-  const on = (name: string) => [optionOf(quorum.options, name)].find((each) => isOn(each?.value));
+  const nodeSections = sectionsOf(corosync, 'nodelist.node');
+  const enabledOption = (name: string) => [optionOf(quorum.options, name)].find((each) => isOn(each?.value));
   const expected = optionOf(quorum.options, 'expected_votes');
   const [device] = sectionsOf(corosync, 'quorum.device');
-  const nodes = listed.length || (nodeLists(configuration).at(-1)?.length ?? Number(expected?.value));
+  const nodes = nodeSections.length || (nodeLists(configuration).at(-1)?.length ?? Number(expected?.value));
   const votesOfNode = ({ options }: Section): number => Number(valueOf(options, 'quorum_votes') ?? 1);
-  const extra = listed.reduce((sum, node) => sum + votesOfNode(node) - 1, 0);
+  const extra = nodeSections.reduce((sum, node) => sum + votesOfNode(node) - 1, 0);
   const ofDevice = device === undefined ? 0 : Number(valueOf(device.options, 'votes') ?? nodes - 1);
   const total = nodes + extra + ofDevice;
-  const heavy = listed.find((node) => 2 * votesOfNode(node) >= total && total > 2);
-  const [twoNode, tieBreaker] = [on('two_node'), on('auto_tie_breaker')];
+  const heavy = nodeSections.find((node) => 2 * votesOfNode(node) >= total && total > 2);
+  const [twoNode, tieBreaker] = [enabledOption('two_node'), enabledOption('auto_tie_breaker')];
   return { quorum, total, expected, ofDevice, heavy, twoNode, tieBreaker };
 }
 
 export const votes: Rule = (configuration) => {
   const found: AuditFinding[] = [];
-  const counted = votesOf(configuration);
-  if (counted === undefined || Number.isNaN(counted.total)) return found;
-  const { quorum, total, expected, ofDevice, heavy, twoNode, tieBreaker } = counted;
+  const voteCount = votesOf(configuration);
+  if (voteCount === undefined || Number.isNaN(voteCount.total)) return found;
+  const { quorum, total, expected, ofDevice, heavy, twoNode, tieBreaker } = voteCount;
   const { cib } = configuration;
-  const ignores = valueOf(cib?.properties, 'no-quorum-policy') === 'ignore';
+  const isQuorumIgnored = valueOf(cib?.properties, 'no-quorum-policy') === 'ignore';
   if (expected !== undefined && Number(expected.value) !== total)
     found.push(
       // `pcs cluster setup` writes a new corosync.conf, so with such a script this is only a warning.
@@ -50,12 +50,13 @@ export const votes: Rule = (configuration) => {
     found.push(
       finding('votes', 'serious', twoNode.at, {
         message: `two_node is on, but there are ${total} votes.`,
-        consequence: 'A node that is cut off keeps quorum, and can fence the majority or write beside it.',
+        consequence:
+          'A node that is cut off keeps quorum, and can fence the majority or write at the same time.',
         remedy: 'Remove two_node.',
         isNotReproducedByTwin: true,
       }),
     );
-  if (heavy !== undefined && twoNode === undefined && !ignores)
+  if (heavy !== undefined && twoNode === undefined && !isQuorumIgnored)
     found.push(
       finding('votes', 'serious', heavy.at, {
         message: `This node has at least half of the ${total} votes.`,
@@ -66,9 +67,9 @@ export const votes: Rule = (configuration) => {
   const { at } = tieBreaker ?? optionOf(quorum.options, 'two_node') ?? expected ?? quorum;
   if (total === 2 && (twoNode === undefined || tieBreaker !== undefined))
     found.push(
-      finding('votes', seriousIf(!ignores), at, {
+      finding('votes', seriousIf(!isQuorumIgnored), at, {
         message: `The cluster has two votes, and ${tieBreaker === undefined ? 'two_node is off' : 'auto_tie_breaker prefers one node'}.`,
-        consequence: ignores
+        consequence: isQuorumIgnored
           ? 'It relies on no-quorum-policy=ignore, so a server that boots alone starts the service, even with old data unless DRBD prevents it.'
           : `When ${tieBreaker === undefined ? 'one server' : 'that node'} fails, the other loses quorum and stops the service.`,
         remedy: `${tieBreaker === undefined ? 'Set' : 'Replace it with'} two_node: 1 in quorum, or add a quorum device.`,
@@ -81,9 +82,9 @@ export const votes: Rule = (configuration) => {
 /** Clusters with two votes and without two_node are skipped: heartbeat and Corosync 1 must ignore quorum, and `votes` reports the rest. */
 export const ignoresQuorum: Rule = (configuration) => {
   const policy = optionOf(configuration.cib?.properties, 'no-quorum-policy');
-  const counted = votesOf(configuration);
-  const total = counted?.total ?? Math.max(0, ...nodeLists(configuration).map(({ length }) => length));
-  if (policy?.value !== 'ignore' || (total <= 2 && counted?.twoNode === undefined)) return [];
+  const voteCount = votesOf(configuration);
+  const total = voteCount?.total ?? Math.max(0, ...nodeLists(configuration).map(({ length }) => length));
+  if (policy?.value !== 'ignore' || (total <= 2 && voteCount?.twoNode === undefined)) return [];
   return finding('ignores-quorum', 'warning', policy.at, {
     message: `Pacemaker ignores quorum, although ${total > 2 ? `there are ${total} votes` : 'two_node lets one server keep it'}.`,
     consequence: 'A server that is cut off, or boots alone, fences the others and starts the service.',
@@ -118,13 +119,13 @@ export const oneLink: Rule = (configuration) => {
       ? optionOf(haCf, 'stonith', 'stonith_host') !== undefined
       : !isFencingOff(configuration);
   return finding('one-link', isFenced ? 'note' : 'warning', link.at, {
-    message: 'The servers hear each other over one link only.',
+    message: 'The servers exchange heartbeats over only one link.',
     consequence: `Unless it is a bond, one cable or switch that fails ${isFenced ? 'gets a healthy server fenced' : 'causes a split brain'}.`,
     remedy: `Add ${corosync === undefined ? 'a second ucast or bcast' : 'ring1_addr'} on another network.`,
   });
 };
 
-/** Only a note, because the files seldom show whether the link to the clients is a bond. */
+/** Finds clusters that do not monitor their link to the clients. Just a note, as that link may well be a bond. */
 export const clientsUnwatched: Rule = (configuration) => {
   const [address] = resourcesOf(configuration, 'address');
   const isWatched =

@@ -33,29 +33,29 @@ export const rejectedByAgent: Rule = (configuration, answers) => {
   const userVersion = valueOf(versions, 'resource-agents');
   // Skip what `runsTwice` and `neverPromoted` report, because they have clearer messages for the same mistakes.
   const reported = [...runsTwice(configuration, answers), ...neverPromoted(configuration)].map(placeText);
-  return (cib?.refusals ?? []).flatMap(({ id, said, since }) => {
+  return (cib?.refusals ?? []).flatMap(({ id, said: agentError, since: acceptedSince }) => {
     const [resource] = membersOf(configuration, id);
     if (resource === undefined || reported.includes(placeText(outermostOf(resource).at))) return [];
     const { type, params, at } = resource;
-    const isOld = isOlderThan(configuration, 'resource-agents', since ?? '4');
+    const isOld = isOlderThan(configuration, 'resource-agents', acceptedSince ?? '4');
     if (
       params.some(({ value }) => hasPlaceholder(value)) ||
-      (since !== undefined && userVersion !== undefined && !isOld)
+      (acceptedSince !== undefined && userVersion !== undefined && !isOld)
     )
       return [];
-    const message = `${type} refuses ${id}: ${said.replace(/[.!]$/, '')}.`;
+    const message = `${type} refuses ${id}: ${agentError.replace(/[.!]$/, '')}.`;
     // Red Hat and SUSE backport changes to their agents, so the version number is reliable only for Debian and Ubuntu.
     const hasDebianAgents =
       userVersion === '4.12.0' || (isOld && /Debian|Ubuntu/.test(valueOf(versions, 'system') ?? ''));
-    if (since !== undefined && !hasDebianAgents)
+    if (acceptedSince !== undefined && !hasDebianAgents)
       return finding('rejected', 'warning', at, {
         message,
-        consequence: `It does not start unless your agent is that of resource-agents ${since} or later.`,
+        consequence: `It does not start unless your agent is that of resource-agents ${acceptedSince} or later.`,
         remedy: 'Add the parameter; every version accepts it.',
       });
     const isSure =
       cib?.isPartial === false &&
-      (since !== undefined || !(isOld || isOlderThan(configuration, 'Pacemaker', '2'))) &&
+      (acceptedSince !== undefined || !(isOld || isOlderThan(configuration, 'Pacemaker', '2'))) &&
       !/^stopped$/i.test(metaOf(configuration, resource, 'target-role')?.value ?? '');
     return finding(isSure ? 'rejected' : 'not-checked', seriousIf(isSure), at, {
       message,
@@ -90,7 +90,7 @@ export const rejectedByCorosync: Rule = (configuration, { corosyncSaid = '' }) =
   const lastError = /error +\[MAIN *\] (.*)\n+.*Engine exiting with status 8/.exec(corosyncSaid)?.[1];
   const [, line, reason = lastError] =
     /parser? error(?: in config)?: (?:\/tmp\/corosync\.conf:(\d+): )?(.*)/.exec(corosyncSaid) ?? [];
-  // The finding unknown-option reports the lines without a colon.
+  // Skip `invalidLines` (lines without a colon), because the finding unknown-option reports them.
   if (
     source === undefined ||
     reason === undefined ||
@@ -100,13 +100,14 @@ export const rejectedByCorosync: Rule = (configuration, { corosyncSaid = '' }) =
     return [];
   const text = linesOf(source)[Number(line) - 1]?.text ?? '';
   const userVersion = valueOf(versionsOf(configuration), 'Corosync');
-  const is3 =
+  const isVersion3 =
     userVersion?.startsWith('3') ??
     corosync?.options.some(({ name, value }) => /knet|linknumber/.test(`${name} ${value}`));
   // An invalid integer is certain to fail with Corosync 2 as well; other errors are certain only with Corosync 3.
+  // No error is certain if the file contains the values that lab substitutes for placeholders (unknown-1, 198.18.255.x).
   const isSure =
     !/unknown-\d|198\.18\.255/.test(source.text) &&
-    (reason.includes('expected to be integer') ? userVersion?.startsWith('1') !== true : is3 === true);
+    (reason.includes('expected to be integer') ? userVersion?.startsWith('1') !== true : isVersion3 === true);
   if (!isSure && userVersion !== undefined) return [];
   const remedy = text.includes('#')
     ? 'Give the comment a line of its own.'

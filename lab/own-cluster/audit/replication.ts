@@ -15,7 +15,7 @@ export function quorumOf(options: readonly Option[]): Option | undefined {
 }
 
 /** Checks that a standby with old data cannot take over. That needs a fencing policy with its handler, or quorum. */
-export const protection: Rule = (configuration) =>
+export const staleDataProtection: Rule = (configuration) =>
   drbdOptionLists(configuration).flatMap((options, n): AuditFinding | [] => {
     const resource = configuration.drbd?.resources[n];
     const [handler, quorum] = [optionOf(options, 'fence-peer', 'outdate-peer'), quorumOf(options)];
@@ -28,9 +28,9 @@ export const protection: Rule = (configuration) =>
       manager === 'heartbeat'
         ? 'drbd-peer-outdater, with dopd in ha.cf'
         : 'crm-fence-peer.sh, or crm-fence-peer.9.sh for DRBD 9';
-    const settable = (setting: string): string[] =>
+    const twinSetting = (setting: string): string[] =>
       configuration.cib === undefined ? [] : [`drbd.${setting}`];
-    const set = settable('fencing=resource-only');
+    const set = twinSetting('fencing=resource-only');
     // A missing include file may contain the option, so the findings are serious only if all files are present.
     const hasAllFiles = configuration.drbd?.missing.length === 0;
     if (quorum !== undefined && quorum.value !== '1' && resource?.hosts.length === 2)
@@ -47,17 +47,17 @@ export const protection: Rule = (configuration) =>
         remedy: `Add the handler ${script}.`,
         about: resourcesOf(configuration, 'drbd').flatMap(({ id, type }) => [id, type]),
         set: ['fence-peer', 'unfence-peer'].flatMap((name) =>
-          settable(`${name}=/usr/lib/drbd/crm-${name}.sh`),
+          twinSetting(`${name}=/usr/lib/drbd/crm-${name}.sh`),
         ),
       });
-    const later = ['unfence-peer', 'after-resync-target'].flatMap((name) => valueOf(options, name) ?? []);
-    const ownScript = later.find((each) => !each.startsWith('/usr/lib/drbd/'));
-    if (policy && handler?.value.includes('crm-fence-peer') && !later.join().includes('crm-unfence-peer'))
-      return finding('never-unfenced', seriousIf(hasAllFiles && !ownScript), handler.at, {
-        message: `This handler bans the peer when replication fails, and no handler lifts the ban${ownScript ? `, unless ${ownScript} does` : ''}.`,
-        consequence: `At the next failure ${ownScript ? 'it may be that ' : ''}nothing takes over, even if the replicas are in sync again.`,
+    const onResync = ['unfence-peer', 'after-resync-target'].flatMap((name) => valueOf(options, name) ?? []);
+    const customScript = onResync.find((each) => !each.startsWith('/usr/lib/drbd/'));
+    if (policy && handler?.value.includes('crm-fence-peer') && !onResync.join().includes('crm-unfence-peer'))
+      return finding('never-unfenced', seriousIf(hasAllFiles && !customScript), handler.at, {
+        message: `This handler bans the peer when replication fails, and no handler lifts the ban${customScript ? `, unless ${customScript} does` : ''}.`,
+        consequence: `At the next failure ${customScript ? 'it may be that ' : ''}nothing takes over, even if the replicas are in sync again.`,
         remedy: 'Add the handler unfence-peer, with crm-unfence-peer.sh (crm-unfence-peer.9.sh for DRBD 9).',
-        set: settable('unfence-peer=/usr/lib/drbd/crm-unfence-peer.sh'),
+        set: twinSetting('unfence-peer=/usr/lib/drbd/crm-unfence-peer.sh'),
       });
     if (policy === undefined && handler !== undefined)
       return finding(
@@ -81,16 +81,16 @@ export const protection: Rule = (configuration) =>
     });
   });
 
-const discarding = /^(?:discard-(?!zero)|violently|call-pri-lost)/;
+const discardingPolicies = /^(?:discard-(?!zero)|violently|call-pri-lost)/;
 
 export const riskyOptions: Rule = (configuration) =>
   drbdOptionLists(configuration).flatMap((options) => {
     const discards = ['0', '1', '2']
       .map((n) => optionOf(options, `after-sb-${n}pri`))
-      .find((each) => discarding.test(each?.value ?? ''));
+      .find((each) => discardingPolicies.test(each?.value ?? ''));
     const unfence = optionOf(options, 'after-resync-target');
     const wait = optionOf(options, 'wfc-timeout');
-    const isGuarded = (valueOf(options, 'fencing') ?? 'dont-care') !== 'dont-care';
+    const hasFencingPolicy = (valueOf(options, 'fencing') ?? 'dont-care') !== 'dont-care';
     return [
       discards &&
         finding('discards-writes', 'warning', discards.at, {
@@ -109,9 +109,9 @@ export const riskyOptions: Rule = (configuration) =>
       wait !== undefined &&
         Number(wait.value) > 0 &&
         managerOf(configuration) === 'heartbeat' &&
-        finding('boots-alone', seriousIf(!isGuarded), wait.at, {
+        finding('boots-alone', seriousIf(!hasFencingPolicy), wait.at, {
           message: `DRBD waits only ${wait.value} s for its peer at boot.`,
-          consequence: `${isGuarded ? 'Unless the fence-peer handler prevents it, a' : 'A'} server that boots alone then becomes active, even with old data.`,
+          consequence: `${hasFencingPolicy ? 'Unless the fence-peer handler prevents it, a' : 'A'} server that boots alone then becomes active, even with old data.`,
           remedy: 'Remove wfc-timeout, and let an operator decide.',
           set: ['drbd.wfc-timeout=0'],
         }),
@@ -124,18 +124,18 @@ export const handlerOfOtherVersion: Rule = (configuration) => {
     .flat()
     .flatMap(({ value, at }) => {
       const [script, stem = '', nine] = /(crm-(?:un)?fence-peer)(\.9)?\.sh/.exec(value) ?? [];
-      const [meant, other] = nine === undefined ? ['8.4', '9'] : ['9', '8.4'];
-      if (script === undefined || !possible.includes(other)) return [];
+      const [scriptVersion, otherVersion] = nine === undefined ? ['8.4', '9'] : ['9', '8.4'];
+      if (script === undefined || !possible.includes(otherVersion)) return [];
       const isSure = possible.length === 1;
       // Only a warning with DRBD 8.4, because the script for DRBD 9 still sets its constraint when replication is cut.
-      const severity = !isSure ? 'note' : other === '8.4' ? 'warning' : 'serious';
+      const severity = !isSure ? 'note' : otherVersion === '8.4' ? 'warning' : 'serious';
       return finding('handler-of-other-version', severity, at, {
-        message: `${script} is for DRBD ${meant}, ${isSure ? `but these files are for DRBD ${other}` : 'and these files do not say which version you run'}.`,
+        message: `${script} is for DRBD ${scriptVersion}, ${isSure ? `but these files are for DRBD ${otherVersion}` : 'and these files do not say which version you run'}.`,
         consequence:
-          other === '9'
+          otherVersion === '9'
             ? 'With DRBD 9, it can leave a constraint that forbids every takeover, or set none.'
             : 'It expects values that only DRBD 9 passes to its handlers.',
-        remedy: `If /proc/drbd shows version ${other}, use ${stem}${nine === undefined ? '.9' : ''}.sh.`,
+        remedy: `If /proc/drbd shows version ${otherVersion}, use ${stem}${nine === undefined ? '.9' : ''}.sh.`,
       });
     });
 };
@@ -155,14 +155,14 @@ export const needsDrbd9: Rule = (configuration) => {
 export const hangingHandler: Rule = (configuration) =>
   drbdOptionLists(configuration).flatMap((options) => {
     const handler = optionOf(options, 'pri-on-incon-degr');
-    const stop = handler?.value
+    const halt = handler?.value
       .split(/[;&|]/)
       .map((each) => each.trim())
       .find((each) => /sysrq-trigger|^(?:\S*\/|systemctl +)?(?:halt|reboot|poweroff|sync)(?: |$)/.test(each));
-    if (handler === undefined || stop === undefined || /sysrq-trigger| -[a-z]*n|--no-sync/.test(stop))
+    if (handler === undefined || halt === undefined || /sysrq-trigger| -[a-z]*n|--no-sync/.test(halt))
       return [];
     return finding('handler-hangs', 'warning', handler.at, {
-      message: `pri-on-incon-degr runs '${stop}', which waits until all disks are synced.`,
+      message: `pri-on-incon-degr runs '${halt}', which waits until all disks are synced.`,
       consequence:
         'DRBD holds writes until its handler returns. So a server that has lost its disk and its peer hangs, and keeps the service.',
       remedy: "Stop the server without a sync, e.g. with 'halt -f -f -n'.",

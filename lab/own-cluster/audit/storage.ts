@@ -42,14 +42,14 @@ export const twoPrimaries: Rule = (configuration) =>
     };
     const mounts = resourcesOf(configuration, 'filesystem').filter(isOnThisDevice);
     const typeOf = ({ params }: Resource): string => valueOf(params, 'fstype') ?? 'auto';
-    const exclusive = mounts.find((each) => ![...clusterFileSystems, 'auto'].includes(typeOf(each)));
+    const singleNodeMount = mounts.find((each) => ![...clusterFileSystems, 'auto'].includes(typeOf(each)));
     if (mounts.length > 0 && mounts.every((each) => clusterFileSystems.includes(typeOf(each)))) return [];
-    return finding('two-primaries', exclusive === undefined ? 'warning' : 'serious', allowed.at, {
+    return finding('two-primaries', singleNodeMount === undefined ? 'warning' : 'serious', allowed.at, {
       message:
-        exclusive === undefined
+        singleNodeMount === undefined
           ? 'DRBD allows two primaries, and these files do not say which file system is on the device.'
-          : `DRBD allows two primaries, but only one machine may mount ${typeOf(exclusive)} (${placeText(exclusive.at)}).`,
-      consequence: `DRBD no longer prevents a mount on both servers, which destroys ${exclusive === undefined ? 'the file system, unless it is a cluster file system' : typeOf(exclusive)}.`,
+          : `DRBD allows two primaries, but only one machine may mount ${typeOf(singleNodeMount)} (${placeText(singleNodeMount.at)}).`,
+      consequence: `DRBD no longer prevents a mount on both servers, which destroys ${singleNodeMount === undefined ? 'the file system, unless it is a cluster file system' : typeOf(singleNodeMount)}.`,
       remedy:
         "Remove allow-two-primaries and 'become-primary-on both', unless you use GFS2, OCFS2 or live migration.",
     });

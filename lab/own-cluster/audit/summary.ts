@@ -10,16 +10,15 @@ import { outcomeOf } from './takeover.ts';
 import type { Configuration, Resource } from '../cluster.ts';
 import { isFencingOff, sbdOf, watchdogWaitOf } from '../fencing.ts';
 import { maskPlaceholders } from '../input/placeholders.ts';
-import { membersNamed, nodeLists, ringAddresses } from '../nodes.ts';
+import { clusterMembersOf, nodeLists, ringAddresses } from '../nodes.ts';
 import { isCloned, kindOf, managerOf, movingWith, resourcesOf } from '../resources.ts';
 import { valueOf } from '../source.ts';
 import { counted, listed } from '../../util/counted.ts';
 
-/** A label and its text. */
-export type Row = readonly [string, string];
+export type Row = readonly [label: string, text: string];
 
 const unknown = 'unknown';
-const printed = ([label, text]: Row): Row => [maskPlaceholders(label), maskPlaceholders(text)];
+const maskRow = ([label, text]: Row): Row => [maskPlaceholders(label), maskPlaceholders(text)];
 const idsOf = (resources: readonly Resource[]): string =>
   listed(
     resources.map(({ id }) => id),
@@ -27,10 +26,10 @@ const idsOf = (resources: readonly Resource[]): string =>
   );
 
 /** Returns a summary of the cluster as lab has understood it, so that the user can check it. */
-export function understood(configuration: Configuration, { simulations }: Answers): Row[] {
+export function clusterSummary(configuration: Configuration, { simulations }: Answers): Row[] {
   const manager = managerOf(configuration);
   const nodes =
-    [membersNamed(configuration), ...nodeLists(configuration)].find(({ length }) => length > 0) ?? [];
+    [clusterMembersOf(configuration), ...nodeLists(configuration)].find(({ length }) => length > 0) ?? [];
   const links = linksOf(configuration);
   const starts = [
     activationsIn(configuration, startWithoutPacemaker(configuration)),
@@ -47,7 +46,7 @@ export function understood(configuration: Configuration, { simulations }: Answer
     ...replicationTexts(configuration).map((text): Row => ['replication', text]),
     ...serviceTexts(configuration, start).map((text): Row => ['service', text]),
   ];
-  return rows.map(printed);
+  return rows.map(maskRow);
 }
 
 function quorumText(configuration: Configuration): string {
@@ -84,12 +83,12 @@ function fencingText(configuration: Configuration): string {
       ),
     ),
   ];
-  const lacking = unfenceable(configuration);
+  const unfenceableNodes = unfenceable(configuration);
   if (devices.length === 0)
     return (cib?.isPartial ?? (haCf === undefined && managerOf(configuration) !== 'keepalived'))
       ? unknown
       : 'no device';
-  return `${listed(devices, 5)}${lacking.length === 0 ? '' : `; none for ${lacking.join(' and ')}`}`;
+  return `${listed(devices, 5)}${unfenceableNodes.length === 0 ? '' : `; none for ${unfenceableNodes.join(' and ')}`}`;
 }
 
 function replicationTexts(configuration: Configuration): string[] {
@@ -102,10 +101,10 @@ function replicationTexts(configuration: Configuration): string[] {
       ...(quorum === undefined ? [] : [`quorum ${quorum.value}`]),
     ].join('; ');
   });
-  const mentions = resourcesOf(configuration).some(
+  const usesDrbd = resourcesOf(configuration).some(
     (each) => kindOf(each) === 'drbd' || each.params.some(({ value }) => isDrbdDevice(value)),
   );
-  return texts.length > 0 ? atMost(texts) : [mentions ? 'DRBD, without its files' : 'none in these files'];
+  return texts.length > 0 ? truncate(texts) : [usesDrbd ? 'DRBD, without its files' : 'none in these files'];
 }
 
 /** Returns a line for each set of resources that move together, listed in their start order. */
@@ -123,20 +122,20 @@ function serviceTexts(configuration: Configuration, start: readonly Activation[]
       (group === clones ? 'cloned: ' : '') +
       listed(group.toSorted((a, b) => (rank.get(a) ?? rank.size) - (rank.get(b) ?? rank.size)).map(name), 12),
   );
-  return texts.length > 0 ? atMost(texts) : [unknown];
+  return texts.length > 0 ? truncate(texts) : [unknown];
 }
 
-function atMost(texts: readonly string[]): string[] {
+function truncate(texts: readonly string[]): string[] {
   return texts.length <= 8 ? [...texts] : [...texts.slice(0, 7), `and ${texts.length - 7} more`];
 }
 
 /** Returns what Pacemaker's scheduler would do after each failure, assuming that quorum, fencing and the agents work. */
-export function consequences(
+export function simulatedOutcomes(
   configuration: Configuration,
   { simulations }: Answers,
   findings: readonly AuditFinding[],
 ): Row[] {
-  // The simulation adds a dummy fence device. If the real cluster needs a device and has none, the results would mislead.
+  // Show nothing if the real cluster would not start, e.g. without a fence device, which the simulation hides by adding a dummy.
   const lacksDevice =
     resourcesOf(configuration, 'fence').length === 0 && watchdogWaitOf(configuration) === undefined;
   if ((lacksDevice && !isFencingOff(configuration)) || findings.some(keepsFromStarting)) return [];
@@ -167,7 +166,7 @@ export function consequences(
       if (to === undefined) return [resource.id, 'it stays down'];
       return [resource.id, to === from ? 'it is restarted on the same node' : 'it moves to another node'];
     }),
-  ].map(printed);
+  ].map(maskRow);
   return rows.length === 0 || uncertain.length === 0
     ? rows
     : [...rows, ['but', `some findings may change the outcome; see ${uncertain.join(', ')}`]];

@@ -19,16 +19,16 @@ import { listed } from '../../util/counted.ts';
 import { servicesOf, type Simulation } from './ask/scheduler.ts';
 import type { Activation } from './ask/transition.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';
-import { highestSeverity } from './placement.ts';
+import { missingConstraintSeverity } from './placement.ts';
 import { neverPromoted } from './storage.ts';
 
-/** Clones, fence devices, and resources that are promoted on both servers do not move. */
-const moves = (resource: Resource): boolean =>
+/** Returns false for resources that never fail over: clones, fence devices, and those promoted on both servers. */
+const canFailOver = (resource: Resource): boolean =>
   !isCloned(resource) &&
   kindOf(resource) !== 'fence' &&
   !resource.parents.some(({ meta }) => Number(valueOf(meta, 'promoted-max', 'master-max')) > 1);
 const resourcesIn = (activations: readonly Activation[]): Resource[] =>
-  [...new Set(activations.map(({ resource }) => resource))].filter(moves);
+  [...new Set(activations.map(({ resource }) => resource))].filter(canFailOver);
 
 /** Returns what happens to the failed node's resources: which ones are taken over, which stay down, and which later move back. */
 export function outcomeOf({ node, start, loss, comeback }: Simulation): {
@@ -36,12 +36,12 @@ export function outcomeOf({ node, start, loss, comeback }: Simulation): {
   down: Resource[];
   back: Resource[];
 } {
-  const own = resourcesIn(start.filter((each) => each.node === node));
-  const runs = new Set(resourcesIn([...start.filter((each) => each.node !== node), ...loss]));
-  const moved = loss.filter(({ resource }) => own.includes(resource));
+  const onFailedNode = resourcesIn(start.filter((each) => each.node === node));
+  const runningElsewhere = new Set(resourcesIn([...start.filter((each) => each.node !== node), ...loss]));
+  const moved = loss.filter(({ resource }) => onFailedNode.includes(resource));
   return {
     moved,
-    down: own.filter((each) => !runs.has(each)),
+    down: onFailedNode.filter((each) => !runningElsewhere.has(each)),
     back: resourcesIn(
       comeback.filter(
         (each) => each.node === node && moved.some(({ resource }) => resource === each.resource),
@@ -54,18 +54,18 @@ export const noTakeover: Rule = (configuration, answers) => {
   const { byNode: simulations = [] } = answers.simulations ?? {};
   if (simulations.length === 0) return [];
   if (neverPromoted(configuration).some(({ severity }) => severity === 'serious')) return [];
-  const all = resourcesOf(configuration).filter(moves);
+  const all = resourcesOf(configuration).filter(canFailOver);
   const started = new Set(simulations.flatMap(({ start, loss }) => resourcesIn([...start, ...loss])));
-  const lacking = ({ start }: Simulation): Resource[] =>
+  const notStartedIn = ({ start }: Simulation): Resource[] =>
     [...started].filter((one) => !start.some(({ resource }) => resource === one));
-  // If a node starts the missing resources after another node has failed, it can run them. At first they were only placed elsewhere.
-  const copesAlone = (holder: Simulation): boolean =>
-    lacking(holder).every((one) =>
+  // True if this node does start the missing resources once another node has failed. The finding is then just a warning.
+  const canRunAllAlone = (holder: Simulation): boolean =>
+    notStartedIn(holder).every((one) =>
       simulations.some(({ loss }) =>
         loss.some(({ resource, node }) => resource === one && node === holder.node),
       ),
     );
-  const troubles: { down: Resource[]; when: string; isMild?: boolean; failed?: string }[] = [
+  const problems: { down: Resource[]; when: string; isMild?: boolean; failed?: string }[] = [
     { down: all.filter((each) => !started.has(each)), when: 'Pacemaker never starts' },
     ...simulations.map((each) => ({
       down: outcomeOf(each).down,
@@ -75,48 +75,48 @@ export const noTakeover: Rule = (configuration, answers) => {
     ...simulations
       .filter(({ isHolder }) => isHolder)
       .map((each) => ({
-        down: lacking(each),
+        down: notStartedIn(each),
         when: `If only ${each.node} has current data, Pacemaker may not start`,
-        isMild: copesAlone(each),
+        isMild: canRunAllAlone(each),
       })),
   ];
   const reported = new Set<Resource>();
-  return troubles.flatMap(({ down: allDown, when, isMild, failed }) => {
+  return problems.flatMap(({ down: allDown, when, isMild, failed }) => {
     const down = allDown.filter((each) => !reported.has(each));
     const [first] = down;
     if (first === undefined) return [];
     for (const each of down) reported.add(each);
-    const reversed = reversedColocation(configuration, highestSeverity(configuration, answers));
+    const reversed = reversedColocation(configuration, missingConstraintSeverity(configuration, answers));
     if (reversed.length > 0) return reversed;
     const cause = causeOf(configuration, down);
-    const matters =
-      cause?.isMeant !== true &&
+    const isSerious =
+      cause?.isIntended !== true &&
       isMild !== true &&
       down.some((each) => kindOf(each) !== 'other' || down.length === all.length);
     const names = down.map((each) => (isPromotable(each) ? `${each.id} as promoted` : each.id));
     return finding(
       'no-takeover',
-      matters ? highestSeverity(configuration, answers) : 'warning',
+      isSerious ? missingConstraintSeverity(configuration, answers) : 'warning',
       cause?.at ?? first.at,
       {
         message: `${when} ${listed(names, 5)}.`,
-        consequence: `${matters ? 'It' : 'Unless that is intended, it'} stays down until somebody steps in.`,
+        consequence: `${isSerious ? 'It' : 'Unless that is intended, it'} stays down until somebody steps in.`,
         remedy:
           cause === undefined
             ? "Check its constraints; 'crm_simulate --show-scores' shows where it may run."
             : `The likely cause is ${cause.text}.`,
-        about: matters && failed !== undefined ? [failed] : [],
+        about: isSerious && failed !== undefined ? [failed] : [],
         isNotReproducedByTwin: /maintenance-mode|in standby|drbd-fence-by-handler/.test(cause?.text ?? ''),
       },
     );
   });
 };
 
-/** Guesses why resources do not start, because the scheduler gives no reason. `isMeant` is true if they were stopped on purpose. */
+/** Guesses why resources do not start, because the scheduler gives no reason. `isIntended` marks target-role=Stopped. */
 function causeOf(
   configuration: Configuration,
   down: readonly Resource[],
-): (Line & { isMeant?: boolean }) | undefined {
+): (Line & { isIntended?: boolean }) | undefined {
   const { cib } = configuration;
   const metas = (name: string) => down.flatMap((each) => metaOf(configuration, each, name) ?? []);
   const stopped = metas('target-role').find(({ value }) => /^stopped$/i.test(value));
@@ -129,7 +129,7 @@ function causeOf(
     ...(stopped === undefined ? [] : [stopped]),
   ][0];
   if (setting !== undefined)
-    return { text: `${setting.name}=${setting.value}`, at: setting.at, isMeant: setting === stopped };
+    return { text: `${setting.name}=${setting.value}`, at: setting.at, isIntended: setting === stopped };
   const lineWith = (text: string, ...words: string[]): Line | undefined => {
     const at =
       (cib === undefined ? [] : linesOf(cib.source)).find((line) =>
@@ -164,7 +164,7 @@ function reversedColocation(
         kind === 'colocation' &&
         isStorage(follower) &&
         !isStorage(leader) &&
-        membersOf(configuration, leader).some(moves),
+        membersOf(configuration, leader).some(canFailOver),
     )
     .map(({ leader, follower, at }) =>
       finding('storage-follows-service', severity, at, {
@@ -178,11 +178,11 @@ function reversedColocation(
 
 export const failsBack: Rule = (configuration, { simulations }) => {
   const { haCf, haresources } = configuration;
-  const consequence = 'Clients wait a second time, at a moment that nobody chose.';
+  const consequence = 'Clients stall a second time, at an unplanned moment.';
   const option = optionOf(haCf, 'auto_failback', 'nice_failback');
   const at = (option ?? wordsOf(haCf, 'node')[0])?.at;
-  const stays = (option?.name === 'nice_failback' ? isOn : isOff)(option?.value);
-  if (managerOf(configuration) === 'heartbeat' && at !== undefined && !stays)
+  const isFailbackOff = (option?.name === 'nice_failback' ? isOn : isOff)(option?.value);
+  if (managerOf(configuration) === 'heartbeat' && at !== undefined && !isFailbackOff)
     return finding('fails-back', 'warning', at, {
       message: `The service moves back when ${haresources?.[0]?.node ?? ''} returns.`,
       consequence,
@@ -199,13 +199,13 @@ export const failsBack: Rule = (configuration, { simulations }) => {
     message: `${outermostOf(resource).id} moves back when ${nodes.join(' or ')} returns.`,
     consequence,
     remedy:
-      'Set a resource-stickiness above the scores of its preferences, and clear those that a manual move has left.',
-    set: stickier(configuration, resource),
+      'Set a resource-stickiness above its location scores, and clear any constraints left by a manual move.',
+    set: stickinessSetting(configuration, resource),
   });
 };
 
-/** Returns the setting that makes a resource stickier than all preferences together. */
-function stickier(configuration: Configuration, resource: Resource): string[] {
+/** Returns the `--set` argument that raises resource-stickiness above the sum of all location scores. */
+function stickinessSetting(configuration: Configuration, resource: Resource): string[] {
   const score = locationsOf(configuration)
     .flatMap((each) => [each, ...each.children])
     .reduce(

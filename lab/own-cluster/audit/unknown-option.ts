@@ -12,7 +12,7 @@ import {
 } from './known-options.ts';
 import { hasPlaceholder } from '../input/placeholders.ts';
 
-/** An unknown name is only reported if it is close to a known one, because other versions have other options, and users add their own. */
+/** Finds misspelt options. A name that resembles no known one is accepted: it may be user-defined or from another version. */
 export const unknownOption: Rule = ({ cib, corosync, haCf = [] }) => {
   const resources = cib?.resources ?? [];
   const corosyncNames = [
@@ -64,13 +64,13 @@ function misspelt(
 ): AuditFinding[] {
   return options.flatMap(({ name, at }) => {
     if (known.length === 0 || known.includes(name) || hasPlaceholder(name)) return [];
-    const meant = closest(name.toLowerCase(), known);
-    const mostTypos = name.length < 5 ? 1 : 2;
-    if (distance(name.toLowerCase(), meant) > mostTypos) return [];
+    const suggestion = closest(name.toLowerCase(), known);
+    const maxTypos = name.length < 5 ? 1 : 2;
+    if (distance(name.toLowerCase(), suggestion) > maxTypos) return [];
     return finding('unknown-option', 'warning', at, {
-      message: `${program} has no option ${name}; did you mean ${meant}?`,
+      message: `${program} has no option ${name}; did you mean ${suggestion}?`,
       consequence: 'It is ignored, as if you had not set it.',
-      remedy: `Write ${meant}.`,
+      remedy: `Write ${suggestion}.`,
     });
   });
 }

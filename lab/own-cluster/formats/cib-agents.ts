@@ -22,8 +22,8 @@ const Answer = z.object({
 /** These agents can validate their parameters without a real server. */
 const needsNoServer = /^ocf:(?:linbit:drbd|heartbeat:(?:IPaddr2|Filesystem|exportfs|portblock|iSCSI\w+))$/;
 
-/** Only older agents require this parameter (Debian 13 does not), so the resource is validated both with and without it. */
-const optional = { agent: 'ocf:heartbeat:exportfs', values: { fsid: '1' }, since: '4.13' };
+/** exportfs requires `fsid` in Debian 12, but not in Debian 13. So it is validated twice: with a default fsid, then as given. */
+const fsidDefault = { agent: 'ocf:heartbeat:exportfs', values: { fsid: '1' }, since: '4.13' };
 
 export async function askAgents(
   all: readonly Resource[],
@@ -32,7 +32,7 @@ export async function askAgents(
 ): Promise<AgentAnswers> {
   const resources = all.filter(({ agent }) => agent.startsWith('ocf:'));
   const questions = resources.flatMap((each) =>
-    [...(each.agent === optional.agent ? [optional.values] : []), {}].map((added) => ({
+    [...(each.agent === fsidDefault.agent ? [fsidDefault.values] : []), {}].map((added) => ({
       id: each.id,
       agent: each.agent,
       values: { ...added, ...valuesOf(each, nodeCount) },
@@ -46,15 +46,15 @@ export async function askAgents(
       questions.some((each, n) => each.id === id && refusals[n] === false),
     ),
     refusals: resources.flatMap(({ id }) => {
-      // Only `optional.agent` has a second answer. If that alone is an error, a newer agent would accept the resource.
+      // exportfs has a second answer, without the default fsid. If that alone is an error, a newer agent accepts the resource.
       const [error, secondError] = refusals.filter((_, n) => questions[n]?.id === id);
       if (typeof error === 'string') return { id, said: error };
-      return typeof secondError === 'string' ? { id, said: secondError, since: optional.since } : [];
+      return typeof secondError === 'string' ? { id, said: secondError, since: fsidDefault.since } : [];
     }),
   };
 }
 
-/** Returns what Pacemaker passes to the agent. */
+/** Returns the parameters and CRM_meta_* values that Pacemaker would pass to the agent. */
 function valuesOf({ type, params, parents }: Resource, nodeCount: number): Record<string, string> {
   const clone = parents.find(({ kind }) => kind !== 'group');
   const meta = (usual: number, ...names: string[]): string => valueOf(clone?.meta, ...names) ?? String(usual);
@@ -62,7 +62,7 @@ function valuesOf({ type, params, parents }: Resource, nodeCount: number): Recor
     ...Object.fromEntries(
       params
         .filter(({ name }) => /^\w+$/.test(name) && name !== 'lvs_ipv6_addrlabel')
-        .map(({ name, value }) => [name, inSandbox(`${type}.${name}`, value)] as const),
+        .map(({ name, value }) => [name, valueForSandbox(`${type}.${name}`, value)] as const),
     ),
     ...(clone && {
       CRM_meta_clone: '0',
@@ -78,7 +78,7 @@ function valuesOf({ type, params, parents }: Resource, nodeCount: number): Recor
 }
 
 /** Replaces values that would fail only in the sandbox: the exported folders do not exist, and its agents are too old to know SCST. */
-function inSandbox(parameter: string, value: string): string {
+function valueForSandbox(parameter: string, value: string): string {
   if (parameter === 'exportfs.directory') return value.replace(/\S+/g, '/tmp');
   return parameter.endsWith('.implementation') && value === 'scst' ? 'lio-t' : value;
 }

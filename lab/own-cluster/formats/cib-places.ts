@@ -29,14 +29,12 @@ export function cibPlaces(sources: readonly Source[]): CibPlaces {
     const wanted = patterns.map((pattern) => new RegExp(pattern));
     return rarest.filter(({ text }) => wanted.every((pattern) => pattern.test(text)));
   };
-  const defines = String.raw`(?:\bid=["']|\b(?:primitive|group|clone|ms|master|coll?ocation|order|location|create|promotable|node|(?:Resource|Group|Clone|Master):)\s+)`;
+  const definitionPrefix = String.raw`(?:\bid=["']|\b(?:primitive|group|clone|ms|master|coll?ocation|order|location|create|promotable|node|(?:Resource|Group|Clone|Master):)\s+)`;
   return {
     ofId: (id, ...words) => {
       const others = words.length > 0 ? words : [id];
-      return (
-        (matching([id], defines + wordPattern(id))[0] ?? matching(others, ...others.map(wordPattern))[0])
-          ?.at ?? start
-      );
+      const [definition] = matching([id], definitionPrefix + wordPattern(id));
+      return (definition ?? matching(others, ...others.map(wordPattern))[0])?.at ?? start;
     },
     ofOption: (name, value, from) =>
       matching([name, value], wordPattern(name), wordPattern(value)).find(

@@ -25,7 +25,7 @@ import { readPcsConfig } from './pcs-config.ts';
 export interface Cib extends AgentAnswers {
   /** The first file of this configuration. */
   source: Source;
-  /** True if a part was not read or is uncertain, so a missing entry proves nothing. */
+  /** True if parts were skipped or have placeholders. Something that seems to be missing may then exist on the real servers. */
   isPartial: boolean;
   configuration: Element;
   nodes: { name: string; addresses: string[]; at: Place }[];
@@ -41,7 +41,6 @@ export interface Cib extends AgentAnswers {
   knownProperties: string[];
 }
 
-/** A group or a clone. */
 export interface Parent {
   id: string;
   kind: 'group' | 'clone' | 'promotable';
@@ -70,7 +69,7 @@ const Answer = z.union([
 ]);
 
 /** With more resources, pcs and the scheduler would take minutes. */
-const mostResources = 250;
+const maxResources = 250;
 
 /**
  * Reads XML with cibadmin, text with crmsh, and scripts with pcs. All sources must be of the same kind, and are read as one text.
@@ -84,22 +83,22 @@ export async function readCib(
   const sources = [source, ...further];
   const places = cibPlaces(sources);
   const scripts = source.kind === 'pcs' ? sources.map(readPcsScript) : [];
-  const output = source.kind === 'pcs-config' ? readPcsConfig(source) : undefined;
-  const kind = output === undefined ? source.kind : 'cib';
-  const text = output?.xml ?? sources.map((each) => each.text.replace(/^\s*<\?xml[^>]*>/, '')).join('\n');
+  const pcsConfig = source.kind === 'pcs-config' ? readPcsConfig(source) : undefined;
+  const kind = pcsConfig === undefined ? source.kind : 'cib';
+  const text = pcsConfig?.xml ?? sources.map((each) => each.text.replace(/^\s*<\?xml[^>]*>/, '')).join('\n');
   const size = text.match(/<primitive\b|^\s*primitive\s|\b(?:resource|stonith) create\b/gm)?.length ?? 0;
-  if (size > mostResources)
+  if (size > maxResources)
     throw new UsageError(
-      `${source.file} has ${count(size)} resources; the limit is ${mostResources}`,
-      'audit a copy with a part of them',
+      `${source.file} has ${count(size)} resources; the limit is ${maxResources}`,
+      'audit a copy with fewer resources',
     );
   const commands = kind === 'crmsh' ? crmshCommands(sources) : scripts.flatMap((script) => script.commands);
   const request = { kind, text: kind === 'cib' ? text : '', commands: commands.map(({ words }) => words) };
   const answer = Answer.parse(await tools('read-cib.py', request));
   const refusal = (error: string, at?: Place): UnreadableError => {
-    const said = error.trim().split('\n');
-    const cause =
-      said.find((line) => /syntax/i.test(line)) ?? said.find((line) => /^error/i.test(line)) ?? said[0] ?? '';
+    const errorLines = error.trim().split('\n');
+    const lineWith = (pattern: RegExp): string | undefined => errorLines.find((line) => pattern.test(line));
+    const cause = lineWith(/syntax/i) ?? lineWith(/^error/i) ?? errorLines[0] ?? '';
     return unreadable(
       at ?? places.ofMessage(cause),
       `${kind === 'cib' ? 'Pacemaker' : kind} cannot read this: ${cause}`,
@@ -107,13 +106,13 @@ export async function readCib(
     );
   };
   if ('error' in answer) {
-    const line = output === undefined ? answer.line : undefined;
+    const line = pcsConfig === undefined ? answer.line : undefined;
     throw refusal(answer.error, line === undefined ? undefined : { file: source.file, line });
   }
   const refused = answer.refused.map(({ error, number }) => refusal(error, commands[number]?.at));
   if (refused[0] !== undefined && refused.length === commands.length) throw refused[0];
   const skipped = [
-    ...(output?.skipped ?? []),
+    ...(pcsConfig?.skipped ?? []),
     ...scripts.flatMap((script) =>
       script.skipped.map(({ text: command, at }) => ({ text: `'${command}' is neither run nor read`, at })),
     ),
@@ -140,7 +139,7 @@ export async function readCib(
       constraintsOf(each, childrenOf(section('tags'), 'tag'), places),
     ),
     errors: [...new Set([...answer.verified.matchAll(/\berror ?: +(.*)/g)].map(([, cause = '']) => cause))]
-      // Errors about STONITH are left to the finding no-fencing.
+      // Drop errors about STONITH, because the finding no-fencing reports them.
       .filter((cause) => !cause.includes('STONITH'))
       // Keep only the first schema violation, because it causes the others.
       .slice(0, answer.verified.includes('schema validation') ? 1 : undefined)
@@ -189,7 +188,7 @@ function constraintsOf(constraint: Element, tags: readonly Element[], places: Ci
   if (attribute(constraint, 'score').startsWith('-')) return [];
   const kind = constraint.tag === 'rsc_order' ? 'order' : 'colocation';
   const sets = childrenOf(constraint, 'resource_set');
-  // In a colocation, a set follows the next one, but a member of a set follows the previous one.
+  // List leaders first. In a colocation, a set depends on the next set (hence the reversal), but a member on the previous member.
   const chain =
     sets.length === 0
       ? (kind === 'order' ? ['first', 'then'] : ['with-rsc', 'rsc']).map((name) => [
@@ -200,15 +199,15 @@ function constraintsOf(constraint: Element, tags: readonly Element[], places: Ci
           return attribute(set, 'sequential') === 'false' ? [ids] : ids.map((id) => [id]);
         });
   const at = places.ofId(attribute(constraint, 'id'), kind, ...chain.flat());
-  const untagged = (id: string): string[] => {
+  const expandTag = (id: string): string[] => {
     const tag = tags.find((each) => attribute(each, 'id') === id);
     return tag === undefined ? [id] : tag.children.map((each) => attribute(each, 'id'));
   };
   const hasRole = sets.length > 0 || attribute(constraint, 'rsc-role') !== '';
   return chain.flatMap((leaders, n) => {
-    const followers = (chain[n + 1] ?? []).flatMap(untagged);
+    const followers = (chain[n + 1] ?? []).flatMap(expandTag);
     return leaders
-      .flatMap(untagged)
+      .flatMap(expandTag)
       .flatMap((leader) =>
         followers.map((follower): Constraint => ({ kind, leader, follower, hasRole, at })),
       );

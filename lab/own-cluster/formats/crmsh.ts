@@ -2,18 +2,18 @@ import { statementsOf, type Line, type Place, type Source } from '../source.ts';
 import { expandInCommand, expandInText, prompt } from '../input/shell-scripts.ts';
 
 const program = String.raw`(?:sudo )?crm(?: -[\w-]+)*`;
-/** What comes before a statement: a shell command, a command of crm -f, or the prompt of crmsh. */
-const before = String.raw`(?:(?:${program} )?configure\b|crm\([^)]*\)configure#)`;
+/** Matches the prefix of a statement: `crm configure` in a shell, `configure` in a file for crm -f, or crmsh's prompt. */
+const prefixPattern = String.raw`(?:(?:${program} )?configure\b|crm\([^)]*\)configure#)`;
 
-const prefix = new RegExp(String.raw`^[ \t]*${before}[ \t]*`);
+const prefix = new RegExp(String.raw`^[ \t]*${prefixPattern}[ \t]*`);
 const shellCommand = new RegExp(String.raw`^${program} configure\s+\w`);
 const hereDocument = new RegExp(String.raw`^${program}(?: configure)?\s*<<-?\s*['"\\]?(\w+)`);
 const definition =
   /^(?:node|primitive|rsc_template|tag|fencing_topology|group|clone|ms|coll?ocation|order|location|property|rsc_defaults|op_defaults)\s+[\w$]/;
 const quotedDelimiter = /<<-?\s*['"\\]/;
 const assignment = /^(?:export )?(\w+)=(["']?)([^$`"'\s]*)\2$/;
-const session = new RegExp(`${prompt}.*`);
-const onlyInteractive = /^[ \t]*(?:commit|verify|show|end|exit|quit|bye)[ \t]*$/;
+const promptLine = new RegExp(`${prompt}.*`);
+const sessionCommand = /^[ \t]*(?:commit|verify|show|end|exit|quit|bye)[ \t]*$/;
 
 /**
  * Converts a shell script, or a script for `crm -f`, to the format of `crm configure show`. Every line keeps its number.
@@ -36,7 +36,7 @@ export function plainCrmsh(source: Source): { source: Source; foreign: Line[] } 
       opener = hereDocument.test(statement.text) ? statement : undefined;
       return '';
     }
-    const plain = line.replace(prefix, '').replace(onlyInteractive, '').replace(session, '').trimEnd();
+    const plain = line.replace(prefix, '').replace(sessionCommand, '').replace(promptLine, '').trimEnd();
     return isScript ? afterShell(plain, opener, variables) : plain;
   });
   return { source: { ...source, text: lines.join('\n') }, foreign };
@@ -73,7 +73,7 @@ function afterShell(line: string, opener: Line | undefined, variables: ReadonlyM
   return expand(line, variables).replace(/\\([$#*])/g, '$1');
 }
 
-/** Returns the lines of a shell script that begin or end a here-document for crmsh, and the commands of other programs. */
+/** Returns the lines that begin or end a here-document for crmsh (`frame`), and the commands of other programs (`foreign`). */
 function notForCrmsh(statements: readonly Line[]): { frame: Line[]; foreign: Line[] } {
   const frame: Line[] = [];
   const foreign: Line[] = [];

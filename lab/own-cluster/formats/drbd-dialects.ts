@@ -1,6 +1,6 @@
 import type { Line, Place } from '../source.ts';
 
-/** `words;`, or `words { inner }`. */
+/** A statement of drbd.conf: an option (`words;`) or a section (`words { inner }`). */
 interface Statement {
   words: string[];
   inner?: Statement[];
@@ -23,39 +23,39 @@ const renamedInSyncer = new Map([
  * Matches options that only DRBD 9 knows, and that can be dropped for two replicas that a cluster manager promotes. The policies for a lost
  * quorum can be dropped because they have no effect without `quorum`, and `quorum` itself matches only if it is off.
  */
-const harmless =
+const droppableFor84 =
   /^(?:node-id|auto-promote(?:-timeout)?|on-no-quorum|quorum-minimum-redundancy|peer-ack-\w+|twopc-[\w-]+|max-peers) |^(?:quorum off|transport tcp|tls no|bitmap yes)$/;
 
 /** Moves the options out of the section `syncer`. Current releases of drbdadm accept it for DRBD 9, but Debian's release does not. */
 export function withoutSyncer(lines: readonly Line[]): Line[] {
-  return printed(
-    rewritten(parsed(lines), (inner) => merged(inner.flatMap(splitSection('syncer', fromSyncer)))),
+  return toLines(
+    rewrite(parse(lines), (inner) => mergeSections(inner.flatMap(splitSection('syncer', fromSyncer)))),
   );
 }
 
 /** Translates a DRBD 9 configuration to the syntax of 8.4. Features that 8.4 lacks are left in, so that drbdadm 8.4 refuses them. */
-export function spelledFor84(lines: readonly Line[]): Line[] {
+export function translateTo84(lines: readonly Line[]): Line[] {
   const translate = (inner: Statement[]): Statement[] =>
-    merged(withoutConnections(inner).flatMap(splitSection('net', fencingToDisk))).flatMap((each) => {
-      if (harmless.test(each.words.join(' ').replaceAll('"', ''))) return [];
+    mergeSections(withoutConnections(inner).flatMap(splitSection('net', fencingToDisk))).flatMap((each) => {
+      if (droppableFor84.test(each.words.join(' ').replaceAll('"', ''))) return [];
       return {
         ...each,
         words: each.words.map((word) => word.replace(/(crm-(?:un)?fence-peer)\.9\.sh/, '$1.sh')),
       };
     });
-  return printed(rewritten(parsed(withoutSyncer(lines)), translate));
+  return toLines(rewrite(parse(withoutSyncer(lines)), translate));
 }
 
 /** Returns the lines with the sections in `text`, e.g. `net { timeout 30; }`, added to every resource. */
 export function addToEveryResource(lines: readonly Line[], text: string): Line[] {
   const extended = (resource: Statement): Statement => ({
     ...resource,
-    inner: merged([...(resource.inner ?? []), ...parsed([{ text, at: resource.at }])]),
+    inner: mergeSections([...(resource.inner ?? []), ...parse([{ text, at: resource.at }])]),
   });
-  return printed(parsed(lines).map((each) => (each.words[0] === 'resource' ? extended(each) : each)));
+  return toLines(parse(lines).map((each) => (each.words[0] === 'resource' ? extended(each) : each)));
 }
 
-function parsed(lines: readonly Line[]): Statement[] {
+function parse(lines: readonly Line[]): Statement[] {
   const top: Statement[] = [];
   const open = [top];
   let statement: Statement | undefined;
@@ -71,22 +71,22 @@ function parsed(lines: readonly Line[]): Statement[] {
 }
 
 /** Prints one statement per line. Each line records where its statement is in the user's files. */
-function printed(statements: readonly Statement[], indent = ''): Line[] {
+function toLines(statements: readonly Statement[], indent = ''): Line[] {
   return statements.flatMap(({ words, inner, at }) =>
     inner === undefined
       ? [{ text: `${indent}${words.join(' ')};`, at }]
       : [
           { text: `${indent}${words.join(' ')} {`, at },
-          ...printed(inner, `${indent}  `),
+          ...toLines(inner, `${indent}  `),
           { text: `${indent}}`, at },
         ],
   );
 }
 
 /** Changes the content of each section, from the outside in. */
-function rewritten(statements: Statement[], change: (inner: Statement[]) => Statement[]): Statement[] {
+function rewrite(statements: Statement[], change: (inner: Statement[]) => Statement[]): Statement[] {
   return change(statements).map((each) =>
-    each.inner ? { ...each, inner: rewritten(each.inner, change) } : each,
+    each.inner ? { ...each, inner: rewrite(each.inner, change) } : each,
   );
 }
 
@@ -110,7 +110,7 @@ function fencingToDisk(option: Statement): [string, Statement] {
 }
 
 /** Merges sections with the same name, because drbdadm allows each section only once. If an option is repeated, the last one wins. */
-function merged(statements: readonly Statement[]): Statement[] {
+function mergeSections(statements: readonly Statement[]): Statement[] {
   const isSection = ({ words: [name = ''], inner }: Statement): boolean =>
     inner !== undefined && sections.includes(name);
   return statements.flatMap((statement) => {
@@ -133,13 +133,13 @@ function withoutConnections(statements: readonly Statement[]): Statement[] {
     const end = ends.find(
       ({ words }) => words[1]?.replaceAll('"', '') === host.words[1]?.replaceAll('"', ''),
     );
-    const [, , how, ...value] = end?.words ?? [];
-    if (host.words[0] !== 'on' || end === undefined || how === undefined) return host;
+    const [, , keyword, ...value] = end?.words ?? [];
+    if (host.words[0] !== 'on' || end === undefined || keyword === undefined) return host;
     const [own] = named(host.inner ?? [], /^address$/);
     const words =
-      how === 'port'
+      keyword === 'port'
         ? (own?.words ?? []).map((word) => word.replace(/:\d+$/, `:${value.join('')}`))
-        : [how, ...value];
+        : [keyword, ...value];
     return { ...host, inner: [...(host.inner ?? []).filter((each) => each !== own), { words, at: end.at }] };
   };
   return [

@@ -22,7 +22,7 @@ export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
   const follow = (source: Source, path: string, chain: readonly Source[]): Line[] => {
     if ([...files.values()].includes(source)) return [];
     files.set(path, source);
-    const through = [...chain, source];
+    const includeChain = [...chain, source];
     return linesOf(source).flatMap(({ text, at }) =>
       // After the split, the parts with an odd index are the include patterns.
       uncommented(text)
@@ -32,13 +32,13 @@ export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
           const included = matching(part, sources);
           if (included.length === 0 && !/[*?]/.test(part)) missing.push({ text: part, at });
           return included.flatMap((next) => {
-            if (through.includes(next))
+            if (includeChain.includes(next))
               throw unreadable(
                 at,
-                `include loop: ${[...through, next].map(({ file }) => file).join(' -> ')}`,
+                `include loop: ${[...includeChain, next].map(({ file }) => file).join(' -> ')}`,
                 'remove one of these includes',
               );
-            return follow(next, resolve(dirname(path), dirname(part), nameOf(next)), through);
+            return follow(next, resolve(dirname(path), dirname(part), nameOf(next)), includeChain);
           });
         }),
     );
@@ -55,7 +55,7 @@ export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
   return { lines, files, missing };
 }
 
-/** Returns the files that match an include pattern. If its folder has none, any folder counts, because users often flatten the tree. */
+/** Returns the files that match an include pattern. Falls back to the file name alone: users often flatten the folders. */
 function matching(pattern: string, sources: readonly Source[]): Source[] {
   const name = basename(pattern).replace(/[^\w-]/g, (each) =>
     each === '*' ? '.*' : each === '?' ? '.' : `\\${each}`,

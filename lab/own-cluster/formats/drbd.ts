@@ -10,7 +10,7 @@ import {
 } from '../source.ts';
 import { Element, attribute, childrenOf, descendantsOf } from '../tools/element.ts';
 import type { Tools } from '../tools/sandbox.ts';
-import { spelledFor84, withoutSyncer } from './drbd-dialects.ts';
+import { translateTo84, withoutSyncer } from './drbd-dialects.ts';
 import { joinDrbdFiles, type DrbdFiles } from './drbd-includes.ts';
 
 export interface Drbd extends DrbdFiles {
@@ -46,7 +46,7 @@ const Dump = z.object({ config: Element.optional(), error: z.string().default(''
 const Answer = z.object({ '8.4': Dump, '9': Dump });
 
 /** The name of a dummy resource. It is added if the files have no resource, because drbdadm would otherwise read nothing. */
-const filler = 'lab-filler';
+const dummyResource = 'lab-filler';
 /** drbdadm prints the current names of options, but the files may use these older ones. */
 const olderNames = new Map([
   ['fence-peer', 'outdate-peer'],
@@ -65,16 +65,16 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
   const config = answer['8.4'].config ?? answer['9'].config;
   if (config === undefined) {
     // Report the error of the version that parsed further, because the files were probably written for that version.
-    const reached = ({ at }: Line): number => lines.findIndex((each) => placeText(each.at) === placeText(at));
+    const indexOf = ({ at }: Line): number => lines.findIndex((each) => placeText(each.at) === placeText(at));
     const [older, newer] = [answer['8.4'].refusal, answer['9'].refusal];
-    const { text, at } = reached(newer) > reached(older) ? newer : older;
+    const { text, at } = indexOf(newer) > indexOf(older) ? newer : older;
     throw unreadable(
       at,
       `drbdadm cannot read this: ${text}`,
       'correct the line; drbd.conf(5) lists the options',
     );
   }
-  const translated = is84 ? answer['8.4'] : (await askDrbdadm(spelledFor84(lines), tools))['8.4'];
+  const translated = is84 ? answer['8.4'] : (await askDrbdadm(translateTo84(lines), tools))['8.4'];
   const fromFirstMatch = (pattern: string, among: Line[]): Line[] => {
     const index = among.findIndex(({ text }) => new RegExp(pattern).test(text));
     return among.slice(Math.max(0, index));
@@ -113,7 +113,7 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
     files,
     missing,
     common,
-    resources: resources.filter(({ name }) => name !== filler),
+    resources: resources.filter(({ name }) => name !== dummyResource),
     versions: (['8.4', '9'] as const).filter((version) => answer[version].config !== undefined),
     ...(is84 ? {} : { refusedBy84: answer['8.4'].refusal }),
     ...(translated.config === undefined ? { needs9: translated.refusal } : {}),
@@ -140,26 +140,26 @@ function volumeOptions(lines: readonly Line[]): Option[] {
   return found;
 }
 
-/** The configuration as one version of drbdadm has parsed it, or else its error message. */
-interface Reading {
+/** What one version of drbdadm returned: the parsed configuration, or else its error message (`refusal`). */
+interface ParseResult {
   config: Element | undefined;
   refusal: Line;
 }
 
-async function askDrbdadm(lines: readonly Line[], tools: Tools): Promise<Record<'8.4' | '9', Reading>> {
+async function askDrbdadm(lines: readonly Line[], tools: Tools): Promise<Record<'8.4' | '9', ParseResult>> {
   const answer = Answer.parse(await tools('read-drbd.py', requestFor(lines)));
-  const readingOf = ({ config, error }: z.infer<typeof Dump>): Reading => {
+  const resultOf = ({ config, error }: z.infer<typeof Dump>): ParseResult => {
     const number = Math.min(Number(/drbd\.conf:(\d+)/.exec(error)?.[1] ?? 1), lines.length);
     const text = error
       // Strip the temporary file name, and drbdadm's warning about the overridden host name.
       .replaceAll(/\/tmp\/drbd\.conf:\d+:?|.*(?:__DRBD_NODE__|PRETENDING).*/g, '')
       .replaceAll(/\s+/g, ' ')
-      // drbdadm lists every keyword that it expected.
+      // Shorten drbdadm's long list of expected keywords.
       .replace(/'[^']{100,}'/, 'an option')
       .trim();
     return { config, refusal: { text, at: lines[number - 1]?.at ?? { file: '', line: 1 } } };
   };
-  return { '8.4': readingOf(answer['8.4']), '9': readingOf(answer['9']) };
+  return { '8.4': resultOf(answer['8.4']), '9': resultOf(answer['9']) };
 }
 
 /** Makes drbdadm act as one of the servers without checking its address. All lines keep their numbers. */
@@ -175,7 +175,7 @@ function requestFor(lines: readonly Line[]): { text: string; host: string } {
   const hosts = `on ${host} { address 192.0.2.1:7788; } on other { address 192.0.2.2:7788; }`;
   const added = /(?<![\w-])resource[\s"]/.test(original)
     ? ''
-    : `\nresource ${filler} { device minor 0; disk /dev/sdb; meta-disk internal; ${hosts} }`;
+    : `\nresource ${dummyResource} { device minor 0; disk /dev/sdb; meta-disk internal; ${hosts} }`;
   return { text: `${text}${added}\n`, host };
 }
 

@@ -11,17 +11,17 @@ import {
   type Source,
 } from '../source.ts';
 
-/** Reads ha.cf. heartbeat ignores the case of its directives. */
+/** Converts the directives to lower case, because heartbeat ignores their case. */
 export function readHaCf(source: Source): Option[] {
   return statementsOf(source).map(({ text, at }) => {
     const [first = '', ...words] = text.split(/[\s,]+/);
     const option = { name: first.toLowerCase(), value: words.join(' '), at };
     if (!/^[\w-]+$/.test(first))
-      throw unreadable(at, `'${first}' is no directive of ha.cf`, 'write a name, a space and a value');
+      throw unreadable(at, `'${first}' is not a valid ha.cf directive`, 'write a name, a space and a value');
     const isTime = /^(?:keepalive|deadtime|warntime|initdead)$/.test(option.name);
     const hint = 'write seconds, such as 10, or milliseconds, such as 500ms';
     if (isTime && Number.isNaN(secondsOf(option.value)))
-      throw unreadable(at, `'${option.value}' is no time`, hint);
+      throw unreadable(at, `'${option.value}' is not a valid time`, hint);
     return option;
   });
 }
@@ -65,7 +65,7 @@ export function readHaresources(source: Source): ResourceLine[] {
 function resourceOf(word: string, at: Place): Resource {
   const [type = '', ...values] = (/^\d+\.\d/.test(word) ? `IPaddr::${word}` : word).split('::');
   if (!/^\w[\w.@+-]*$/.test(type))
-    throw unreadable(at, `'${word}' is no resource`, 'write script::argument::argument');
+    throw unreadable(at, `'${word}' is not a valid resource`, 'write script::argument::argument');
   const named = /^IPaddr2?$/.test(type)
     ? addressArguments(values[0] ?? '')
     : values.map((value, n) => [argumentNames.get(type)?.[n] ?? String(n + 1), value] as const);

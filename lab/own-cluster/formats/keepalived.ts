@@ -20,7 +20,7 @@ export interface Keepalived {
   /** The lines of keepalived.conf, with its includes expanded. */
   lines: Line[];
   instances: Instance[];
-  /** Each vrrp_script. */
+  /** The vrrp_script blocks. */
   checks: { name: string; options: Option[] }[];
   /** The scripts that keepalived calls, with their paths on the servers. `source` is undefined if a script is not among the files. */
   scripts: (Line & { source: Source | undefined })[];
@@ -78,7 +78,7 @@ export function readKeepalived(source: Source, copied: readonly Source[], fstab?
   return { source, lines, instances, checks, scripts: scripts.flatMap(scriptOf) };
 }
 
-/** Returns an instance's weighted checks, which only change its priority. `text` is the command plus its script, unless `isMissing`. */
+/** Returns an instance's checks with a weight. `text` is the command plus its script; `isMissing`: the script was not given. */
 export function weightedChecks(
   keepalived: Keepalived | undefined,
   instanceOptions: readonly Option[] = [],
@@ -101,9 +101,9 @@ export function weightedChecks(
 function blocksOf(lines: Line[]): Block[] {
   const top: Block[] = [];
   const open: Block[] = [];
-  const clean = (line: string): string =>
+  const stripComment = (line: string): string =>
     line.replace(/"[^"]*"|[#!].*/g, (found) => (found.startsWith('"') ? found : ''));
-  for (const { text, at } of statementsOf(lines, clean))
+  for (const { text, at } of statementsOf(lines, stripComment))
     for (const part of text.match(/[{}]|(?:"[^"]*"|[^{}])+/g) ?? []) {
       const siblings = open.at(-1)?.children ?? top;
       const [name = '', ...words] = part.trim().replace(/["']/g, '').split(/\s+/);
@@ -141,16 +141,16 @@ function addressOf({ value, at }: Option, options: readonly Option[]): Resource[
   return isIPv4(ip) || ip.includes(':') ? [resource('IPaddr2', { ip, cidr_netmask: mask, nic }, at)] : [];
 }
 
-/** Returns what a command mounts. If it names only the device or the folder, fstab has the rest. */
+/** Returns what a command mounts. If it names only the device or the folder, the rest is looked up in fstab. */
 function mountOf(command: string, fstab: Source | undefined): Record<string, string | undefined> | undefined {
   const [, words = ''] =
     /^(?!.*(?:\b(?:echo|logger|printf|remount)\b|[: ]\/\/|:\/)).*(?<![\w-])mount( .*)/.exec(command) ?? [];
-  const [one, other] = words.replace(/\d?>.*/, '').match(/(?<= )(?:\/|UUID=|LABEL=)\S*/g) ?? [];
-  if (one === undefined || (other !== undefined && /^\/(?!dev\/)/.test(one))) return undefined;
-  if (other !== undefined) return { directory: other, device: one, fstype: /-t +(\w+)/.exec(words)?.[1] };
+  const [first, second] = words.replace(/\d?>.*/, '').match(/(?<= )(?:\/|UUID=|LABEL=)\S*/g) ?? [];
+  if (first === undefined || (second !== undefined && /^\/(?!dev\/)/.test(first))) return undefined;
+  if (second !== undefined) return { directory: second, device: first, fstype: /-t +(\w+)/.exec(words)?.[1] };
   const entries = (fstab === undefined ? [] : statementsOf(fstab)).map(({ text }) => text.split(/\s+/));
-  const [device, directory = one, fstype] =
-    entries.find((each) => each.includes(one.replace(/\/$/, ''))) ?? [];
+  const [device, directory = first, fstype] =
+    entries.find((each) => each.includes(first.replace(/\/$/, ''))) ?? [];
   return { directory, device, fstype };
 }
 

@@ -17,13 +17,12 @@ export interface Export {
   at: Place;
 }
 
-/** Reads exports(5). */
 export function readExports(source: Source): Export[] {
   return statementsOf(source).flatMap(({ text, at }) => {
     const [, quoted, plain, rest = ''] = /^(?:"(\/[^"]*)"|(\/\S*))\s*(.*)$/.exec(text) ?? [];
     const directory = quoted ?? plain;
     const hint = 'write /directory clients(options)';
-    if (directory === undefined) throw unreadable(at, 'an export begins with its directory', hint);
+    if (directory === undefined) throw unreadable(at, 'an export must begin with its directory', hint);
     const words = rest.split(/\s+/);
     const defaults = words.filter((word) => word.startsWith('-')).flatMap((word) => word.slice(1).split(','));
     return words
@@ -70,8 +69,8 @@ export function readNfsConf(
   });
 }
 
-function optionsOf(source: Source, first: string): Option[] {
-  let section = first;
+function optionsOf(source: Source, initialSection: string): Option[] {
+  let section = initialSection;
   return statementsOf(source).flatMap(({ text, at }) => {
     const header = /^\[\s*([\w-]+).*\]$/.exec(text)?.[1];
     section = header ?? section;

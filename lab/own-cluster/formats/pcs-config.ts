@@ -1,6 +1,6 @@
 import { linesOf, startOf, type Line, type Source } from '../source.ts';
 import { element, xmlOf, type Element } from '../tools/element.ts';
-import { constraintsIn, flat, type Entry, type Reading } from './pcs-constraints.ts';
+import { constraintsIn, flattenEntry, type Entry, type PcsParseContext } from './pcs-constraints.ts';
 
 const operationAttribute =
   /^(?:interval|timeout|role|enabled|on-fail|start-delay|interval-origin|record-pending)$/;
@@ -13,8 +13,8 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
   const top = entriesOf(source);
   const skipped: Line[] = [];
   let ids = 0;
-  const skip: Reading['skip'] = (text, { at }) => void skipped.push({ text, at });
-  const made: Reading['made'] = (tag, attributes, ...children) => {
+  const skip: PcsParseContext['skip'] = (text, { at }) => void skipped.push({ text, at });
+  const make: PcsParseContext['make'] = (tag, attributes, ...children) => {
     const given = Object.entries(attributes).flatMap(([name, value]) =>
       value === undefined ? [] : [[name, value] as const],
     );
@@ -22,26 +22,26 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
   };
   const section = (title: RegExp): Entry[] =>
     top.filter(({ text }) => title.test(text)).flatMap(({ below }) => below);
-  const set = (tag: string, entries: readonly Entry[]): Element[] => {
-    const rule = entries.flatMap(flat).find(({ text }) => text.startsWith('Rule:'));
+  const attributeSet = (tag: string, entries: readonly Entry[]): Element[] => {
+    const rule = entries.flatMap(flattenEntry).find(({ text }) => text.startsWith('Rule:'));
     if (rule !== undefined) skip('lab does not read options with a rule in the output of pcs', rule);
-    const pairs = Object.entries(pairsIn(entries.flatMap(flat)));
+    const pairs = Object.entries(pairsIn(entries.flatMap(flattenEntry)));
     return pairs.length === 0
       ? []
-      : [made(tag, {}, ...pairs.map(([name, value]) => made('nvpair', { name, value })))];
+      : [make(tag, {}, ...pairs.map(([name, value]) => make('nvpair', { name, value })))];
   };
   const resource = ({ text, below }: Entry): Element[] => {
     const [, kind = '', id, agent = ''] =
       /^(Resource|Group|Clone|Master|Bundle): (\S+)(?: \((.*)\))?/.exec(text) ?? [];
     const parts = (title: RegExp): Entry[] => below.filter((each) => title.test(each.text));
     const sets = [
-      ...set('instance_attributes', parts(/^Attributes:/)),
-      ...set('meta_attributes', parts(/^Meta Attr/)),
+      ...attributeSet('instance_attributes', parts(/^Attributes:/)),
+      ...attributeSet('meta_attributes', parts(/^Meta Attr/)),
     ];
     if (id === undefined) return [];
-    if (kind !== 'Resource') return [made(kind.toLowerCase(), { id }, ...below.flatMap(resource), ...sets)];
+    if (kind !== 'Resource') return [make(kind.toLowerCase(), { id }, ...below.flatMap(resource), ...sets)];
     const operations = parts(/^Operations:/)
-      .flatMap(flat)
+      .flatMap(flattenEntry)
       .map((each) => each.text.replace(/^Operations:/, ''))
       .join(' ')
       .split(
@@ -51,12 +51,12 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
         const pairs = Object.entries(pairsIn([{ text: each.replace(/^[\w-]+:/, '') }]));
         const own = Object.fromEntries(pairs.filter(([name]) => operationAttribute.test(name)));
         const depth = pairs.flatMap(([name, value]) =>
-          name === 'OCF_CHECK_LEVEL' ? made('instance_attributes', {}, made('nvpair', { name, value })) : [],
+          name === 'OCF_CHECK_LEVEL' ? make('instance_attributes', {}, make('nvpair', { name, value })) : [],
         );
-        return 'interval' in own ? made('op', { name: /[\w-]+/.exec(each)?.[0], ...own }, ...depth) : [];
+        return 'interval' in own ? make('op', { name: /[\w-]+/.exec(each)?.[0], ...own }, ...depth) : [];
       });
     const attributes = { id, ...pairsIn([{ text: agent }]) };
-    return [made('primitive', attributes, ...sets, element('operations', {}, ...operations))];
+    return [make('primitive', attributes, ...sets, element('operations', {}, ...operations))];
   };
   const levels = section(/^Fencing Levels:/).flatMap(({ text, below }) => {
     const [, kind, target = ''] = /^\w+(?: \((\w+)\))?: (.*)/.exec(text) ?? [];
@@ -69,7 +69,7 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
           : { 'target-attribute': name, 'target-value': value };
     return below.map((level) => {
       const [, index, devices] = /^Level (\d+)(?: -|:) (.*?)(?: \(id.*)?$/.exec(level.text) ?? [];
-      return made('fencing-level', { ...targetAttributes, index, devices: devices?.replaceAll(' ', ',') });
+      return make('fencing-level', { ...targetAttributes, index, devices: devices?.replaceAll(' ', ',') });
     });
   });
   const tags = section(/^Tags:/)
@@ -81,14 +81,14 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
   const configuration = element(
     'configuration',
     {},
-    element('crm_config', {}, ...set('cluster_property_set', section(/^Cluster Properties:/))),
-    element('nodes', {}, ...nodes.map((uname) => made('node', { uname }))),
+    element('crm_config', {}, ...attributeSet('cluster_property_set', section(/^Cluster Properties:/))),
+    element('nodes', {}, ...nodes.map((uname) => make('node', { uname }))),
     element('resources', {}, ...[...top, ...section(/^(?:Resources|Stonith Devices):/)].flatMap(resource)),
-    element('constraints', {}, ...constraintsIn({ section, made, skip })),
+    element('constraints', {}, ...constraintsIn({ section, make, skip })),
     ...(levels.length > 0 ? [element('fencing-topology', {}, ...levels)] : []),
     ...(tags.length > 0 ? [element('tags', {}, ...tags)] : []),
-    element('rsc_defaults', {}, ...set('meta_attributes', section(/^Resources? Defaults:/))),
-    element('op_defaults', {}, ...set('meta_attributes', section(/^Operations? Defaults:/))),
+    element('rsc_defaults', {}, ...attributeSet('meta_attributes', section(/^Resources? Defaults:/))),
+    element('op_defaults', {}, ...attributeSet('meta_attributes', section(/^Operations? Defaults:/))),
   );
   for (const each of section(/^Cluster Properties:/))
     if (/^placement-strategy\W+(?!default)\w/.test(each.text))

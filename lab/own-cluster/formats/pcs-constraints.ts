@@ -6,16 +6,16 @@ export interface Entry extends Line {
   below: Entry[];
 }
 
-export function flat(entry: Entry): Entry[] {
-  return [entry, ...entry.below.flatMap(flat)];
+export function flattenEntry(entry: Entry): Entry[] {
+  return [entry, ...entry.below.flatMap(flattenEntry)];
 }
 
 /** The helpers that are shared by the functions that parse one output of `pcs config`. */
-export interface Reading {
+export interface PcsParseContext {
   /** Returns the entries below all titles that match. */
   section: (title: RegExp) => Entry[];
-  /** Makes an element with an id, and with the attributes that have a value. */
-  made: (tag: string, attributes: Record<string, string | undefined>, ...children: Element[]) => Element;
+  /** Creates an XML element. Generates an id if none is given, and omits undefined attributes. */
+  make: (tag: string, attributes: Record<string, string | undefined>, ...children: Element[]) => Element;
   /** Reports an entry that lab cannot read, or in which pcs omits information. */
   skip: (text: string, entry: Entry) => void;
 }
@@ -42,38 +42,38 @@ function optionsIn(text: string): Record<string, string> {
 }
 
 /** Returns an entry and its options as one line, in the format of pcs before 0.11.6. */
-function wordsOf({ text, below }: Entry): string {
+function asOneLine({ text, below }: Entry): string {
   return [text, ...below.filter((each) => each.below.length === 0).map((each) => each.text)]
     .join(' ')
     .replaceAll(/(?:resource )?'([^']*)'/g, '$1');
 }
 
 /** Returns the constraints in the output of `pcs config`, in the layouts of 0.9 to 0.12. */
-export function constraintsIn(reading: Reading): Element[] {
+export function constraintsIn(reading: PcsParseContext): Element[] {
   const read = (title: RegExp, readEntry: (entry: Entry) => Element[]): Element[] =>
     reading.section(title).flatMap((entry) => {
       const found = readEntry(entry);
       if (found.length === 0) reading.skip('lab does not read this constraint in the output of pcs', entry);
       return found;
     });
-  const simple = (tag: string, pattern: RegExp, names: readonly string[]) => (entry: Entry) => {
-    if (/^(?:Resource Sets|Set Constraint):/.test(entry.text)) return withSets(tag, entry, reading);
-    const text = wordsOf(entry);
+  const parser = (tag: string, pattern: RegExp, names: readonly string[]) => (entry: Entry) => {
+    if (/^(?:Resource Sets|Set Constraint):/.test(entry.text)) return setConstraints(tag, entry, reading);
+    const text = asOneLine(entry);
     const found = pattern.exec(text);
     if (found === null) return [];
     const parts = Object.fromEntries(names.map((name, n) => [name, found[n + 1]]));
-    return [reading.made(tag, { ...parts, ...optionsIn(text) })];
+    return [reading.make(tag, { ...parts, ...optionsIn(text) })];
   };
   const role = '(?:(Started|Master|Slave|Promoted|Unpromoted) )?';
   return [
     ...read(/^Location Constraints:/, (entry) => locations(entry, reading)),
     ...read(
       /^Order(?:ing)?(?: Set)? Constraints:/,
-      simple('rsc_order', /^(\w+) (\S+) then (\w+) (\S+)/, ['first-action', 'first', 'then-action', 'then']),
+      parser('rsc_order', /^(\w+) (\S+) then (\w+) (\S+)/, ['first-action', 'first', 'then-action', 'then']),
     ),
     ...read(
       /^Colocation(?: Set)? Constraints:/,
-      simple('rsc_colocation', new RegExp(`^${role}(\\S+) with ${role}(\\S+)`), [
+      parser('rsc_colocation', new RegExp(`^${role}(\\S+) with ${role}(\\S+)`), [
         ...['rsc-role', 'rsc'],
         ...['with-rsc-role', 'with-rsc'],
       ]),
@@ -82,37 +82,37 @@ export function constraintsIn(reading: Reading): Element[] {
   ];
 }
 
-function locations(entry: Entry, reading: Reading): Element[] {
+function locations(entry: Entry, reading: PcsParseContext): Element[] {
   const [, role, isPattern, name] = /^(?:(\w+) )?resource( pattern)?:? '?([^\s']+)/i.exec(entry.text) ?? [];
   if (name === undefined) return [];
   const location = (text: string, more: Record<string, string | undefined>, ...rules: Element[]): Element =>
-    reading.made(
+    reading.make(
       'rsc_location',
       { [isPattern === undefined ? 'rsc' : 'rsc-pattern']: name, role, ...optionsIn(text), ...more },
       ...rules,
     );
   const [, how, node, score = ''] =
-    / (prefers|avoids) node (\S+) with score (\S+)/.exec(wordsOf(entry)) ?? [];
+    / (prefers|avoids) node (\S+) with score (\S+)/.exec(asOneLine(entry)) ?? [];
   if (how !== undefined)
-    return [location(wordsOf(entry), { node, score: how === 'avoids' ? `-${score}` : score })];
-  return flat(entry).flatMap((each) => {
+    return [location(asOneLine(entry), { node, score: how === 'avoids' ? `-${score}` : score })];
+  return flattenEntry(entry).flatMap((each) => {
     const [, on] = /^(?:Node|(?:En|Dis)abled on): (\S+)/.exec(each.text) ?? [];
     if (on !== undefined) return location(each.text, { node: on });
     const [title, id] = /^Rules:|^Constraint: (\S+)/.exec(each.text) ?? [];
     if (title === undefined) return [];
     const rules = each.below.map((rule) => ruleOf(rule, reading));
-    return location(id === undefined ? wordsOf(entry) : `${each.text} id=${id}`, {}, ...rules);
+    return location(id === undefined ? asOneLine(entry) : `${each.text} id=${id}`, {}, ...rules);
   });
 }
 
-function ruleOf(entry: Entry, reading: Reading): Element {
-  const { made, skip } = reading;
+function ruleOf(entry: Entry, reading: PcsParseContext): Element {
+  const { make, skip } = reading;
   const parts = entry.below.flatMap((each) => {
     if (each.text.startsWith('Rule:')) return ruleOf(each, reading);
     const text = each.text.replace(/^Expression: |\s+\(id: ?\S+\)$/g, '');
     const [, limit, date] = /^date (gt|lt) (\S+)$/.exec(text) ?? [];
     if (limit !== undefined)
-      return made('date_expression', { operation: limit, [limit === 'gt' ? 'start' : 'end']: date });
+      return make('date_expression', { operation: limit, [limit === 'gt' ? 'start' : 'end']: date });
     const { attribute, operation, type, value } =
       (
         /^(?<operation>(?:not_)?defined) (?<attribute>\S+)$/.exec(text) ??
@@ -126,31 +126,31 @@ function ruleOf(entry: Entry, reading: Reading): Element {
     }
     if (!/^#|ping/.test(attribute))
       skip(`The output of pcs does not show the nodes' attribute ${attribute}`, each);
-    return made('expression', { attribute, operation, type, value });
+    return make('expression', { attribute, operation, type, value });
   });
-  return made('rule', optionsIn(entry.text), ...parts);
+  return make('rule', optionsIn(entry.text), ...parts);
 }
 
-function withSets(tag: string, entry: Entry, { made, skip }: Reading): Element[] {
+function setConstraints(tag: string, entry: Entry, { make, skip }: PcsParseContext): Element[] {
   const set = (ids: readonly string[], options: string): Element =>
-    made('resource_set', optionsIn(options), ...ids.map((id) => element('resource_ref', { id })));
+    make('resource_set', optionsIn(options), ...ids.map((id) => element('resource_ref', { id })));
   if (entry.text.startsWith('Resource Sets:'))
     return entry.below.map(({ text }) => {
       const [sets = '', options = ''] = text.split(' setoptions');
       const [, ...each] = sets.split(/(?:^| )set /);
       const idsIn = (one: string): string[] => one.split(' ').filter((word) => !/[=:]/.test(word));
-      return made(tag, optionsIn(options), ...each.map((one) => set(idsIn(one), one)));
+      return make(tag, optionsIn(options), ...each.map((one) => set(idsIn(one), one)));
     });
   const sets = entry.below
     .filter(({ text }) => text.startsWith('Resource Set:'))
     .map((each) => {
       const ids = [...(each.below[0]?.text ?? '').matchAll(/'([^']+)'/g)].map(([, id = '']) => id);
-      if (ids.length > 1 && optionsIn(wordsOf(each))['sequential'] !== 'false')
+      if (ids.length > 1 && optionsIn(asOneLine(each))['sequential'] !== 'false')
         skip(
           'pcs prints the members of this set in alphabetical order, so their real order is unknown',
           each,
         );
-      return set(ids, wordsOf(each));
+      return set(ids, asOneLine(each));
     });
-  return [made(tag, optionsIn(wordsOf(entry)), ...sets)];
+  return [make(tag, optionsIn(asOneLine(entry)), ...sets)];
 }

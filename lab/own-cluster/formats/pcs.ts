@@ -6,13 +6,13 @@ import { expandInCommand } from '../input/shell-scripts.ts';
 export interface PcsScript {
   /** The commands that change the CIB, in the syntax of pcs 0.11. */
   commands: { words: string[]; at: Place }[];
-  /** From `pcs cluster setup`. */
+  /** The nodes that `pcs cluster setup` names. */
   nodes: { name: string; addresses: string[]; at: Place }[];
-  /** Other commands of pcs, and options of Corosync. They may change what the cluster does. */
+  /** The pcs commands and Corosync options that lab does not evaluate, although they may affect the cluster. */
   skipped: Line[];
   /** Commands of other programs. */
   foreign: Line[];
-  /** Variables that the script does not set. */
+  /** Variables that the script uses, but does not set. */
   placeholders: Line[];
 }
 
@@ -26,9 +26,9 @@ const unexpandedVariable = /\$(?:\{[^}]*\}|\([^)]*\)?|\w+)/g;
 export function readPcsScript(source: Source): PcsScript {
   const script: PcsScript = { commands: [], nodes: [], skipped: [], foreign: [], placeholders: [] };
   const variables = new Map<string, string>();
-  const clean = (line: string): string =>
+  const stripComment = (line: string): string =>
     line.replace(/"[^"]*"|'[^']*'|(?<!\S)#.*/g, (each) => (each.startsWith('#') ? '' : each));
-  for (const { text, at } of statementsOf(source, clean))
+  for (const { text, at } of statementsOf(source, stripComment))
     for (const statement of text.match(/(?:"[^"]*"|'[^']*'|[^;&|])+/g) ?? []) {
       const expanded = expandInCommand(statement, variables);
       const [program = '', ...all] = (

@@ -10,10 +10,10 @@ export function variablesOf(texts: ReadonlyMap<string, string | undefined>): Var
   const rank = (file: string): number =>
     ['defaults', 'group_vars', 'vars'].findIndex((folder) => `/${file}`.includes(`/${folder}/`));
   const files = [...texts].filter(([file]) => rank(file) >= 0).sort(([a], [b]) => rank(a) - rank(b));
-  return new Map(files.flatMap(([, text = '']) => plainValues(parsed(text), '')));
+  return new Map(files.flatMap(([, text = '']) => flattenScalars(parseOrUndefined(text), '')));
 }
 
-function parsed(text: string): unknown {
+function parseOrUndefined(text: string): unknown {
   try {
     return parse(text, { logLevel: 'error' });
   } catch {
@@ -21,21 +21,21 @@ function parsed(text: string): unknown {
   }
 }
 
-function plainValues(value: unknown, name: string): [string, string][] {
+function flattenScalars(value: unknown, name: string): [string, string][] {
   if (['string', 'number', 'boolean'].includes(typeof value))
     return String(value).includes('\n') ? [] : [[name, String(value)]];
   if (typeof value !== 'object' || value === null || name.split('.').length > 3) return [];
   return Object.entries(value).flatMap(([key, each]) =>
-    plainValues(each, name === '' ? key : `${name}.${key}`),
+    flattenScalars(each, name === '' ? key : `${name}.${key}`),
   );
 }
 
 /** Fills in the variables that are known. The others stay, and count as placeholders. */
 export function filledIn(text: string, variables: Variables): string {
-  const once = (each: string): string =>
+  const substitute = (each: string): string =>
     each.replace(/\{\{\s*([\w.]+)\s*\}\}/g, (whole, name: string) => variables.get(name) ?? whole);
   // The second pass fills in variables that occur in the values of other variables.
-  return once(once(text));
+  return substitute(substitute(text));
 }
 
 /** Returns the tasks' commands as a script in which each command keeps its line number. A loop over a known list is unrolled. */
@@ -68,7 +68,7 @@ export function scriptOfTasks(text: string, variables: Variables): string {
 /** Returns the variable `item` for each iteration of a loop. */
 function itemsOf(loop: unknown, variables: Variables): Variables[] {
   const name = /^\{\{\s*([\w.]+)\s*\}\}$/.exec(typeof loop === 'string' ? loop : '')?.[1] ?? 'loop';
-  const values = isSeq(loop) ? plainValues(loop.toJSON(), name) : [...variables];
+  const values = isSeq(loop) ? flattenScalars(loop.toJSON(), name) : [...variables];
   const items: Map<string, string>[] = [];
   for (const [key, value] of values.filter(([each]) => each.startsWith(`${name}.`))) {
     const [, number, rest = ''] = /^(\d{1,2})(\..*)?$/.exec(key.slice(name.length + 1)) ?? [];

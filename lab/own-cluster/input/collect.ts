@@ -13,11 +13,11 @@ import {
   clusterKinds,
   reactorDescription,
   reportPath,
-  otherContent,
+  describeOtherFile,
 } from './file-kinds.ts';
 import { withoutSecrets } from '../../util/secrets.ts';
 import { filledIn, isTaskFile, scriptOfTasks, variablesOf, type Variables } from './ansible.ts';
-import { partsOf, typedIn, type Part } from './shell-scripts.ts';
+import { partsOf, commandsInTranscript, type Part } from './shell-scripts.ts';
 
 export interface Collected {
   sources: Source[];
@@ -47,9 +47,10 @@ export async function collect(path: string): Promise<Collected> {
   const { texts, links } = await readTexts(path);
   const isReport = [...texts.keys()].some((file) => reportPath.test(file));
   const files = [...texts].map(([file, text = '']) => ({ file, text }));
-  const roots = files.filter(({ file, text }) => kindOf(file, text) === 'keepalived');
-  const called = new Set(
-    roots.flatMap((root) =>
+  const keepalivedConfs = files.filter(({ file, text }) => kindOf(file, text) === 'keepalived');
+  // The names of the files that keepalived.conf calls or includes.
+  const referenced = new Set(
+    keepalivedConfs.flatMap((root) =>
       joinKeepalived(root, files).flatMap(({ text, at }) => [
         ...(text.match(/(?<=\/)[\w.-]+(?![\w./-])/g) ?? []),
         ...(at.file === root.file ? [] : [posix.basename(at.file)]),
@@ -58,18 +59,18 @@ export async function collect(path: string): Promise<Collected> {
   );
   const variables = variablesOf(texts);
   const collected: Collected = { sources: [], others: [], unchecked: [], unread: [] };
-  const linked = new Set(
+  const linkTargets = new Set(
     [...links].flatMap(([file, link]) => (kindByPath(file) === undefined ? [] : targetOf(file, link))),
   );
   for (const [file, own] of texts) {
     // The target of a link with a known name, such as corosync.conf, is read under the name of that link instead of its own.
-    if (linked.has(file) && kindByPath(file) === undefined) continue;
+    if (linkTargets.has(file) && kindByPath(file) === undefined) continue;
     const link = links.get(file);
     const text = link === undefined ? own : texts.get(targetOf(file, link));
     const at = { file, line: 1 };
-    const named = kindByPath(file);
+    const pathKind = kindByPath(file);
     const isText = text !== undefined && !text.includes('\0');
-    if (named !== undefined && clusterKinds.includes(named) && (!isText || text.trim() === '')) {
+    if (pathKind !== undefined && clusterKinds.includes(pathKind) && (!isText || text.trim() === '')) {
       const notText =
         link === undefined ? 'not a text file' : `a link to ${link}, which is not among the files`;
       const what = isText ? 'empty' : notText;
@@ -80,8 +81,8 @@ export async function collect(path: string): Promise<Collected> {
       continue;
     }
     const sources =
-      isText && (named !== undefined || !isReport) ? sourcesIn(file, text, variables, called) : [];
-    const content = otherContent(file, text);
+      isText && (pathKind !== undefined || !isReport) ? sourcesIn(file, text, variables, referenced) : [];
+    const content = describeOtherFile(file, text);
     if (link !== undefined && nfsStatePath.test(file))
       collected.sources.push({ file, kind: 'nfs-state', text: posix.resolve('/var/lib', link) });
     else if (content === reactorDescription) collected.unchecked.push({ text: reactorManages, at });
@@ -89,7 +90,7 @@ export async function collect(path: string): Promise<Collected> {
     else collected.sources.push(...sources);
     if (isText && sources.length > 0 && isTaskFile(file, text))
       collected.unchecked.push({
-        text: 'These are tasks of Ansible. Their conditions, loops and modules were not evaluated',
+        text: 'These are Ansible tasks. Their conditions, loops and modules were not evaluated',
         at,
       });
   }
@@ -102,7 +103,7 @@ export async function collect(path: string): Promise<Collected> {
     ...collected.sources.map(({ file, text }) => (text.trim() === '' ? `${file} (empty)` : file)),
   ];
   throw new UsageError(
-    `${path} has no configuration of a cluster\n` +
+    `${path} contains no cluster configuration\n` +
       'missing: ha.cf and haresources, or corosync.conf and the configuration of Pacemaker, or keepalived.conf, or that of DRBD\n' +
       `found: ${found.length === 0 ? 'nothing; it is empty' : listed(found, 8)}`,
     collectHint,
@@ -111,26 +112,26 @@ export async function collect(path: string): Promise<Collected> {
 
 /**
  * Returns a file as a source. For a script, also returns the files that it writes.
- * @param called the names of the files that keepalived calls or includes
+ * @param referenced the names of the files that keepalived calls or includes
  */
 function sourcesIn(
   file: string,
   written: string,
   variables: Variables,
-  called: ReadonlySet<string>,
+  referenced: ReadonlySet<string>,
 ): Source[] {
   const isTasks = isTaskFile(file, written);
   const text =
     isTasks || file.endsWith('.j2')
       ? filledIn(isTasks ? scriptOfTasks(written, variables) : written, variables)
       : written;
-  if (called.has(posix.basename(file)) && kindByPath(file) === undefined)
+  if (referenced.has(posix.basename(file)) && kindByPath(file) === undefined)
     return [{ file, kind: 'copied', text: withoutSecrets(text) }];
   if (isNeverConfiguration(file)) return [];
   const parts = kindOf(file, '') === 'copied' ? [{ text }] : partsOf(text);
   return parts.flatMap((original: Part) => {
     const isSession = original.path === undefined && kindOf(file, original.text) === undefined;
-    const part = isSession ? { text: typedIn(original.text) } : original;
+    const part = isSession ? { text: commandsInTranscript(original.text) } : original;
     const kind =
       parts.length > 1 && part.text.trim() === '' ? undefined : kindOf(part.path ?? file, part.text);
     if (kind === undefined || (kind === 'copied' && part.path !== undefined)) return [];

@@ -21,7 +21,7 @@ const archiveName = /\.(?:tar(?:\.\w+)?|t[gbx]z2?)$/i;
 const unpackers = { '1f8b': 'gzip', '425a68': 'bzip2', fd377a58: 'xz', '28b52ffd': 'zstd' };
 const ignoredFolders = ['.git', '.lab', 'lab-results', 'node_modules'];
 
-/** Lists a folder with the archives in it, an archive, or a single file. */
+/** Yields the files at `path`, which is a folder, an archive or a single file. Archives inside a folder are listed too. */
 export async function* entriesOf(path: string): AsyncGenerator<Entry> {
   const found = await stat(path).catch(() => undefined);
   if (found === undefined) throw new UsageError(`there is no folder or file ${path}`, 'check the path');
@@ -30,10 +30,10 @@ export async function* entriesOf(path: string): AsyncGenerator<Entry> {
   else yield await fileEntry(path, basename(path));
 }
 
-async function* inFolder(root: string, below: string): AsyncGenerator<Entry> {
-  const entries = await readdir(join(root, below), { withFileTypes: true }).catch(refused);
+async function* inFolder(root: string, subfolder: string): AsyncGenerator<Entry> {
+  const entries = await readdir(join(root, subfolder), { withFileTypes: true }).catch(throwUnreadable);
   for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
-    const file = posix.join(below, entry.name);
+    const file = posix.join(subfolder, entry.name);
     const path = join(root, file);
     if (ignoredFolders.includes(entry.name)) continue;
     if (entry.isDirectory()) yield* inFolder(root, file);
@@ -45,15 +45,15 @@ async function* inFolder(root: string, below: string): AsyncGenerator<Entry> {
 }
 
 async function fileEntry(path: string, file: string): Promise<Entry> {
-  const found = await stat(path).catch(refused);
+  const found = await stat(path).catch(throwUnreadable);
   return {
     file,
     bytes: found.size,
-    ...(found.isFile() ? { read: () => readFile(path).catch(refused) } : {}),
+    ...(found.isFile() ? { read: () => readFile(path).catch(throwUnreadable) } : {}),
   };
 }
 
-function refused(error: unknown): never {
+function throwUnreadable(error: unknown): never {
   throw new UsageError(`cannot read the configuration: ${messageOf(error)}`, 'check its permissions');
 }
 
@@ -97,6 +97,6 @@ function damaged(path: string, error: unknown): UsageError {
 }
 
 async function unpackerOf(path: string): Promise<string | undefined> {
-  const start = (await buffer(createReadStream(path, { end: 3 })).catch(refused)).toString('hex');
+  const start = (await buffer(createReadStream(path, { end: 3 })).catch(throwUnreadable)).toString('hex');
   return Object.entries(unpackers).find(([magic]) => start.startsWith(magic))?.[1];
 }

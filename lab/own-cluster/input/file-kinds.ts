@@ -75,7 +75,7 @@ export function isCandidate(file: string): boolean {
     kindByPath(file) !== undefined ||
     // The package list of a sosreport is a link to a file in one of these folders.
     /\/sos_commands\/(?:rpm|dpkg)\//.test(path) ||
-    // Notes are opened only so that `otherContent` can tell the user that they contain commands, which are not checked.
+    // Open READMEs and Markdown files, so that `otherContent` can warn if they contain commands, which lab does not check.
     /\.md$|\/readme[^/]*$/.test(path) ||
     !(neverConfiguration.test(path) || /\/(?:proc|sys|var\/log|sos_\w+)\//.test(path))
   );
@@ -92,7 +92,7 @@ export function kindOf(file: string, text: string): Kind | undefined {
 }
 
 /** Describes a file that is not cluster configuration, e.g. 'a log'; empty if its type is unknown. */
-export function otherContent(file: string, text: string | undefined): string {
+export function describeOtherFile(file: string, text: string | undefined): string {
   if (/^\s*\[\[promoter\]\]/m.test(text ?? '')) return reactorDescription;
   if (/log(?:s|file)?(?![a-z])|^log|messages|journal|ha-debug/i.test(basename(file))) return 'a log';
   if (/authkey|\.(?:key|pem)$/.test(file)) return 'a secret';

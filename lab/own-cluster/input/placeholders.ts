@@ -6,7 +6,7 @@ const templateMarker =
 const inBrackets = /<[A-Za-z][\w .-]{0,60}>/;
 /** Matches a shell variable, but not a crmsh keyword such as $id=. */
 const variable = /\$\{[^}]*\}|\$[A-Za-z_][\w-]*(?![\w=-])/;
-const mostReplacementsPerLine = 50;
+const maxReplacementsPerLine = 50;
 
 /** Returns true if a name contains a value from `madeUpValue`, which has replaced a placeholder. */
 export function hasPlaceholder(name: string): boolean {
@@ -51,7 +51,7 @@ export function withoutPlaceholders(source: Source): { source: Source; placehold
   if (![...clusterKinds, 'exports'].includes(kind) || kind === 'pcs-config') return { source, placeholders };
   const find = (text: string): string | undefined => {
     const code = uncommented(text);
-    // Ignore quoted text with a space: it is a command, which may use variables. pcs scripts and keepalived also define variables.
+    // `$name` is not a placeholder in a quoted command (text with a space), nor in pcs scripts and keepalived.conf.
     const plain =
       kind === 'cib' ? '' : code.replace(/"[^"]*"/g, (quoted) => (quoted.includes(' ') ? '' : quoted));
     return (templateMarker.exec(code) ??
@@ -59,14 +59,14 @@ export function withoutPlaceholders(source: Source): { source: Source; placehold
       (kind === 'pcs' || kind === 'keepalived' ? null : variable.exec(plain)))?.[0];
   };
   const lines = linesOf(source).map(({ text: written, at }) => {
-    // In a script, only the commands of pcs count.
+    // In a pcs script, skip all lines except pcs commands, variable assignments and indented (continuation) lines.
     if (kind === 'pcs' && !/\bpcs\b|^\s*\w+=|^\s/.test(written)) return written;
     // Skip XML tags, which look like placeholders. crmsh prints XML for anything that its own syntax cannot express.
     if (kind === 'crmsh' && /^\s*(?:xml\s+)?<\/?[a-z][\w-]*(?:>|\s+[\w-]+=")/.test(written)) return written;
     let text = written;
     for (
       let found = find(text), n = 0;
-      found !== undefined && n < mostReplacementsPerLine;
+      found !== undefined && n < maxReplacementsPerLine;
       found = find(text), n++
     ) {
       const before = text.slice(0, text.indexOf(found));

@@ -4,7 +4,7 @@ import { guestProgram } from '../../util/guest-program.ts';
 import { lastLines, runProgram } from '../../util/run-program.ts';
 import { withoutSecrets } from '../../util/secrets.ts';
 
-/** A file of a server without its secrets. */
+/** A file that was copied from a server, with its secrets replaced. */
 export interface ServerFile {
   path: string;
   text: string;
@@ -40,14 +40,14 @@ export function folderOfServer(destination: string): string {
 export async function readServer(destination: string, { sudo, env, signal }: Access): Promise<ServerFile[]> {
   const input = guestProgram(new URL('read-server.sh', import.meta.url));
   const words = ['-T', destination, `cd / && ${sudo ? 'sudo -n ' : ''}sh -s`];
-  const end = await runProgram('ssh', words, { input, env, signal, timeoutMs, endWith: 'TERM' });
-  if (!end.succeeded)
+  const result = await runProgram('ssh', words, { input, env, signal, timeoutMs, endWith: 'TERM' });
+  if (!result.succeeded)
     throw new HostError(
-      `ssh ${destination} ${end.how}: ${lastLines(end.stderr, 3)}`,
+      `ssh ${destination} ${result.how}: ${lastLines(result.stderr, 3)}`,
       `check that 'ssh ${destination} ${sudo ? 'sudo -n ' : ''}true' works`,
     );
   // Any output before the first NUL comes from the login, e.g. a banner, and is ignored.
-  const parts = [...end.stdout.matchAll(/\0([a-z]+) ([^\0]*)\0([^\0]*)/g)].map(
+  const parts = [...result.stdout.matchAll(/\0([a-z]+) ([^\0]*)\0([^\0]*)/g)].map(
     ([, kind, path = '', text = '']) => ({ kind, path: normalize(path), text }),
   );
   const refused = parts.filter(({ kind }) => kind === 'refused').map(({ path }) => `/${path}`);
@@ -56,9 +56,9 @@ export async function readServer(destination: string, { sudo, env, signal }: Acc
       `${destination}: permission denied: ${refused.join(', ')}`,
       'log in as root, or add --sudo',
     );
-  const isPlain = ({ path }: { path: string }): boolean =>
+  const hasSafePath = ({ path }: { path: string }): boolean =>
     path.split('/').every((name) => /^[^\p{Cc}\\]+$/u.test(name) && !/^\.\.?$/.test(name));
-  if (parts.pop()?.kind !== 'end' || !parts.every(isPlain))
+  if (parts.pop()?.kind !== 'end' || !parts.every(hasSafePath))
     throw new InfrastructureError(`the answer of ${destination} is incomplete or damaged`, 'try again');
   // The Map removes duplicates, because a file may be included twice.
   return [...new Map(parts.map(({ path, text }) => [path, text]))].map(([path, original]) => {

@@ -44,19 +44,19 @@ export function partsOf(script: string): Part[] {
     const target = outputFile.exec(line.replace(whole, ' '))?.[1];
     if (delimiter === undefined || target === undefined || /^\s*#/.test(line)) return line;
     const path = expandInText(target, variables);
-    const own = files.get(path) ?? lines.map(() => '');
-    files.set(path, own);
-    open = { delimiter, isQuoted: quote !== '', lines: own };
+    const body = files.get(path) ?? lines.map(() => '');
+    files.set(path, body);
+    open = { delimiter, isQuoted: quote !== '', lines: body };
     return '';
   });
-  return [{ text: rest.join('\n') }, ...[...files].map(([path, own]) => ({ path, text: own.join('\n') }))];
+  return [{ text: rest.join('\n') }, ...[...files].map(([path, body]) => ({ path, text: body.join('\n') }))];
 }
 
 /** Matches the prompt of a shell, such as `[root@oak ~]# ` or `root@oak:~# `. */
 export const prompt = String.raw`^[ \t]*(?:\[[\w.-]+@[^\]\n]*\][#$]|[\w.-]+(?:@[\w.-]+)?:[~/]\S* ?[#$]|\$)(?: +|$)`;
 
 /** Returns only the typed commands from a transcript of a terminal session. Every line keeps its number. */
-export function typedIn(session: string): string {
+export function commandsInTranscript(session: string): string {
   const start = new RegExp(prompt);
   let continues = false;
   const lines = session.split('\n').map((line) => {

@@ -20,7 +20,7 @@ const options = [
   '--extract-hook=chroot "$1" env -i HOME=/tmp USER=root PATH=/usr/bin /usr/bin/python3 -c "import crmsh.main, crmsh.ui_root, pcs.app, concurrent.futures.thread"',
 ];
 /** The arguments of tar that select the files to keep. etc/apt is excluded because it contains this host's credentials. */
-const kept =
+const tarSelection =
   '--exclude=etc/apt --exclude=usr/share/doc --exclude=usr/share/man --exclude=usr/share/locale bin sbin lib lib64 usr etc';
 
 /** Returns the folder with drbdadm, Corosync and the tools of Pacemaker. It is built the first time. */
@@ -31,7 +31,7 @@ export async function ensureTools(
 ): Promise<string> {
   const folder = join(cacheDirectory(), 'tools');
   const id = createHash('sha256')
-    .update(JSON.stringify([suite, options, kept]))
+    .update(JSON.stringify([suite, options, tarSelection]))
     .digest('hex')
     .slice(0, 16);
   const root = join(folder, id);
@@ -47,7 +47,7 @@ export async function ensureTools(
       waitMs: 600_000,
       find: () => Promise.resolve(existsSync(join(root, 'usr/sbin/crm_verify')) ? root : undefined),
       build: async ({ work, out }, inner) => {
-        const copy = `--extract-hook=tar -c -C "$1" ${kept} | tar -x --no-same-owner --no-same-permissions -C ${shellQuote(out)}`;
+        const copy = `--extract-hook=tar -c -C "$1" ${tarSelection} | tar -x --no-same-owner --no-same-permissions -C ${shellQuote(out)}`;
         await mmdebstrap(
           { suite, source, work, options: [...options, copy], log: join(out, 'build.log') },
           inner,

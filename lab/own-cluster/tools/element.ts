@@ -1,6 +1,6 @@
 import { z } from 'zod';
 
-/** An element of XML, as the programs of the sandbox return it. */
+/** An XML element, in the JSON form that the Python scripts in this folder return. */
 export interface Element {
   tag: string;
   attributes: Record<string, string>;
@@ -31,7 +31,6 @@ export function descendantsOf(parent: Element | undefined, ...tags: string[]): E
   ]);
 }
 
-/** Returns the value of an attribute; empty if the attribute is absent. */
 export function attribute(owner: Element | undefined, name: string): string {
   return owner?.attributes[name] ?? '';
 }

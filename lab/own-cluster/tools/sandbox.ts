@@ -2,7 +2,7 @@ import { HostError } from '../../util/errors.ts';
 import { guestProgram } from '../../util/guest-program.ts';
 import { diesWithParent, lastLines, runProgram } from '../../util/run-program.ts';
 
-/** Gives a request to one of the programs in this folder, and returns its answer. Both are JSON. */
+/** Runs one of the Python scripts in this folder in the sandbox. The request and the answer are JSON. */
 export type Tools = (
   program: 'read-drbd.py' | 'read-cib.py' | 'ask-agents.py' | 'ask-scheduler.py' | 'ask-corosync.py',
   request: unknown,
@@ -45,7 +45,7 @@ export async function inSandbox(
     ...(process.getuid?.() === 0 ? [] : ['--map-root-user']),
     ...inNamespaces(root, command),
   ];
-  // unshare ignores SIGTERM while it waits.
+  // Keep the grace period before SIGKILL short, because unshare ignores SIGTERM while it waits for its child.
   const end = await runProgram(file, args, { env: env(), input, timeoutMs: 300_000, graceMs: 100, signal });
   if (!end.succeeded)
     throw new HostError(

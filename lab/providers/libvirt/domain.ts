@@ -3,12 +3,12 @@ import { z } from 'zod';
 import { InfrastructureError } from '../../util/errors.ts';
 import { reasonOf } from '../../util/strict-schema.ts';
 
-/** What lab reads of a domain's definition (https://libvirt.org/formatdomain.html). */
+/** The parts of a libvirt domain's XML that lab uses (https://libvirt.org/formatdomain.html). */
 export interface Domain {
   name: string;
   /** `kvm` or `qemu`. */
   type: string;
-  /** Cluster and management NICs in the order of the guest. */
+  /** All NICs, including the management NIC, in the order eth0, eth1 ... */
   nics: { mac: string; link: 'up' | 'down' }[];
 }
 
@@ -37,7 +37,7 @@ export function parseDomain(xml: string): Domain {
   let parsed: unknown;
   try {
     // The parser would accept truncated XML, so check for the closing tag.
-    if (!/<\/domain>\s*$/.test(xml)) throw new Error('it has no end');
+    if (!/<\/domain>\s*$/.test(xml)) throw new Error('the XML is truncated');
     parsed = parser.parse(xml);
   } catch (error) {
     throw new InfrastructureError(`cannot parse the definition of a libvirt domain: ${String(error)}`);

@@ -16,7 +16,7 @@ const states: ReadonlyMap<string, 'running' | 'paused' | 'off'> = new Map([
   ['crashed', 'off'],
 ]);
 
-/** Machines of libvirt. An id is the domain's UUID, as Vagrant keeps it. */
+/** Controls libvirt machines through virsh. A machine's id is its domain UUID, as stored by Vagrant. */
 export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh): Hypervisor {
   const stateOf: Hypervisor['state'] = async (id) => {
     let text;
@@ -32,9 +32,9 @@ export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh)
       throw new InfrastructureError(`libvirt reports an unknown state of ${id}: ${JSON.stringify(text)}`);
     return state;
   };
-  const until = async (id: string, wanted: 'running' | 'paused' | 'off'): Promise<void> => {
+  const waitForState = async (id: string, wanted: 'running' | 'paused' | 'off'): Promise<void> => {
     await waitFor(
-      `libvirt to say that ${id} is ${wanted}`,
+      `libvirt to report that ${id} is ${wanted}`,
       async () => {
         const state = await stateOf(id);
         return state === wanted ? { done: true, value: true } : { done: false, state };
@@ -48,15 +48,15 @@ export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh)
     await virsh(['destroy', id]).catch((error: unknown) => {
       if (!/domain is not running/i.test(messageOf(error))) throw error;
     });
-    await until(id, 'off');
+    await waitForState(id, 'off');
   };
-  const change = async (id: string, command: string, wanted: 'running' | 'paused'): Promise<void> => {
+  const changeState = async (id: string, command: string, wanted: 'running' | 'paused'): Promise<void> => {
     if ((await stateOf(id)) === wanted) return;
     await virsh([command, id]);
-    await until(id, wanted);
+    await waitForState(id, wanted);
   };
-  const pause: Hypervisor['pause'] = (id) => change(id, 'suspend', 'paused');
-  const resume: Hypervisor['resume'] = (id) => change(id, 'resume', 'running');
+  const pause: Hypervisor['pause'] = (id) => changeState(id, 'suspend', 'paused');
+  const resume: Hypervisor['resume'] = (id) => changeState(id, 'resume', 'running');
   const nicOf = async ({ id, node }: MachineId, nic: string): Promise<Domain['nics'][number]> => {
     const domain = parseDomain(await virsh(['dumpxml', id]));
     // The first interface of a domain, eth0, is Vagrant's own; the others follow in the order of their numbers.
@@ -77,7 +77,7 @@ export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh)
       const state = await stateOf(id);
       if (state === 'paused') await resume(id);
       else if (state !== 'running') await virsh(['start', id]);
-      await until(id, 'running');
+      await waitForState(id, 'running');
     },
     reset: async (id) => {
       await virsh(['reset', id]);
@@ -121,7 +121,7 @@ export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh)
         virsh(['snapshot-revert', id, '--snapshotname', name, '--paused', '--force'], 300_000),
       );
       await forAll(machines, (id) => virsh(['resume', id]));
-      await forAll(machines, (id) => until(id, 'running'));
+      await forAll(machines, (id) => waitForState(id, 'running'));
     },
     facts: async () => {
       const text = await virsh(['version']);

@@ -9,13 +9,13 @@ import { hasVirtualisation } from '../../machines/host/processor.ts';
 import { hostClock } from '../../util/lab-clock.ts';
 import { messageOf } from '../../util/errors.ts';
 import { diesWithParent } from '../../util/run-program.ts';
-import { processors, type Accelerator } from './arguments.ts';
+import { cpuModels, type Accelerator } from './arguments.ts';
 import { cacheDirectory, makePrivateFolder } from './paths.ts';
 import { qemuProgram, qemuVersion } from '../../machines/host/qemu-versions.ts';
 import { readJson } from '../../util/strict-schema.ts';
 
-export interface ProvenAccelerator extends Accelerator {
-  /** What was tried and seen, as a sentence. */
+export interface DetectedAccelerator extends Accelerator {
+  /** The outcome of the boot test, e.g. "a kernel booted under KVM in 0.8 s". */
   why: string;
 }
 
@@ -36,73 +36,76 @@ const emulatedBootLimitMs = 60_000;
  * cached per host, kernel and QEMU version.
  * @param again true ignores the cached result
  */
-export async function proveAccelerator(kernel: string, { again = false } = {}): Promise<ProvenAccelerator> {
+export async function detectAccelerator(
+  kernel: string,
+  { again = false } = {},
+): Promise<DetectedAccelerator> {
   const processor = cpus()[0]?.model ?? '';
   const { number: qemu } = await qemuVersion();
-  // Several images have the same kernel, each under its own path.
+  // Key the cache on the kernel's content, not its path, so that images with the same kernel share one test.
   const hash = createHash('sha256').update(await readFile(kernel).catch(() => kernel));
   const hasKvm = (await kvmDevice()) === 'usable';
   const host = [release(), processor, qemu, hash.digest('hex'), hasKvm].join(' | ');
-  const kept = again ? undefined : await cachedResult();
-  if (kept?.host === host) return { name: kept.name, threads: kept.threads, why: kept.why };
-  const proven = await compareBoots(
-    hasKvm ? startBoot(kernel, 'kvm', processors.kvm, bootLimitMs) : undefined,
-    startBoot(kernel, 'tcg,thread=multi', processors.tcg, emulatedBootLimitMs),
+  const cached = again ? undefined : await cachedResult();
+  if (cached?.host === host) return { name: cached.name, threads: cached.threads, why: cached.why };
+  const result = await compareBoots(
+    hasKvm ? startBoot(kernel, 'kvm', cpuModels.kvm, bootLimitMs) : undefined,
+    startBoot(kernel, 'tcg,thread=multi', cpuModels.tcg, emulatedBootLimitMs),
   );
   await makePrivateFolder(cacheDirectory());
-  await writeFile(answerFile(), JSON.stringify({ host, ...proven }));
-  return proven;
+  await writeFile(cacheFile(), JSON.stringify({ host, ...result }));
+  return result;
 }
 
-/** The accelerator that was last proven on this host. */
+/** Returns the accelerator that the last boot test chose, or undefined if the test must be run (again). */
 export async function knownAccelerator(): Promise<Accelerator['name'] | undefined> {
   return (await cachedResult())?.name;
 }
 
-function answerFile(): string {
+function cacheFile(): string {
   return join(cacheDirectory(), 'accelerator.json');
 }
 
 /**
- * Returns whether a cached result can be trusted. A boot test can fail on a busy host, and KVM fails while VirtualBox uses the CPU's
- * virtualisation. So only the best result that this host could give is final.
+ * Returns whether a cached boot test need not be repeated, which is the case if it gave the best result possible on this host. A
+ * worse result may be temporary: the host was busy, or VirtualBox was using the CPU's virtualisation.
  */
 export function isFinal({ name, threads }: Accelerator, kvmShouldWork: boolean): boolean {
   return name === 'kvm' || (threads === 'multi' && !kvmShouldWork);
 }
 
 async function cachedResult(): Promise<z.infer<typeof CachedResult> | undefined> {
-  const kept = await readJson(answerFile(), CachedResult);
-  if (kept === undefined) return undefined;
-  return isFinal(kept, (await kvmDevice()) === 'usable' && hasVirtualisation()) ? kept : undefined;
+  const cached = await readJson(cacheFile(), CachedResult);
+  if (cached === undefined) return undefined;
+  return isFinal(cached, (await kvmDevice()) === 'usable' && hasVirtualisation()) ? cached : undefined;
 }
 
-/** @param kvm undefined if /dev/kvm cannot be opened */
-export async function compareBoots(kvm: Boot | undefined, emulated: Boot): Promise<ProvenAccelerator> {
+/** Picks the fastest accelerator that passes its boot test. @param kvm undefined if /dev/kvm cannot be opened */
+export async function compareBoots(kvm: Boot | undefined, emulated: Boot): Promise<DetectedAccelerator> {
   let whyNotKvm = '/dev/kvm cannot be opened';
   if (kvm !== undefined) {
     // Emulation is many times slower than KVM. If the emulated kernel has booted and the KVM kernel has printed nothing, KVM does not work.
     void emulated.end.then(({ boots }) => {
       if (boots && kvm.output() === '') kvm.kill();
     });
-    const { boots, seconds, seen } = await kvm.end;
+    const { boots, seconds, seen: lastLine } = await kvm.end;
     if (boots) {
       emulated.kill();
       return { name: 'kvm', threads: 'multi', why: `a kernel booted under KVM in ${seconds} s` };
     }
-    whyNotKvm = `/dev/kvm opens, but a kernel did not boot under it within ${seconds} s (${seen})`;
+    whyNotKvm = `/dev/kvm opens, but a kernel did not boot under it within ${seconds} s (${lastLine})`;
   }
-  const { boots, seconds, seen } = await emulated.end;
+  const { boots, seconds, seen: lastLine } = await emulated.end;
   if (boots)
     return { name: 'tcg', threads: 'multi', why: `${whyNotKvm}; software emulation booted in ${seconds} s` };
   return {
     name: 'tcg',
     threads: 'single',
-    why: `${whyNotKvm}; multi-threaded emulation failed (${seen})`,
+    why: `${whyNotKvm}; multi-threaded emulation failed (${lastLine})`,
   };
 }
 
-/** A kernel that boots without a root file system. */
+/** A boot test in progress: QEMU with a kernel but no root file system. */
 export interface Boot {
   /** `seconds` is the duration of the attempt, and `seen` is the last line of its output. */
   end: Promise<{ boots: boolean; seconds: string; seen: string }>;
@@ -112,11 +115,11 @@ export interface Boot {
 
 function startBoot(kernel: string, accel: string, cpu: string, limitMs: number): Boot {
   const started = hostClock.nowMs();
-  const words = [...diesWithParent('KILL'), qemuProgram()];
+  const command = [...diesWithParent('KILL'), qemuProgram()];
   const child = spawn(
-    words[0] ?? '',
+    command[0] ?? '',
     [
-      ...words.slice(1),
+      ...command.slice(1),
       ...['-machine', 'pc', '-accel', accel, '-cpu', cpu, '-m', '256', '-nodefaults', '-no-user-config'],
       ...['-display', 'none', '-no-reboot', '-serial', 'stdio'],
       ...['-kernel', kernel, '-append', 'console=ttyS0 panic=-1'],

@@ -5,7 +5,7 @@ import { commandPort } from '../../machines/commands/port.ts';
 import type { Node, Topology } from '../../machines/topology.ts';
 import { savedState, socketNetdev } from '../../machines/host/qemu-versions.ts';
 import type { LabTime } from '../../provider.ts';
-import { keptHardware, type VirtualHardware } from './virtual-time/hardware.ts';
+import { storedHardware, type VirtualHardware } from './virtual-time/hardware.ts';
 import { gatePlugin } from './virtual-time/plugin.ts';
 
 export interface Accelerator extends VirtualHardware {
@@ -25,7 +25,7 @@ export function acceleratorName({ name, gateVersion }: Accelerator): string {
   return gateVersion === undefined ? name : 'virtual';
 }
 
-/** What must be equal for a saved machine state to load again. */
+/** A saved machine state loads only into a machine with the same values. */
 export interface Hardware {
   memoryMib: number;
   cpus: number;
@@ -63,9 +63,9 @@ export interface MachineSpec {
   macs: { management: string; nics: readonly string[] };
   /** Socket of the fabric for each cluster NIC. A base machine has none, so its NICs are not connected. */
   nicSockets: readonly string[];
-  /** Socket of the fabric for the cable in the second serial port. The port of a base machine is not connected. */
+  /** Socket of the fabric for the null-modem cable on the second serial port. Not set for a base machine. */
   serialSocket?: string;
-  /** Socket of the fabric from which the guest takes commands. */
+  /** Socket of the fabric through which lab runs commands in the guest. */
   commandSocket: string;
   /** Socket of the fabric for the fencing requests of a server. On other machines, the channel is not connected. */
   fenceSocket?: string;
@@ -73,7 +73,7 @@ export interface MachineSpec {
   gateSocket?: string;
   /** Only in virtual time: the date that the machine's clock shows at power-on, e.g. 2035-01-01T00:00:00. */
   date?: string | undefined;
-  /** Loads a saved state instead of booting; the environment of the process names the file. */
+  /** Loads a saved state instead of booting. The file name is passed to QEMU in an environment variable. */
   loadsState?: boolean;
 }
 
@@ -97,7 +97,7 @@ export const kernelArguments = [
   'rodata=off',
 ];
 
-export const processors = {
+export const cpuModels = {
   // AMX is disabled, because User-Mode Linux from before October 2024 has no room for the AMX registers and crashes.
   kvm: 'host,-amx-tile,-amx-int8,-amx-bf16',
   // Not `max`: its newer instructions are slower to emulate than the fallback code in programs.
@@ -107,7 +107,7 @@ export const processors = {
   virtual: 'qemu64,-cx16,+rdrand',
 } as const;
 
-/** Drivers that the kernel would load for devices of QEMU that no cluster uses. */
+/** Blacklisted in the guests: drivers for QEMU devices that no cluster uses. */
 const unusedModules = [
   ...['ata_generic', 'ata_piix', 'button', 'ccp', 'evdev', 'floppy', 'i2c_piix4'],
   ...['kvm', 'kvm_amd', 'kvm_intel', 'pcspkr', 'psmouse', 'serio_raw'],
@@ -121,7 +121,7 @@ const unusedModules = [
 const emulatedKernelArguments = ['norandmaps', 'transparent_hugepage=never'];
 
 const virtualKernelArguments = [
-  // Without these two the kernel distrusts a clock that follows the number of instructions.
+  // Without these two, the kernel treats a clock that is derived from the instruction count as unreliable.
   ...['tsc=reliable', 'nowatchdog'],
   // The remaining arguments shorten the boot. These two skip the busy waits that calibrate and test timers; the TSC runs at 1 GHz.
   ...['tsc_early_khz=1000000', 'no_timer_check'],
@@ -145,8 +145,8 @@ export function qemuArguments(spec: MachineSpec): string[] {
   const accel =
     accelerator.name === 'kvm' ? 'kvm' : `tcg,thread=${isVirtual ? 'single' : accelerator.threads}`;
   // With ioeventfd, another thread would handle the guest's device requests, at a time that depends on the host's scheduler.
-  const inOrder = isVirtual ? ',ioeventfd=off' : '';
-  const nicInOrder = isVirtual ? ',ioeventfd=off,tx=bh' : '';
+  const virtioOptions = isVirtual ? ',ioeventfd=off' : '';
+  const nicOptions = isVirtual ? ',ioeventfd=off,tx=bh' : '';
   const append = [
     'root=/dev/vda',
     ...kernelArguments,
@@ -157,52 +157,57 @@ export function qemuArguments(spec: MachineSpec): string[] {
   const args = [
     ...['-name', `guest=${spec.name}`],
     ...['-machine', 'pc,usb=off,vmport=off', '-accel', accel],
-    ...['-cpu', processors[isVirtual ? 'virtual' : accelerator.name]],
+    ...['-cpu', cpuModels[isVirtual ? 'virtual' : accelerator.name]],
     ...['-smp', isVirtual ? '1' : String(hardware.cpus), '-m', String(hardware.memoryMib)],
     ...['-nodefaults', '-no-user-config', '-display', 'none', '-vga', 'none'],
-    // A guest that switches itself off must not look like a QEMU that has crashed.
+    // Keep QEMU running when the guest powers off, so that a shutdown is not mistaken for a crash of QEMU.
     '-no-shutdown',
     ...['-kernel', files.kernel, '-initrd', files.initrd, '-append', append],
     ...[
       '-blockdev',
-      `driver=file,node-name=file0,filename=${escape(files.disk)},cache.direct=off,cache.no-flush=on`,
+      `driver=file,node-name=file0,filename=${escapeCommas(files.disk)},cache.direct=off,cache.no-flush=on`,
     ],
     ...['-blockdev', 'driver=qcow2,node-name=disk0,file=file0,discard=unmap,cache.no-flush=on'],
-    ...['-device', `virtio-blk-pci,drive=disk0${inOrder}`],
+    ...['-device', `virtio-blk-pci,drive=disk0${virtioOptions}`],
     ...[
       '-netdev',
       'user,id=management,restrict=on,net=10.0.2.0/24,ipv6=off,hostfwd=tcp:127.0.0.1:0-10.0.2.15:22',
     ],
-    ...['-device', `virtio-net-pci,id=eth0,netdev=management,mac=${macs.management},romfile=${nicInOrder}`],
+    ...['-device', `virtio-net-pci,id=eth0,netdev=management,mac=${macs.management},romfile=${nicOptions}`],
   ];
   macs.nics.forEach((mac, index) => {
     const id = `eth${index + 1}`;
     const socket = spec.nicSockets[index];
-    if (socket !== undefined) args.push('-netdev', socketNetdev(`net-${id}`, escape(socket)));
+    if (socket !== undefined) args.push('-netdev', socketNetdev(`net-${id}`, escapeCommas(socket)));
     else args.push('-netdev', `hubport,id=net-${id},hubid=${index + 1}`);
-    args.push('-device', `virtio-net-pci,id=${id},netdev=net-${id},mac=${mac},romfile=${nicInOrder}`);
+    args.push('-device', `virtio-net-pci,id=${id},netdev=net-${id},mac=${mac},romfile=${nicOptions}`);
   });
   args.push(
-    ...['-chardev', `file,id=console,path=${escape(files.console)},append=on`, '-serial', 'chardev:console'],
+    ...[
+      '-chardev',
+      `file,id=console,path=${escapeCommas(files.console)},append=on`,
+      '-serial',
+      'chardev:console',
+    ],
     ...(hardware.secondSerial
       ? ['-chardev', fabricChardev('cable', spec.serialSocket), '-serial', 'chardev:cable']
       : []),
-    ...['-chardev', `socket,id=qmp,path=${escape(files.qmp)},server=on,wait=off`],
-    // Not -mon, which 11.1 deprecates.
+    ...['-chardev', `socket,id=qmp,path=${escapeCommas(files.qmp)},server=on,wait=off`],
+    // Not -mon, which QEMU 11.1 deprecates.
     ...['-qmp', 'chardev:qmp'],
-    ...['-chardev', `socket,id=switch,path=${escape(files.switchQmp)},server=on,wait=off`],
+    ...['-chardev', `socket,id=switch,path=${escapeCommas(files.switchQmp)},server=on,wait=off`],
     ...['-qmp', 'chardev:switch'],
-    ...channels(spec, inOrder),
-    ...(isVirtual ? virtualTime(spec) : ['-device', 'virtio-rng-pci', '-device', 'vmgenid,guid=auto']),
+    ...channelArgs(spec, virtioOptions),
+    ...(isVirtual ? virtualTimeArgs(spec) : ['-device', 'virtio-rng-pci', '-device', 'vmgenid,guid=auto']),
     ...['-pidfile', files.pidFile, '-daemonize'],
   );
   if (spec.loadsState === true) args.push('-incoming', savedState.loadFrom);
   return args;
 }
 
-function channels({ commandSocket, fenceSocket }: MachineSpec, inOrder: string): string[] {
+function channelArgs({ commandSocket, fenceSocket }: MachineSpec, virtioOptions: string): string[] {
   return [
-    ...['-device', `virtio-serial-pci,id=channels,max_ports=3${inOrder}`],
+    ...['-device', `virtio-serial-pci,id=channels,max_ports=3${virtioOptions}`],
     ...['-chardev', fabricChardev('commands', commandSocket)],
     ...['-device', `virtserialport,bus=channels.0,nr=2,chardev=commands,name=${commandPort}`],
     ...['-chardev', fabricChardev('fence', fenceSocket)],
@@ -210,7 +215,7 @@ function channels({ commandSocket, fenceSocket }: MachineSpec, inOrder: string):
   ];
 }
 
-/** What the fabric needs to know of a machine in virtual time: the sockets of its gate, and of its NICs and serial ports in order. */
+/** Returns the fabric's settings for a machine in virtual time: the sockets of its clock plugin, NICs and serial ports. */
 export function gateOf(spec: MachineSpec, node: string): { node: string; socket: string; lines: string[] } {
   return {
     node,
@@ -243,23 +248,23 @@ export function clockArguments(mips: number): string[] {
   ];
 }
 
-function virtualTime(spec: MachineSpec): string[] {
+function virtualTimeArgs(spec: MachineSpec): string[] {
   const { name, gateSocket = '' } = spec;
-  const { mips, flushMs } = keptHardware(spec.accelerator);
+  const { mips, flushMs } = storedHardware(spec.accelerator);
   const ports = portsOf(spec).map(({ argument }) => argument);
   const seed = createHash('sha256').update(name).digest().readUInt32BE();
   return [
     ...[...clockArguments(mips), '-seed', String(seed)],
-    // No clock and no random number comes from the host.
+    // Run the RTC on virtual time. The host's clock would make runs unrepeatable.
     ...['-rtc', `base=${spec.date ?? guestBootDate},clock=vm`],
-    // A restored machine announces its MAC addresses. Only the first round is independent of the host's clock; with zero rounds, QEMU 7.2
-    // crashes.
+    // Announce the MAC addresses only once after a restore, because repeats are timed by the host's clock. Zero rounds would
+    // crash QEMU 7.2.
     ...['-global', 'migration.announce-rounds=1'],
     ...[
       '-plugin',
       [
         `file=${gatePlugin}`,
-        `socket=${escape(gateSocket)}`,
+        `socket=${escapeCommas(gateSocket)}`,
         `flush-ns=${Math.round(flushMs * 1e6)}`,
         ...ports,
       ].join(','),
@@ -269,10 +274,10 @@ function virtualTime(spec: MachineSpec): string[] {
 
 /** QEMU connects as a client and never reconnects, because the fabric starts before the machine and outlives it. */
 function fabricChardev(id: string, socket: string | undefined): string {
-  return socket === undefined ? `null,id=${id}` : `socket,id=${id},path=${escape(socket)},server=off`;
+  return socket === undefined ? `null,id=${id}` : `socket,id=${id},path=${escapeCommas(socket)},server=off`;
 }
 
-export function escape(value: string): string {
+export function escapeCommas(value: string): string {
   return value.replaceAll(',', ',,');
 }
 

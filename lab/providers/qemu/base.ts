@@ -106,7 +106,7 @@ async function bootAndFreeze(
       commandSocket: commandSockets(runtime, 'base').guest,
       ...(timeKindOf(accelerator) === 'virtual' ? { gateSocket: gateSocket(runtime, 'base') } : {}),
     };
-    const endFabric = await startOwnFabric(runtime, spec);
+    const endFabric = await startBaseFabric(runtime, spec);
     try {
       const qmp = await startMachine(spec, { outgoing: join(folder, 'memory') }); // `saveState` writes this file.
       try {
@@ -126,7 +126,7 @@ async function bootAndFreeze(
 }
 
 /** Starts a fabric for the base machine alone, and joins its virtual clock, if it has one. @returns a function that ends the fabric */
-async function startOwnFabric(runtime: string, spec: MachineSpec): Promise<() => Promise<void>> {
+async function startBaseFabric(runtime: string, spec: MachineSpec): Promise<() => Promise<void>> {
   const sockets = commandSockets('', 'base'); // Without a folder, because the fabric takes bare file names.
   await startFabric({
     directory: runtime,
@@ -160,9 +160,9 @@ async function finishBoot(runtime: string, spec: MachineSpec, signal: AbortSigna
       { allowFailure: true, signal },
     );
   } catch (error) {
-    const seen = await lastConsoleLines(spec.files.console, 15);
+    const consoleTail = await lastConsoleLines(spec.files.console, 15);
     throw new InfrastructureError(
-      `the base machine did not boot: ${messageOf(error)}\nlast lines of ${basename(spec.files.console)}:\n${seen}`,
+      `the base machine did not boot: ${messageOf(error)}\nlast lines of ${basename(spec.files.console)}:\n${consoleTail}`,
       undefined,
       error,
     );

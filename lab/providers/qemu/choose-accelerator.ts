@@ -2,17 +2,17 @@ import { kvmDevice } from '../../machines/host/capacity.ts';
 import type { LabRequest, LabTime } from '../../provider.ts';
 import { HostError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
-import { knownAccelerator, proveAccelerator } from './accelerator.ts';
+import { knownAccelerator, detectAccelerator } from './accelerator.ts';
 import { acceleratorName, type Accelerator } from './arguments.ts';
 import { readMachines, type WantedMachines } from './kept-machines.ts';
 import { defaultHardware } from './virtual-time/hardware.ts';
 import { ensureCompiler, lacksCompiler } from './virtual-time/plugin.ts';
-import { proveGate } from './virtual-time/prove.ts';
+import { testClockPlugin } from './virtual-time/prove.ts';
 import { qemuVersion } from '../../machines/host/qemu-versions.ts';
 
 /**
  * Chooses how new machines run. By default, they use KVM in real time; without KVM, they are emulated, in virtual time if possible.
- * @param time the kind of time that was asked for
+ * @param time real or virtual, if the user chose one
  * @throws HostError if virtual time was asked for and is not possible
  */
 export async function chooseAccelerator(
@@ -21,33 +21,36 @@ export async function chooseAccelerator(
   progress: Progress,
   signal: AbortSignal = new AbortController().signal,
 ): Promise<Accelerator> {
-  const emulationWith = (gateVersion: number): Accelerator => ({
+  const virtualTimeAccelerator = (gateVersion: number): Accelerator => ({
     ...{ name: 'tcg', threads: 'single', gateVersion },
     ...defaultHardware,
     ...virtualTime,
   });
   if (time === 'virtual') {
-    const gate = await readyGate(progress, signal);
-    if ('version' in gate) return emulationWith(gate.version);
-    throw new HostError(`virtual time is not possible here: ${gate.why}`, 'use --time real');
+    const plugin = await prepareClockPlugin(progress, signal);
+    if ('version' in plugin) return virtualTimeAccelerator(plugin.version);
+    throw new HostError(`virtual time is not possible here: ${plugin.why}`, 'use --time real');
   }
-  const { why, ...proven } = await proveAccelerator(kernel);
+  const { why, ...detected } = await detectAccelerator(kernel);
   progress.note(why);
-  if (time === 'real' || proven.name === 'kvm') return proven;
-  const gate = await readyGate(progress, signal);
-  if ('version' in gate) return emulationWith(gate.version);
-  progress.note(`the machines run in real time, because virtual time is not possible here: ${gate.why}`);
-  return proven;
+  if (time === 'real' || detected.name === 'kvm') return detected;
+  const plugin = await prepareClockPlugin(progress, signal);
+  if ('version' in plugin) return virtualTimeAccelerator(plugin.version);
+  progress.note(`the machines run in real time, because virtual time is not possible here: ${plugin.why}`);
+  return detected;
 }
 
-async function readyGate(progress: Progress, signal: AbortSignal): ReturnType<typeof proveGate> {
+async function prepareClockPlugin(
+  progress: Progress,
+  signal: AbortSignal,
+): ReturnType<typeof testClockPlugin> {
   try {
     await ensureCompiler(progress, signal);
   } catch (error) {
     if (!(error instanceof HostError)) throw error;
     return { why: `its plugin needs a C compiler (${error.hint ?? error.message})` };
   }
-  return await proveGate();
+  return await testClockPlugin();
 }
 
 /**
@@ -62,10 +65,10 @@ export async function expectedTime(): Promise<LabTime | undefined> {
   if (!isInstalled) return undefined;
   const accelerator = (await kvmDevice()) === 'usable' ? await knownAccelerator() : 'tcg';
   if (accelerator === undefined || (accelerator === 'tcg' && (await lacksCompiler()))) return undefined;
-  return accelerator === 'tcg' && 'version' in (await proveGate()) ? 'virtual' : 'real';
+  return accelerator === 'tcg' && 'version' in (await testClockPlugin()) ? 'virtual' : 'real';
 }
 
-/** The accelerator that the next record of a cluster will name, as far as that is known before it runs. */
+/** Predicts which accelerator the cluster's next run will use, without starting it. */
 export async function expectedAccelerator(
   wanted: WantedMachines,
   lab: Pick<LabRequest, 'name' | 'topology'>,

@@ -14,7 +14,7 @@ export interface Identity {
   macs: readonly string[];
   /** The lab's public SSH key. It becomes the only authorized key. */
   authorizedKey: string;
-  /** Private host key of this node. */
+  /** The private key of the node's sshd. */
   hostKey: string;
 }
 
@@ -44,16 +44,13 @@ export async function giveIdentity(
   }
 }
 
-/**
- * The script that turns a clone of the base machine into a node: what two machines must not share (name, machine-id, MAC
- * and IP addresses, SSH keys, state of the random generator) is replaced, in memory and on disk.
- */
+/** Returns a script that gives a clone its own host name, machine-id, MAC and IP addresses, SSH keys and random seed. */
 export function identityScript({ node, domain, macs, authorizedKey, hostKey }: Identity): string {
   const q = shellQuote;
   const write = (path: string, mode: string, content: string): string =>
     `umask 077; printf %s ${q(content)} > ${q(path)}; chmod ${mode} ${q(path)}`;
-  const own = addressesOf(node)[0]?.address;
-  const hosts = `127.0.0.1 localhost\n${own === undefined ? '127.0.1.1' : addressOf(own)} ${node.name}.${domain} ${node.name}\n`;
+  const firstAddress = addressesOf(node)[0]?.address;
+  const hosts = `127.0.0.1 localhost\n${firstAddress === undefined ? '127.0.1.1' : addressOf(firstAddress)} ${node.name}.${domain} ${node.name}\n`;
   return [
     'set -e',
     setClockCommand(),

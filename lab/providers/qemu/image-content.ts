@@ -7,13 +7,13 @@ export const rootLabel = 'lab-root';
 /** The user with which Vagrant logs in to a box. In the image it has no key and no password. */
 export const boxUser = { name: 'vagrant', id: 1000 } as const;
 
-/** What a BIOS needs to boot the image once the image is in the first partition of a disk. */
+/** GRUB's boot code, for Vagrant boxes. It expects the image in the first partition of the disk. */
 export const bootCode = { sector: '/boot/grub/boot.img', core: '/boot/grub/core.img' } as const;
 
 /** What QEMU boots: the unpacked kernel and a small ram disk. The build moves both files out of the image. */
 export const bootFiles = { kernel: '/boot/vmlinux', initrd: '/boot/initrd-qemu' } as const;
 
-/** Files of packages that no cluster uses, as patterns. The licences in /usr/share/doc stay. */
+/** Patterns of unneeded files that dpkg does not install. The licences in /usr/share/doc are kept. */
 export const leftOut = [
   ...['/usr/share/doc/*/*', '/usr/share/locale/*', '/usr/share/man/*', '/usr/lib/uml/modules/*'],
   ...['sound', 'net/bluetooth', 'net/mac80211', 'net/wireless'].map(modulesIn),
@@ -35,7 +35,7 @@ export interface GuestFile {
   content: string;
 }
 
-/** Settings of sshd and systemd, in the image and in a prepared box alike. */
+/** Settings of sshd and systemd, used both in the QEMU image and in prepared Vagrant boxes. */
 export const daemonSettings: readonly GuestFile[] = [
   {
     path: 'etc/ssh/sshd_config.d/lab.conf',
@@ -64,7 +64,7 @@ export const daemonSettings: readonly GuestFile[] = [
 ];
 
 /**
- * Returns the files of the image that come from no package. Each clone replaces both keys when it first starts.
+ * Returns the files that lab adds to the image. Each clone replaces both keys when it first starts.
  * @param authorizedKey public key that may log in as root
  * @param hostKey private host key of sshd
  */
@@ -145,7 +145,7 @@ export function guestSetup(): string {
   return `${guestCommands(new URL('image-setup.sh', import.meta.url), values).join('\n')}\n`;
 }
 
-/** Returns the commands that switch off what would disturb a plan or a measurement. */
+/** Returns the commands that disable services that would interfere with provisioning or measurements. */
 export function quietSystem(): string {
   return guestCommands(new URL('quiet-system.sh', import.meta.url)).join('\n');
 }

@@ -10,13 +10,13 @@ import { HostError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { bootFiles, guestFiles, guestSetup, leftOut, rootLabel } from './image-content.ts';
-import { hostSettings, mmdebstrap } from './mmdebstrap.ts';
+import { hostAptFiles, mmdebstrap } from './mmdebstrap.ts';
 import { publicSources } from './package-archive.ts';
 import { cacheDirectory, makePrivateFolder } from './paths.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import { ownPackageHooks } from './own-packages.ts';
 
-/** Raise it when images are built differently in a way that the definition in `imageId` does not capture. */
+/** Increase this to force a rebuild after a change that the hash in `imageId` does not cover. */
 const builderVersion = 2;
 const diskMib = 3072;
 
@@ -36,7 +36,7 @@ export interface Image {
   disk: string;
   kernel: string;
   initrd: string;
-  /** Private key that the image accepts until a clone gets the key of its lab. */
+  /** SSH key for root. It works until a clone is given the key of its own lab. */
   privateKey: string;
   /** Host key of the image, as in a .pub file. */
   hostKey: string;
@@ -44,7 +44,6 @@ export interface Image {
 
 const ImageJson = z.strictObject({ privateKey: z.string(), hostKey: z.string() });
 
-/** Returns a hash of the definition of an image. */
 export function imageId({ image }: Platform): string {
   // A user's packages are hashed by their content, not by their path.
   const own = image?.own && { ...image.own, debs: image.own.debs.map(({ sha256 }) => sha256) };
@@ -120,10 +119,10 @@ async function build(
       `there is no system image of ${platform.title}`,
       'use --edition current, or a Vagrant provider with your own box',
     );
-  const key = generateKeyPair('lab image');
-  const host = generateKeyPair('lab image host');
+  const loginKey = generateKeyPair('lab image');
+  const hostKey = generateKeyPair('lab image host');
   const overlay = join(work, 'overlay');
-  for (const file of guestFiles(key.publicKey, host.privateKey)) {
+  for (const file of guestFiles(loginKey.publicKey, hostKey.privateKey)) {
     const target = join(overlay, file.path);
     await makeFolder(join(target, '..'));
     await writeFile(target, file.content, { mode: file.mode });
@@ -147,7 +146,7 @@ async function build(
     ...(image.disabledUnits ?? []).map(
       (unit) => `--customize-hook=chroot "$1" systemctl disable ${q(unit)} || :`,
     ),
-    `--customize-hook=rm ${[...hostSettings, dpkgSettings].map((path) => `"$1"${path}`).join(' ')} && rm -f "$1"/etc/apt/sources.list.d/* && cp ${q(publicList)} "$1/etc/apt/sources.list"`,
+    `--customize-hook=rm ${[...hostAptFiles, dpkgSettings].map((path) => `"$1"${path}`).join(' ')} && rm -f "$1"/etc/apt/sources.list.d/* && cp ${q(publicList)} "$1/etc/apt/sources.list"`,
     `--customize-hook=cp -r --preserve=mode ${q(overlay)}/. "$1/" && cp ${q(setup)} "$1/setup.sh" && chroot "$1" /bin/sh /setup.sh && rm "$1/setup.sh"`,
     `--customize-hook=mv "$1"${bootFiles.kernel} ${q(join(out, 'vmlinuz'))} && mv "$1"${bootFiles.initrd} ${q(join(out, 'initrd'))}`,
     // A bind mount shows the tree without /proc, /sys and /dev, which are mounted in it now. metadata_csum_seed, a default of newer mke2fs
@@ -159,6 +158,6 @@ async function build(
     progress,
     signal,
   );
-  const keys: z.infer<typeof ImageJson> = { privateKey: key.privateKey, hostKey: host.publicKey };
+  const keys: z.infer<typeof ImageJson> = { privateKey: loginKey.privateKey, hostKey: hostKey.publicKey };
   await writeFile(join(out, 'image.json'), JSON.stringify(keys), { mode: 0o600 });
 }

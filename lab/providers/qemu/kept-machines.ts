@@ -5,7 +5,7 @@ import { replaceFile } from '../../util/files.ts';
 import { timeKindOf } from './arguments.ts';
 import { Machines } from './place.ts';
 import { qemuVersion, savedStateVersion } from '../../machines/host/qemu-versions.ts';
-import { keptHardware, type VirtualHardware } from './virtual-time/hardware.ts';
+import { storedHardware, type VirtualHardware } from './virtual-time/hardware.ts';
 import { readJson } from '../../util/strict-schema.ts';
 
 /** Where the machines of labs are kept, and the settings that they must have. An undefined setting accepts any value. */
@@ -24,31 +24,31 @@ export async function savedStateFormat({ name }: { name: 'kvm' | 'tcg' }): Promi
   return `${savedStateVersion} on QEMU ${(await qemuVersion()).number}${processor}`;
 }
 
-function fileOf(state: string): string {
-  return join(state, 'machines.json');
+function machinesFile(stateFolder: string): string {
+  return join(stateFolder, 'machines.json');
 }
 
-export async function keepMachines(state: string, machines: Machines): Promise<void> {
-  await replaceFile(fileOf(state), JSON.stringify(machines), { mode: 0o600 });
+export async function writeMachines(stateFolder: string, machines: Machines): Promise<void> {
+  await replaceFile(machinesFile(stateFolder), JSON.stringify(machines), { mode: 0o600 });
 }
 
 /**
  * Reads a lab's machines.json. Returns undefined if it is missing or unreadable, or does not match the wanted settings.
- * @param restores true if the machines are started again; only then can their flush time change
+ * @param restores true if QEMU will be restarted, which allows a different `flushMs`; running machines must match it
  */
 export async function readMachines(
   { home, time, virtualTime }: WantedMachines,
   { name, topology }: Pick<LabRequest, 'name' | 'topology'>,
   { restores }: { restores: boolean },
 ): Promise<Machines | undefined> {
-  const machines = await readJson(fileOf(join(home, name)), Machines);
+  const machines = await readJson(machinesFile(join(home, name)), Machines);
   if (machines === undefined) return undefined;
   const { accelerator, hostKeys } = machines;
   if (topology.nodes.some((node) => hostKeys[node.name] === undefined)) return undefined;
   if (time !== undefined && time !== timeKindOf(accelerator)) return undefined;
   if (virtualTime === undefined || timeKindOf(accelerator) === 'real') return machines;
-  const kept = keptHardware(accelerator);
-  const wanted = { ...kept, ...virtualTime };
-  if (wanted.mips !== kept.mips || (wanted.flushMs !== kept.flushMs && !restores)) return undefined;
+  const stored = storedHardware(accelerator);
+  const wanted = { ...stored, ...virtualTime };
+  if (wanted.mips !== stored.mips || (wanted.flushMs !== stored.flushMs && !restores)) return undefined;
   return { ...machines, accelerator: { ...accelerator, ...virtualTime } };
 }

@@ -16,7 +16,7 @@ import { acceleratorName } from './arguments.ts';
 import { continueLoaded, createOverlay, quitMachine, saveState, sshPort, startMachine } from './machine.ts';
 import { commandSockets, machineSockets, nodeFiles } from './paths.ts';
 import { machineSpec, outgoingFile, type LabPlace } from './place.ts';
-import { endMachine, killNow, livingProcess } from './process.ts';
+import { endMachine, killNow, runningPid } from './process.ts';
 import { processesIn } from './running.ts';
 import { connectQmp, runState, type Qmp } from '../../machines/qmp.ts';
 import { makeFolder } from '../../util/make-folder.ts';
@@ -38,7 +38,7 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
   /** Nodes that lab itself is stopping or has stopped, so that the end of their process does not count as a crash. */
   const mayBeDown = new Set<string>();
   /** NICs with an unplugged cable, as `<node> <nic>`. */
-  const pulled = new Set<string>();
+  const unplugged = new Set<string>();
   let closing = false;
   let reportBroken: (error: Error) => void = () => undefined;
   const broken = new Promise<never>((_, reject) => {
@@ -58,7 +58,7 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
     lastConsoleLines(nodeFiles(state, node).console, lines, fromByte);
   const watch = (node: string, qmp: Qmp): void => {
     monitors.set(node, qmp);
-    // After an I/O error on the host, QEMU pauses the machine or passes the error to the guest. Either would look like a cluster failure.
+    // Report I/O errors on the host. QEMU would pause the guest or pass the error on, and either looks like a cluster failure.
     qmp.on('BLOCK_IO_ERROR', (data) => {
       const reason = z.object({ reason: z.string() }).safeParse(data).data?.reason ?? 'I/O error';
       reportBroken(
@@ -76,8 +76,8 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
   };
   const connecting = new Map<string, Promise<Qmp>>();
   const monitorOf = async (node: string): Promise<Qmp> => {
-    const held = monitors.get(node);
-    if (held !== undefined) return held;
+    const connected = monitors.get(node);
+    if (connected !== undefined) return connected;
     const opening = connecting.get(node) ?? connectMonitor(node);
     connecting.set(node, opening);
     try {
@@ -88,7 +88,7 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
   };
   const connectMonitor = async (node: string): Promise<Qmp> => {
     const spec = machineSpec(place, node);
-    if ((await livingProcess(spec.files.pidFile, spec.files.qmp)) === undefined)
+    if ((await runningPid(spec.files.pidFile, spec.files.qmp)) === undefined)
       throw new InfrastructureError(`${node} is not running`, 'run lab up');
     const qmp = await connectQmp(spec.files.qmp, node);
     watch(node, qmp);
@@ -104,14 +104,14 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
   });
   const machines = names.map((name) => {
     const { clients } = commandSockets(runtime, name);
-    // Clusters that an earlier release started have no command socket, and use SSH.
+    // Clusters that an older version of lab started have no command socket, and use SSH.
     return existsSync(clients) ? commandMachine(name, clients) : new SshMachine(name, () => accessTo(name));
   });
   const machine = (node: string): RemoteMachine => nodeNamed(machines, node);
   const powerOff = async (node: string): Promise<void> => {
     mayBeDown.add(node);
     const spec = machineSpec(place, node);
-    const pid = await livingProcess(spec.files.pidFile, spec.files.qmp);
+    const pid = await runningPid(spec.files.pidFile, spec.files.qmp);
     if (pid !== undefined) await killNow(pid);
     const qmp = monitors.get(node);
     monitors.delete(node);
@@ -154,16 +154,16 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
       const qmp = await startMachine(spec, { outgoing: outgoingFile(place, node) });
       // A new QEMU process starts with all links up.
       for (const { name: nic } of nodeNamed(topology.nodes, node).nics)
-        if (pulled.has(`${node} ${nic}`)) await qmp.command('set_link', { name: nic, up: false });
+        if (unplugged.has(`${node} ${nic}`)) await qmp.command('set_link', { name: nic, up: false });
       mayBeDown.delete(node);
       watch(node, qmp);
     },
     powerState: async (node) => {
       const spec = machineSpec(place, node);
-      if ((await livingProcess(spec.files.pidFile, spec.files.qmp)) === undefined) return 'off';
+      if ((await runningPid(spec.files.pidFile, spec.files.qmp)) === undefined) return 'off';
       const status = await runState(await monitorOf(node));
       if (status === 'running') return 'running';
-      // `prelaunch`: its peer has fenced it off.
+      // QEMU reports `prelaunch` for a node that was powered off by fencing.
       return ['shutdown', 'guest-panicked', 'prelaunch'].includes(status) ? 'off' : 'paused';
     },
     pause: async (node) => {
@@ -174,8 +174,8 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
     },
     link: async (node, nic, wanted) => {
       await (await monitorOf(node)).command('set_link', { name: nic, up: wanted === 'up' });
-      if (wanted === 'up') pulled.delete(`${node} ${nic}`);
-      else pulled.add(`${node} ${nic}`);
+      if (wanted === 'up') unplugged.delete(`${node} ${nic}`);
+      else unplugged.add(`${node} ${nic}`);
     },
     reachable,
     shellAccess: accessTo,
@@ -196,7 +196,7 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
             machine(node).disconnect();
           }),
         );
-        await keepSnapshot(place, name);
+        await storeSnapshot(place, name);
       });
       await Promise.all(
         (await resumeFrom(place, name)).map(async ([node, qmp]) => {
@@ -228,18 +228,18 @@ export function snapshotDirectory(state: string, name: string): string {
 }
 
 /** Moves the disks and memory images of the stopped machines into the snapshot's folder, which gets its final name once complete. */
-async function keepSnapshot(place: LabPlace, name: string): Promise<void> {
+async function storeSnapshot(place: LabPlace, name: string): Promise<void> {
   const target = snapshotDirectory(place.state, name);
-  const fresh = `${target}.new`;
-  await rm(fresh, { recursive: true, force: true });
-  await makeFolder(fresh);
+  const incomplete = `${target}.new`;
+  await rm(incomplete, { recursive: true, force: true });
+  await makeFolder(incomplete);
   for (const { name: node } of place.topology.nodes) {
-    await rename(nodeFiles(place.state, node).disk, join(fresh, `${node}.qcow2`));
-    await rename(outgoingFile(place, node), join(fresh, `${node}.memory`));
+    await rename(nodeFiles(place.state, node).disk, join(incomplete, `${node}.qcow2`));
+    await rename(outgoingFile(place, node), join(incomplete, `${node}.memory`));
   }
-  await writeFile(join(fresh, 'complete'), `${new Date().toISOString()}\n`);
+  await writeFile(join(incomplete, 'complete'), `${new Date().toISOString()}\n`);
   await rm(target, { recursive: true, force: true });
-  await rename(fresh, target);
+  await rename(incomplete, target);
 }
 
 /**

@@ -19,10 +19,7 @@ export interface StartOptions {
   outgoing: string;
 }
 
-/**
- * Starts the process of a machine and connects to its monitor. With `incoming` it returns when the saved state is loaded and the machine is
- * paused.
- */
+/** Starts QEMU and connects to its monitor. With `incoming`, waits for the state to load and leaves the machine paused. */
 export async function startMachine(spec: MachineSpec, { incoming, outgoing }: StartOptions): Promise<Qmp> {
   const { files, name } = spec;
   await endMachine(files);
@@ -36,7 +33,7 @@ export async function startMachine(spec: MachineSpec, { incoming, outgoing }: St
   });
   const qmp = await connectQmp(files.qmp, name);
   try {
-    await writeFile(portFile(files.qmp), String(await sshPortOf(qmp, name)));
+    await writeFile(portFile(files.qmp), String(await querySshPort(qmp, name)));
     if (incoming !== undefined) await untilLoaded(qmp, name);
     return qmp;
   } catch (error) {
@@ -91,7 +88,7 @@ export async function saveState(qmp: Qmp, name: string): Promise<void> {
     throw new InfrastructureError(`${name}: cannot save its state: ${end['error-desc'] ?? end.status ?? ''}`);
 }
 
-/** Asks QEMU to end, so that it writes cached data to the disk. */
+/** Shuts QEMU down cleanly, so that it writes out cached disk data. Kills it if that takes over 5 s. */
 export async function quitMachine(qmp: Qmp, files: MachineSockets): Promise<void> {
   await qmp.command('quit').catch(() => undefined);
   await Promise.race([qmp.ended, new Promise((resolve) => setTimeout(resolve, 5000).unref())]);
@@ -111,8 +108,7 @@ export async function sshPort(qmpSocket: string, name: string): Promise<number> 
   return port;
 }
 
-/** Asks QEMU which port it chose. */
-async function sshPortOf(qmp: Qmp, name: string): Promise<number> {
+async function querySshPort(qmp: Qmp, name: string): Promise<number> {
   const text = String(await qmp.command('human-monitor-command', { 'command-line': 'info usernet' }));
   const port = forwardedPort(text);
   if (port === undefined)
@@ -120,7 +116,7 @@ async function sshPortOf(qmp: Qmp, name: string): Promise<number> {
   return port;
 }
 
-/** A fresh copy-on-write disk over another one. */
+/** Creates an empty copy-on-write disk on top of `backing`, replacing `file` if it exists. */
 export async function createOverlay(file: string, backing: string, format: 'raw' | 'qcow2'): Promise<void> {
   await rm(file, { force: true });
   const args = ['create', '-q', '-f', 'qcow2', '-F', format, '-b', backing, file];

@@ -6,11 +6,11 @@ import { HostError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
 import { runProgram, lastLines } from '../../util/run-program.ts';
 import { shellQuote as q } from '../../util/shell-quote.ts';
-import { namespaceRefusal, ownNamespace } from './namespaces.ts';
+import { namespaceRefusal, unsharePrefix } from './namespaces.ts';
 import { packageArchive, withoutSecrets } from './package-archive.ts';
 
-/** Where apt finds the settings of this host during a build. The hooks have to remove them. */
-export const hostSettings = [
+/** Files in the new system that hold the host's proxy settings and passwords. The caller's hooks must remove them. */
+export const hostAptFiles = [
   '/etc/apt/apt.conf.d/98lab-build',
   '/etc/apt/auth.conf.d/lab-build.conf',
 ] as const;
@@ -25,7 +25,7 @@ export interface Bootstrap {
   log: string;
 }
 
-/** Builds a tree of Debian's packages, from the archive that this host uses. */
+/** Installs Debian into a temporary directory tree, from the mirror that this host uses. */
 export async function mmdebstrap(
   { suite, source, work, options, log }: Bootstrap,
   progress: Progress,
@@ -34,24 +34,24 @@ export async function mmdebstrap(
   const archive = await packageArchive(source, suite, thisHost(process.env));
   const apt = join(work, 'apt');
   await mkdir(apt);
-  const written = async (name: string, lines: readonly string[], mode = 0o600): Promise<string> => {
+  const writeAptFile = async (name: string, lines: readonly string[], mode = 0o600): Promise<string> => {
     await writeFile(join(apt, name), lines.map((line) => `${line}\n`).join(''), { mode });
     return join(apt, name);
   };
   const args = [
     '--aptopt=APT::Install-Recommends "false"',
     // The settings are passed in files, because they may contain passwords, and every user of this host can see command lines.
-    `--setup-hook=mkdir -p "$1/etc/apt/auth.conf.d" && cp ${q(await written('settings', archive.configuration))} "$1"${hostSettings[0]} && cp ${q(await written('logins', archive.logins))} "$1"${hostSettings[1]}`,
+    `--setup-hook=mkdir -p "$1/etc/apt/auth.conf.d" && cp ${q(await writeAptFile('settings', archive.configuration))} "$1"${hostAptFiles[0]} && cp ${q(await writeAptFile('logins', archive.logins))} "$1"${hostAptFiles[1]}`,
     ...options,
     '--format=null',
     suite,
     '/dev/null',
-    ...(archive.sources === undefined ? [] : [await written('lab.list', archive.sources, 0o644)]),
+    ...(archive.sources === undefined ? [] : [await writeAptFile('lab.list', archive.sources, 0o644)]),
   ];
-  const root = process.getuid?.() === 0;
+  const isRoot = process.getuid?.() === 0;
   const path = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`;
-  const [program, ...words] = [...ownNamespace(root), 'mmdebstrap'];
-  const end = await runProgram(program, [...words, '--mode=root', ...args], {
+  const [program, ...words] = [...unsharePrefix(isRoot), 'mmdebstrap'];
+  const result = await runProgram(program, [...words, '--mode=root', ...args], {
     // The initramfs for boxes is built once at the end, not after each package that affects it.
     env: { PATH: path, INITRD: 'No' },
     timeoutMs: 30 * 60_000,
@@ -63,11 +63,11 @@ export async function mmdebstrap(
       if (phase !== undefined) progress.note(phase);
     },
   });
-  const output = withoutSecrets(end.output);
-  if (!end.succeeded) {
-    const refusal = await namespaceRefusal({ path, root });
+  const output = withoutSecrets(result.output);
+  if (!result.succeeded) {
+    const refusal = await namespaceRefusal({ path, root: isRoot });
     throw new HostError(
-      `mmdebstrap could not build the image: it ${end.how}\n${refusal?.why ?? buildErrors(output)}`,
+      `mmdebstrap could not build the image: it ${result.how}\n${refusal?.why ?? buildErrors(output)}`,
       refusal?.remedy ?? buildHint(output),
     );
   }
@@ -111,7 +111,6 @@ export function buildErrors(output: string): string {
   return lastLines(lines.filter((line) => !/^(I|Get:\d+|Ign:\d+|Hit:\d+):? /.test(line)).join('\n'), 10);
 }
 
-/** Returns what to do when the image could not be built. */
 export function buildHint(output: string): string {
   return (
     hints.find(([pattern]) => pattern.test(output))?.[1] ??

@@ -13,40 +13,40 @@ export interface NamespaceRefusal {
 }
 
 /** Returns the prefix that runs a command as root in a new mount namespace. The system image is built in such a namespace. */
-export function ownNamespace(root: boolean): string[] {
+export function unsharePrefix(root: boolean): string[] {
   return ['unshare', ...(root ? [] : ['--map-root-user', '--map-auto']), '--mount'];
 }
 
 /**
  * Checks whether this user may create the namespaces in which the system image is built.
- * @param files the folder that contains /etc and /proc; only tests override it
+ * @param fsRoot the folder that contains /etc and /proc; only tests override it
  * @returns the reason and a remedy, or undefined if the namespaces are allowed
  */
 export async function namespaceRefusal(
   host: Pick<HostKind, 'path' | 'root'>,
-  files = '/',
+  fsRoot = '/',
 ): Promise<NamespaceRefusal | undefined> {
-  const [program, ...args] = [...ownNamespace(host.root), 'true'];
-  const end = await runProgram(program, args, {
+  const [program, ...args] = [...unsharePrefix(host.root), 'true'];
+  const result = await runProgram(program, args, {
     env: { PATH: host.path, LC_ALL: 'C' },
     timeoutMs: 10_000,
   }).catch((error: unknown) => ({ succeeded: false, output: messageOf(error) }));
-  return end.succeeded ? undefined : refusalFrom(lastLines(end.output, 2), host.root, files);
+  return result.succeeded ? undefined : refusalFrom(lastLines(result.output, 2), host.root, fsRoot);
 }
 
-const privileged =
+const privilegedHint =
   "start the container with --privileged (GitLab Runner: 'privileged = true'), and run lab as root in it";
 
 /** Sysctls that can deny namespaces to ordinary users. Each entry has the name, the denying value, an allowing value and an explanation. */
-const switches = [
+const sysctls = [
   ['kernel.apparmor_restrict_unprivileged_userns', '1', '0', 'AppArmor restricts user namespaces'],
   ['kernel.unprivileged_userns_clone', '0', '1', 'only root may create user namespaces'],
   ['user.max_user_namespaces', '0', '15000', 'user namespaces are switched off'],
 ] as const;
 
-function refusalFrom(output: string, root: boolean, files: string): NamespaceRefusal {
-  if (root) return { why: `root lacks the capability CAP_SYS_ADMIN (${output})`, remedy: privileged };
-  const read = (path: string): string => readOrEmpty(join(files, path));
+function refusalFrom(output: string, root: boolean, fsRoot: string): NamespaceRefusal {
+  if (root) return { why: `root lacks the capability CAP_SYS_ADMIN (${output})`, remedy: privilegedHint };
+  const read = (path: string): string => readOrEmpty(join(fsRoot, path));
   if (/\/etc\/sub[ug]id/.test(output)) {
     const username = userName();
     const range = freeRange(read('etc/subuid') + read('etc/subgid'));
@@ -56,14 +56,16 @@ function refusalFrom(output: string, root: boolean, files: string): NamespaceRef
     };
   }
   if (
-    ['.dockerenv', 'run/.containerenv', 'run/systemd/container'].some((each) => existsSync(join(files, each)))
+    ['.dockerenv', 'run/.containerenv', 'run/systemd/container'].some((each) =>
+      existsSync(join(fsRoot, each)),
+    )
   )
-    return { why: `this container may not create user namespaces (${output})`, remedy: privileged };
-  for (const [name, refuses, allows, why] of switches)
-    if (read(`proc/sys/${name.replaceAll('.', '/')}`).trim() === refuses)
+    return { why: `this container may not create user namespaces (${output})`, remedy: privilegedHint };
+  for (const [name, denyingValue, allowingValue, why] of sysctls)
+    if (read(`proc/sys/${name.replaceAll('.', '/')}`).trim() === denyingValue)
       return {
-        why: `${why} (${name}=${refuses})`,
-        remedy: `sudo sysctl -w ${name}=${allows}; a line in /etc/sysctl.d/ keeps it after a restart`,
+        why: `${why} (${name}=${denyingValue})`,
+        remedy: `sudo sysctl -w ${name}=${allowingValue}; a line in /etc/sysctl.d/ keeps it after a restart`,
       };
   return { why: output, remedy: 'run lab as root, which needs no user namespace' };
 }

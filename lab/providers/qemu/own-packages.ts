@@ -6,7 +6,6 @@ import { shellQuote } from '../../util/shell-quote.ts';
 /** The folder in the guest that holds a user's packages during their installation. */
 export const ownPackagesFolder = '/own-packages';
 
-/** Copies a user's packages to a new folder. */
 export async function copyOwnPackages({ debs, apt }: OwnPackages, folder: string): Promise<void> {
   await mkdir(folder);
   for (const [n, { file }] of debs.entries()) await copyFile(file, join(folder, `${n}.deb`));
@@ -18,10 +17,10 @@ export async function copyOwnPackages({ debs, apt }: OwnPackages, folder: string
 /** Returns the command that installs a user's packages in the guest and then removes their folder. */
 export function installOwnPackages({ debs, apt }: OwnPackages): string {
   const wanted = [...debs.map((_, n) => `${ownPackagesFolder}/${n}.deb`), ...(apt?.packages ?? [])];
-  const list = `cp ${ownPackagesFolder}/own.list /etc/apt/sources.list.d/`;
+  const addAptSource = `cp ${ownPackagesFolder}/own.list /etc/apt/sources.list.d/`;
   return [
     `chmod -R a+rX ${ownPackagesFolder}`,
-    ...(apt === undefined ? [] : [list, 'apt-get update --error-on=any']),
+    ...(apt === undefined ? [] : [addAptSource, 'apt-get update --error-on=any']),
     `apt-get install --yes --no-install-recommends --allow-downgrades ${wanted.map(shellQuote).join(' ')}`,
     `rm -rf ${ownPackagesFolder} /etc/apt/sources.list.d/own.list`,
   ].join('\n');

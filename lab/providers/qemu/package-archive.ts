@@ -6,9 +6,9 @@ import { runProgram } from '../../util/run-program.ts';
 
 /** What mmdebstrap needs to reach an archive of Debian packages. */
 export interface PackageArchive {
-  /** Lines of a sources.list; undefined for the public addresses. */
+  /** Lines of a sources.list; undefined for Debian's public mirrors. */
   sources: string[] | undefined;
-  /** Lines of a configuration file of apt. */
+  /** Lines for apt.conf(5). */
   configuration: string[];
   /** Lines for apt_auth.conf(5). */
   logins: string[];
@@ -27,9 +27,7 @@ const publicSecurityMirror = 'http://security.debian.org/debian-security';
 const helperFolder = '/usr/lib/apt';
 const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
 
-/**
- * Returns the sources.list of the finished guest. It has the public addresses, because the guest may be unable to reach the host's mirror.
- */
+/** Returns the finished guest's sources.list. It names Debian's public mirrors, as the host's may be out of its reach. */
 export function publicSources(suite: string): string[] {
   return publicRepositories(suite).map((each) => `deb ${each.url} ${each.suite} main`);
 }
@@ -43,22 +41,22 @@ function publicRepositories(suite: string): Repository[] {
 }
 
 /**
- * Finds out where this host gets Debian packages, because mmdebstrap ignores apt's settings. A proxy in the environment needs nothing: apt
- * reads it itself. Signatures are always verified.
- * @param suite release of the image
- * @param files the folder that contains /etc; only tests override it
+ * Returns the mirrors, proxies and logins that apt uses on this host, because mmdebstrap ignores the host's apt settings. Proxy
+ * variables such as http_proxy need no handling: apt reads them itself. Signatures are always verified.
+ * @param suite the Debian release of the image, e.g. bookworm
+ * @param fsRoot the folder that contains /etc; only tests override it
  */
 export async function packageArchive(
   source: PackageSource,
   suite: string,
   host: Host,
-  files = '/',
+  fsRoot = '/',
 ): Promise<PackageArchive> {
-  const own =
+  const mirrors =
     source.mirror === undefined
       ? await hostRepositories(suite, host)
       : [{ url: source.mirror.replace(/\/+$/, ''), suite }];
-  const repositories = own ?? publicRepositories(suite);
+  const repositories = mirrors ?? publicRepositories(suite);
   const configuration: string[] = [];
   const servers = new Map(repositories.map(({ url }) => [new URL(url).origin, url]));
   for (const url of servers.values()) {
@@ -72,29 +70,31 @@ export async function packageArchive(
     if (proxy !== undefined)
       configuration.push(`Acquire::${protocol.slice(0, -1)}::Proxy::${hostname} "${proxy}";`);
   }
-  // An archive that is no longer updated needs this: its package lists are old.
+  // If the host accepts expired package lists, so does the build. Mirrors that are no longer updated need this.
   if (/^(false|0|no|off)$/.test((await aptSetting('Acquire::Check-Valid-Until', host)) ?? ''))
     configuration.push('Acquire::Check-Valid-Until "false";');
   return {
-    sources: own?.map((each) => `deb [signed-by=${keyring}] ${withoutLogin(each.url)} ${each.suite} main`),
+    sources: mirrors?.map(
+      (each) => `deb [signed-by=${keyring}] ${withoutLogin(each.url)} ${each.suite} main`,
+    ),
     configuration,
-    logins: [...[...servers.values()].flatMap(loginOf), ...(await hostLogins(files))],
+    logins: [...[...servers.values()].flatMap(loginOf), ...(await hostLogins(fsRoot))],
   };
 }
 
 /** Returns the lines of apt_auth.conf(5) on this host, as far as this user may read them. */
-async function hostLogins(files: string): Promise<string[]> {
-  const folder = join(files, 'etc/apt/auth.conf.d');
+async function hostLogins(fsRoot: string): Promise<string[]> {
+  const folder = join(fsRoot, 'etc/apt/auth.conf.d');
   const parts = (await readdir(folder).catch(() => [])).filter((name) => name.endsWith('.conf')).sort();
   const texts = await Promise.all(
-    [join(files, 'etc/apt/auth.conf'), ...parts.map((name) => join(folder, name))].map((file) =>
+    [join(fsRoot, 'etc/apt/auth.conf'), ...parts.map((name) => join(folder, name))].map((file) =>
       readFile(file, 'utf8').catch(() => ''),
     ),
   );
   return texts.flatMap((text) => text.split('\n')).filter((line) => line.trim() !== '');
 }
 
-/** Replaces user names and passwords in addresses. */
+/** Masks user names and passwords in URLs. */
 export function withoutSecrets(text: string): string {
   return text.replace(/(\bhttps?:\/\/)[^/\s@'"]+@/g, '$1***@');
 }
@@ -117,9 +117,9 @@ function loginOf(url: string): string[] {
 async function hostRepositories(suite: string, host: Host): Promise<Repository[] | undefined> {
   const release = /^VERSION_CODENAME="?([a-z]+)"?$/m.exec(host.osRelease)?.[1];
   if (!/^ID="?debian"?$/m.test(host.osRelease) || release === undefined) return undefined;
-  const printed = await apt('apt-get', ['update', '--print-uris'], host);
-  const found = [...printed.matchAll(/^'(https?:\/\/[^'\s"]+?)\/+dists\/([^'\s]+)\/InRelease'/gm)].map(
-    ([, url = '', its = '']) => ({ url, suite: its }),
+  const output = await apt('apt-get', ['update', '--print-uris'], host);
+  const found = [...output.matchAll(/^'(https?:\/\/[^'\s"]+?)\/+dists\/([^'\s]+)\/InRelease'/gm)].map(
+    ([, url = '', foundSuite = '']) => ({ url, suite: foundSuite }),
   );
   const updates = found.find((each) => each.suite === `${release}-updates`);
   if (updates === undefined) return undefined;
@@ -132,28 +132,28 @@ async function hostRepositories(suite: string, host: Host): Promise<Repository[]
   return wanted.every(({ url }) => url === publicMirror || url === publicSecurityMirror) ? undefined : wanted;
 }
 
-/** Returns the proxy that apt uses for an address, DIRECT for none, or undefined where its settings name none. */
+/** Returns apt's proxy for a URL: DIRECT if proxies are explicitly disabled, undefined if nothing is configured. */
 async function hostProxy(url: string, host: Host): Promise<string | undefined> {
   // apt-helper takes per-host proxies into account, and runs the Proxy-Auto-Detect program.
-  const printed = await apt('apt-helper', ['auto-detect-proxy', url], host);
+  const output = await apt('apt-helper', ['auto-detect-proxy', url], host);
   const scheme = new URL(url).protocol.slice(0, -1);
   const proxy =
-    /^Using proxy '([^']+)'/m.exec(printed)?.[1] ??
+    /^Using proxy '([^']+)'/m.exec(output)?.[1] ??
     (await aptSetting(`Acquire::${scheme}::Proxy`, host)) ??
     (await aptSetting('Acquire::http::Proxy', host));
   return proxy === undefined || /["\s]/.test(proxy) ? undefined : proxy;
 }
 
 async function aptSetting(name: string, host: Host): Promise<string | undefined> {
-  const printed = await apt('apt-config', ['dump', '--format', '%f=%v%n', name], host);
-  const value = printed
+  const output = await apt('apt-config', ['dump', '--format', '%f=%v%n', name], host);
+  const value = output
     .split('\n')
     .find((line) => line.startsWith(`${name}=`))
     ?.slice(name.length + 1);
   return value === '' ? undefined : value;
 }
 
-/** Returns what a program of apt prints; nothing on a host without apt. */
+/** Returns the output of an apt command, or '' if it fails or is not installed. */
 async function apt(program: string, args: readonly string[], { path }: Host): Promise<string> {
   const options = { env: { PATH: `${path}:${helperFolder}`, LC_ALL: 'C' }, timeoutMs: 20_000 };
   const end = await runProgram(program, args, options).catch(() => undefined);

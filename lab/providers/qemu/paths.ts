@@ -11,11 +11,8 @@ export function cacheDirectory(): string {
   return cacheFolder(process.env);
 }
 
-/**
- * The maximum length of the base folder's path. It leaves room in a socket path for `/lab-<uid>/<12 digits>/<node>.<nic>` with the longest
- * names that a topology allows.
- */
-const longestBase = 42;
+/** The longest XDG_RUNTIME_DIR or TMPDIR that still leaves room for `/lab-<uid>/<12 digits>/<node>.<nic>` in a socket path. */
+const maxBaseBytes = 42;
 
 /**
  * The folder of all runtime folders of this user. Sockets live here and not in the lab's state folder, because a Unix
@@ -24,7 +21,7 @@ const longestBase = 42;
 export function runtimeRoot(): string {
   const configured = process.env['XDG_RUNTIME_DIR'];
   const wanted = configured === undefined || configured === '' ? tmpdir() : configured;
-  const base = Buffer.byteLength(wanted) <= longestBase ? wanted : '/tmp';
+  const base = Buffer.byteLength(wanted) <= maxBaseBytes ? wanted : '/tmp';
   return join(base, `lab-${userInfo().uid}`);
 }
 
@@ -38,8 +35,9 @@ export function runtimeDirectory(stateDirectory: string): string {
   const name = createHash('sha256').update(resolve(stateDirectory)).digest('hex').slice(0, 12);
   const note = runtimeNote(stateDirectory);
   const noted = existsSync(note) ? readFileSync(note, 'utf8') : '';
-  // The name differs if the state folder is a copy.
-  const isValid = basename(noted) === name && existsSync(noted) && isOurs(dirname(noted)) && isOurs(noted);
+  // Ignore the note in a copied state folder: it points to the original cluster, whose path has a different hash.
+  const isValid =
+    basename(noted) === name && existsSync(noted) && isOwnFolder(dirname(noted)) && isOwnFolder(noted);
   return isValid ? noted : join(runtimeRoot(), name);
 }
 
@@ -49,7 +47,7 @@ export function runtimeDirectory(stateDirectory: string): string {
  */
 export async function makePrivateFolder(directory: string): Promise<void> {
   await makeFolder(directory, { mode: 0o700 });
-  if (!isOurs(directory))
+  if (!isOwnFolder(directory))
     throw new HostError(
       `${directory} is not a folder, or belongs to another user`,
       'remove it, or set XDG_RUNTIME_DIR',
@@ -58,7 +56,7 @@ export async function makePrivateFolder(directory: string): Promise<void> {
 }
 
 /** True for a folder, not a link to one, that this user owns. */
-export function isOurs(directory: string): boolean {
+export function isOwnFolder(directory: string): boolean {
   const found = lstatSync(directory, { throwIfNoEntry: false });
   return found?.isDirectory() === true && found.uid === userInfo().uid;
 }
@@ -90,12 +88,12 @@ export function fenceSocket(runtime: string, node: string): string {
   return join(runtime, `${node}.fence`);
 }
 
-/** The fabric's sockets for a guest that receives commands, and for the clients that submit them. */
+/** The fabric's sockets for a guest that receives commands, and for the lab processes that send them. */
 export function commandSockets(runtime: string, node: string): { guest: string; clients: string } {
   return { guest: join(runtime, `${node}.run`), clients: join(runtime, `${node}.ask`) };
 }
 
-/** The fabric's socket for the gate of a machine in virtual time. */
+/** The fabric's socket for the clock plugin (the "gate") of a machine in virtual time. */
 export function gateSocket(runtime: string, node: string): string {
   return join(runtime, `${node}.gate`);
 }

@@ -15,7 +15,7 @@ import {
 import { VirtualHardware } from './virtual-time/hardware.ts';
 import type { LabRequest } from '../../provider.ts';
 
-/** What a later process needs to attach: `.lab/<name>/machines.json`. Holds the keys of the lab, mode 0600. */
+/** `.lab/<name>/machines.json`, which later commands read to reach the machines. It has mode 0600, as it holds SSH keys. */
 export const Machines = z.strictObject({
   /** The format of the saved machine states, including the QEMU version. States in a different format are not loaded. */
   stateVersion: z.string(),
@@ -73,7 +73,7 @@ export function machineSpec(place: LabPlace, node: string): MachineSpec {
   };
 }
 
-/** File into which a node's machine can be saved. */
+/** The file to which QEMU writes the node's memory and device state for a snapshot. */
 export function outgoingFile(place: LabPlace, node: string): string {
   return join(nodeFiles(place.state, node).directory, 'saved');
 }

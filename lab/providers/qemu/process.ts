@@ -16,21 +16,21 @@ export async function startQemu(
   name: string,
   env: Record<string, string>,
 ): Promise<void> {
-  const end = await runProgram(qemuProgram(), args, {
+  const result = await runProgram(qemuProgram(), args, {
     cwd: workingDirectory,
     env,
     timeoutMs: 60_000,
     detaches: true,
   });
-  if (!end.succeeded)
+  if (!result.succeeded)
     throw new InfrastructureError(
-      `${name}: QEMU did not start; it ${end.how}: ${lastLines(end.stderr, 10)}`,
-      /\bkvm\b[: ]/i.test(end.stderr) ? kvmConflictHint : undefined,
+      `${name}: QEMU did not start; it ${result.how}: ${lastLines(result.stderr, 10)}`,
+      /\bkvm\b[: ]/i.test(result.stderr) ? kvmConflictHint : undefined,
     );
 }
 
 /** Returns the pid in a pid file, if that process is running and has `mark` on its command line. The mark guards against reused pids. */
-export async function livingProcess(pidFile: string, mark: string): Promise<number | undefined> {
+export async function runningPid(pidFile: string, mark: string): Promise<number | undefined> {
   const pid = Number(await readFile(pidFile, 'utf8').catch(() => ''));
   if (!Number.isInteger(pid) || pid <= 1) return undefined;
   return (await hasMark(pid, mark)) ? pid : undefined;
@@ -99,7 +99,7 @@ export async function strayProcesses(mark: string): Promise<number[]> {
 
 /** Ends the machine of a pid file, if it is running, and removes its pid file and monitor sockets. */
 export async function endMachine(files: MachineSockets): Promise<void> {
-  const pid = await livingProcess(files.pidFile, files.qmp);
+  const pid = await runningPid(files.pidFile, files.qmp);
   if (pid !== undefined) await killNow(pid);
   for (const file of [files.pidFile, files.qmp, files.switchQmp]) await rm(file, { force: true });
 }

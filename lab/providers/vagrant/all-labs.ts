@@ -6,10 +6,7 @@ import { stateFolder } from '../../machines/host/folders.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import { readJson } from '../../util/strict-schema.ts';
 
-/**
- * Returns the folder that lists all Vagrant labs of this user, wherever they are. Their machines outlive a restart of the host, so the
- * list is kept in the state folder.
- */
+/** Returns the folder that lists all of this user's Vagrant labs. Like their machines, it must survive a reboot of the host. */
 function indexDirectory(): string {
   return join(stateFolder(process.env), 'vagrant-labs');
 }

@@ -31,7 +31,10 @@ export function parseMessage(line: string): VagrantMessage | undefined {
   return { target, type, data: data.map(unescape) };
 }
 
-/** Matches an escaped line end that is followed by an empty line, indentation, a sentence or a hint. File names rarely begin like that. */
+/**
+ * Distinguishes an escaped newline from the `\n` in `C:\nodes`. It is a newline if it is `\r\n`, or is followed by another
+ * newline, white space, a capital letter, "hint: " or the end of the text.
+ */
 const plainLineEnd = String.raw`r\\n|n(?:\\[nr]|[\sA-Z]|hint: |$)`;
 const drive = String.raw`[A-Za-z]:(?=\\)`;
 /** A name ends before a closing quote, the next path, or a character that Windows forbids. */
@@ -48,8 +51,7 @@ function unescape(field: string): string {
 }
 
 /**
- * Runs `vagrant` in the folder of a lab and returns its messages. Messages for people are also shown as progress notes, as they
- * are printed.
+ * Runs `vagrant` in the folder of a lab and returns its messages. Those of type `ui` are also shown live as progress notes.
  * @throws HostError with Vagrant's own reason when it fails; InterruptedError; InfrastructureError when it takes too long
  */
 export async function vagrant(
@@ -58,7 +60,7 @@ export async function vagrant(
 ): Promise<VagrantMessage[]> {
   const messages: VagrantMessage[] = [];
   const otherLines: string[] = [];
-  const end = await runProgram('vagrant', [...args, '--machine-readable'], {
+  const result = await runProgram('vagrant', [...args, '--machine-readable'], {
     cwd,
     signal,
     timeoutMs,
@@ -76,18 +78,18 @@ export async function vagrant(
       if (note !== undefined) progress.note(note);
     },
   });
-  if (end.succeeded) return messages;
+  if (result.succeeded) return messages;
   const command = `vagrant ${args.join(' ')}`;
-  if (end.timedOut)
-    throw new InfrastructureError(`${command} ${end.how}; last output: ${lastNote(messages)}`);
+  if (result.timedOut)
+    throw new InfrastructureError(`${command} ${result.how}; last output: ${lastNote(messages)}`);
   throw vagrantFailure(command, messages, otherLines);
 }
 
-/** Returns the text of a message for people; undefined for empty lines and progress bars. */
+/** Returns the text of a `ui` message as a progress note; undefined for empty lines and progress bars. */
 function noteOf({ target, data }: VagrantMessage): string | undefined {
   const [kind, ...rest] = data;
   const text = withoutPrefixes(rest.join(',').replace(/\s+/g, ' ').trim(), target);
-  // vagrant-libvirt prints the whole definition of each domain, one setting per line.
+  // Skip lines that begin with `-- `: vagrant-libvirt prints one for every setting of every domain.
   const isDetail = /^(Progress:|-- |No version detected)/.test(text) || text.includes('\u001b[K');
   if (kind === 'error' || text === '' || isDetail) return undefined;
   return target === '' ? text : `${target}: ${text}`;
@@ -107,8 +109,8 @@ function lastNote(messages: readonly VagrantMessage[]): string {
  * Known failures: a name, a pattern and a hint. A pattern matches Vagrant's error class (lib/vagrant/errors.rb and its plugins) or its
  * message, because the class is always BatchMultiError when machines are created in parallel.
  */
-const hints = [
-  // Before it checks a machine, Vagrant reports problems of VirtualBox as ProviderNotUsable; only the text differs.
+const knownFailures = [
+  // Keep the first two entries ahead of 'no provider': Vagrant may report both as ProviderNotUsable, so only the text differs.
   [
     'virtualbox too new',
     /VirtualBoxInvalidVersion|version of VirtualBox installed\s+that is not supported/,
@@ -164,7 +166,7 @@ const hints = [
 
 /** A vagrant command has failed. `what` names the cause, as far as lab knows it. */
 export class VagrantFailure extends HostError {
-  readonly what: (typeof hints)[number][0] | 'other';
+  readonly what: (typeof knownFailures)[number][0] | 'other';
 
   constructor(what: VagrantFailure['what'], message: string, hint: string) {
     super(message, hint);
@@ -191,20 +193,20 @@ export function vagrantFailure(
   const [, problem, ownHint] = /^([^]*)\nhint: (.*)$/.exec(reason) ?? [];
   if (problem !== undefined) return new HostError(problem, ownHint);
   const kind = `${exit?.data[0] ?? ''} ${reason}`;
-  const [what, , hint] = hints.find(([, pattern]) => pattern.test(kind)) ?? [];
+  const [what, , hint] = knownFailures.find(([, pattern]) => pattern.test(kind)) ?? [];
   const message = `${command} failed: ${reason === '' ? 'no reason given' : reason}`;
   return new VagrantFailure(what ?? 'other', message, hint ?? 'run lab doctor, then lab up to continue');
 }
 
 /** Returns the version as `2.3.4`. @throws HostError when Vagrant is missing or does not work */
 export async function vagrantVersion(cwd: string): Promise<string> {
-  const end = await runProgram('vagrant', ['--version'], { cwd, timeoutMs: 60_000 });
-  const version = /^Vagrant (\S+)/m.exec(end.stdout)?.[1];
+  const result = await runProgram('vagrant', ['--version'], { cwd, timeoutMs: 60_000 });
+  const version = /^Vagrant (\S+)/m.exec(result.stdout)?.[1];
   if (version !== undefined) return version;
-  throw new HostError(`vagrant --version ${end.how}: ${end.output}`, 'run lab doctor');
+  throw new HostError(`vagrant --version ${result.how}: ${result.output}`, 'run lab doctor');
 }
 
-/** `vagrant box list` prints a message box-name for each box, followed by its box-provider. */
+/** Searches the output of `vagrant box list`, where each `box-name` message is followed by that box's `box-provider`. */
 export function hasBox(
   messages: readonly { type: string; data: readonly string[] }[],
   name: string,

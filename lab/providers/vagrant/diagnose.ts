@@ -6,8 +6,7 @@ import { runProgram } from '../../util/run-program.ts';
 /** Whether labs can run through Vagrant here. */
 export type VagrantDiagnosis = Pick<Candidate, 'usable' | 'found' | 'why' | 'hint' | 'further'>;
 
-/** The oldest release that lab was tested with. */
-const oldestVagrant = '2.3';
+const oldestTested = '2.3';
 
 export function vagrantInstallHint(platform: NodeJS.Platform): string {
   const commands: Partial<Record<NodeJS.Platform, string>> = {
@@ -20,13 +19,14 @@ export function vagrantInstallHint(platform: NodeJS.Platform): string {
 /** Checks that Vagrant is installed and new enough. Starting Vagrant takes most of a second. */
 export async function diagnoseVagrant(path: string): Promise<VagrantDiagnosis & { version?: string }> {
   const program = findProgram('vagrant', path);
-  const not = (why: string, hint: string): VagrantDiagnosis => ({ usable: false, found: [], why, hint });
-  if (program === undefined) return not('Vagrant is not installed', vagrantInstallHint(process.platform));
-  const version = await versionIn(program, ['--version'], /^Vagrant (\S+)/m);
+  const unusable = (why: string, hint: string): VagrantDiagnosis => ({ usable: false, found: [], why, hint });
+  if (program === undefined)
+    return unusable('Vagrant is not installed', vagrantInstallHint(process.platform));
+  const version = await queryVersion(program, ['--version'], /^Vagrant (\S+)/m);
   if (version === undefined)
-    return not(`${program} --version prints no version`, 'run vagrant --version to see the error');
-  if (!isAtLeast(version, oldestVagrant))
-    return not(`Vagrant ${version} is too old; lab needs ${oldestVagrant} or newer`, 'update Vagrant');
+    return unusable(`${program} --version prints no version`, 'run vagrant --version to see the error');
+  if (!isAtLeast(version, oldestTested))
+    return unusable(`Vagrant ${version} is too old; lab needs ${oldestTested} or newer`, 'update Vagrant');
   return {
     usable: true,
     found: [`Vagrant ${version}`],
@@ -60,32 +60,32 @@ export async function diagnoseLibvirt(
   if (!vagrant.usable) return { ...vagrant, further: obstacles };
   const found = [...vagrant.found];
   const uri = process.env['LIBVIRT_DEFAULT_URI'] ?? 'qemu:///system';
-  const daemon = virsh && (await versionIn(virsh, ['-c', uri, 'version'], /libvirt (\d\S*)/));
+  const daemon = virsh && (await queryVersion(virsh, ['-c', uri, 'version'], /libvirt (\d\S*)/));
   if (daemon !== undefined) found.push(`libvirt ${daemon}`);
   else if (virsh !== undefined)
     obstacles.push({
       why: `libvirt does not answer at ${uri}`,
       hint: 'sudo systemctl start libvirtd; your user must be in the group libvirt',
     });
-  // Asking for plugins takes seconds.
+  // Skip `vagrant plugin list`, which takes seconds, if libvirt is unusable anyway.
   if (!thorough && obstacles[0] !== undefined) return { usable: false, found, ...obstacles[0] };
-  const plugin = await versionIn(program, ['plugin', 'list'], /^vagrant-libvirt \(([^,)\s]+)/m);
+  const plugin = await queryVersion(program, ['plugin', 'list'], /^vagrant-libvirt \(([^,)\s]+)/m);
   if (plugin === undefined) obstacles.push(noPlugin);
   else found.push(`vagrant-libvirt ${plugin}`);
   const [first = { why: 'Vagrant, its plugin and libvirt answer', hint: '' }, ...further] = obstacles;
   return { usable: obstacles.length === 0, found, ...first, further };
 }
 
-async function versionIn(
+async function queryVersion(
   program: string,
   args: readonly string[],
   pattern: RegExp,
 ): Promise<string | undefined> {
-  const end = await runProgram(program, args, {
+  const result = await runProgram(program, args, {
     cwd: tmpdir(),
     timeoutMs: 30_000,
     graceMs: 500,
     env: { VAGRANT_CHECKPOINT_DISABLE: '1', VAGRANT_NO_COLOR: '1', LC_ALL: 'C' },
   }).catch(() => undefined);
-  return end?.succeeded === true ? pattern.exec(end.stdout)?.[1] : undefined;
+  return result?.succeeded === true ? pattern.exec(result.stdout)?.[1] : undefined;
 }

@@ -5,15 +5,15 @@ import { guestRules } from './guest-network/rules.ts';
 import { guestObserver } from './guest-network/observer.ts';
 
 /**
- * The network of a lab without a fabric. The receiving guests apply the rules, and captures on the clients observe the traffic; see
- * guestRules and guestObserver for the limits.
+ * Replaces the fabric (lab's virtual switch) under Vagrant. Rules that drop or delay frames run in the receiving guests, and
+ * captures on the clients observe the traffic. See guestRules and guestObserver for the limits.
  * @param directory the lab's folder, where its fence server writes its events
  */
 export function guestNetwork(
   guests: Guests,
   directory: string,
 ): LabNetwork & {
-  /** Stops the captures; rules stay until their time to live is over. */
+  /** Stops the captures; rules stay in place until they expire. */
   close(): void;
 } {
   const observer = guestObserver(guests);

@@ -1,6 +1,5 @@
 import type { Node } from '../../machines/topology.ts';
 
-/** A machine as a hypervisor's own tools name it. */
 export interface MachineId {
   node: Node;
   /** The UUID of the machine, which the hypervisor's commands take. */
@@ -14,9 +13,9 @@ export interface Hypervisor {
   state(id: string): Promise<'running' | 'paused' | 'off' | 'saved' | 'missing'>;
   /** Cuts the power. Safe on a machine that is off. */
   powerOff(id: string): Promise<void>;
-  /** Returns when the machine runs, not when its system has booted. */
+  /** Does not wait for the guest to boot. */
   powerOn(id: string): Promise<void>;
-  /** Presses the reset button of a machine that runs. */
+  /** Presses the reset button of a running machine. */
   reset(id: string): Promise<void>;
   pause(id: string): Promise<void>;
   resume(id: string): Promise<void>;
@@ -31,6 +30,6 @@ export interface Hypervisor {
   restoreSnapshot(machines: readonly MachineId[], name: string): Promise<void>;
   /** Versions for the record of a run, e.g. `libvirt: 9.0.0`. */
   facts(): Promise<Readonly<Record<string, string>>>;
-  /** `kvm`, `tcg`, `virtualbox`: what runs the guests' instructions; records of different kinds are never compared. */
+  /** Returns `kvm`, `tcg` (emulation) or `virtualbox`. Runs with different accelerators are never compared. */
   accelerator(id: string): Promise<string>;
 }

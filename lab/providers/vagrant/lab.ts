@@ -47,7 +47,7 @@ export function openVagrantLab(setup: VagrantSetup, { checkEveryMs }: { checkEve
     if (id === undefined) throw new InfrastructureError(`${node} has no machine`);
     return { node: definition, id };
   };
-  const everyId = names.map(idOf);
+  const machineIds = names.map(idOf);
   const machines = names.map(
     (node) =>
       new SshMachine(node, () => {
@@ -64,25 +64,25 @@ export function openVagrantLab(setup: VagrantSetup, { checkEveryMs }: { checkEve
   let isChecking = false;
   const unexpectedStateOf = async ({ node, id }: MachineId): Promise<string | undefined> => {
     if (switchedOffByLab.has(node.name)) return undefined;
-    const seen = await hypervisor.state(id);
-    return seen === 'running' || seen === 'paused' || switchedOffByLab.has(node.name) ? undefined : seen;
+    const power = await hypervisor.state(id);
+    return power === 'running' || power === 'paused' || switchedOffByLab.has(node.name) ? undefined : power;
   };
   const checkMachines = async (): Promise<void> => {
-    for (const each of everyId) {
+    for (const each of machineIds) {
       const { name } = each.node;
       if ((await unexpectedStateOf(each)) === undefined || (await isFencedOff(directory, name))) continue;
       // Check again, because fencing may have switched the machine back on meanwhile.
-      const seen = await unexpectedStateOf(each);
-      if (seen === undefined) continue;
+      const power = await unexpectedStateOf(each);
+      if (power === undefined) continue;
       reportBroken(
         new InfrastructureError(
-          `${name} is ${seen}; last lines of its console:\n${await lastLines(name, 15)}`,
+          `${name} is ${power}; last lines of its console:\n${await lastLines(name, 15)}`,
         ),
       );
     }
     if (switchedOffByLab.size < names.length && !(await hasFenceServerIfNeeded(directory)))
       reportBroken(
-        new InfrastructureError('the process that fences has ended', `see ${fencingFiles(directory).log}`),
+        new InfrastructureError('the fence server has ended', `see ${fencingFiles(directory).log}`),
       );
   };
   const timer =
@@ -130,13 +130,13 @@ export function openVagrantLab(setup: VagrantSetup, { checkEveryMs }: { checkEve
       machine(node).setAway('its power is off');
       if (wanted === 'off') return;
       await hypervisor.powerOn(id);
-      // The process that fences exits when all machines are off, so it may have to be started again.
+      // The fence server exits when all machines are off, so it may have to be started again.
       await startFencing(directory, fenceConfigOf(setup));
       switchedOffByLab.delete(node);
     },
     powerState: async (node) => {
-      const seen = await hypervisor.state(idOf(node).id);
-      return seen === 'running' || seen === 'paused' ? seen : 'off';
+      const power = await hypervisor.state(idOf(node).id);
+      return power === 'running' || power === 'paused' ? power : 'off';
     },
     pause: (node) => hypervisor.pause(idOf(node).id),
     resume: (node) => hypervisor.resume(idOf(node).id),
@@ -149,9 +149,9 @@ export function openVagrantLab(setup: VagrantSetup, { checkEveryMs }: { checkEve
       return Promise.resolve({ host, port, user, privateKey, hostKey });
     },
     snapshot: async (name, progress, signal) => {
-      await progress.step('keep a snapshot of all nodes', async () => {
+      await progress.step('take a snapshot of all nodes', async () => {
         for (const each of machines) each.disconnect();
-        await hypervisor.takeSnapshot(everyId, name);
+        await hypervisor.takeSnapshot(machineIds, name);
         await markSnapshotComplete(directory, name);
       });
       await Promise.all(names.map((node) => reachable(node, bootTimeoutMs, signal)));

@@ -31,10 +31,7 @@ export interface MakeContext {
   signal: AbortSignal;
 }
 
-/**
- * Makes every machine of the topology with `vagrant up`, and lets root log in. Continues where an earlier call stopped, if that call used
- * the same Vagrantfile.
- */
+/** Creates the machines with `vagrant up` and enables root login. Resumes an earlier attempt if its Vagrantfile was the same. */
 export async function makeMachines(context: MakeContext): Promise<void> {
   const { request, directory, hypervisor, box, progress, signal } = context;
   const isBoxMadeByLab = box.url === undefined && box.name.startsWith('lab/');
@@ -145,7 +142,7 @@ async function setUpNode(
         `${node.name} has no ${missing.map((nic) => nic.name).join(', ')}`,
         'use a box that names its network interfaces eth0, eth1 and so on (kernel argument net.ifnames=0)',
       );
-    if (hostKey === undefined) throw new InfrastructureError(`${node.name} showed no host key`);
+    if (hostKey === undefined) throw new InfrastructureError(`${node.name} sent no SSH host key`);
     return { ssh: { host, port }, hostKey, macs };
   } finally {
     machine.disconnect();

@@ -22,9 +22,8 @@ export function preparationScripts(
   const packages = (image?.packages ?? []).filter(
     (name) => !packagesTheBoxHas.test(name) && (arch === 'x64' || name !== 'user-mode-linux'),
   );
-  // The box keeps its NIC naming, because Vagrant could not reach it with other NIC names. The last console is the one that programs write
-  // to.
-  const words = [
+  // Leave the box's NIC naming alone, or Vagrant could not reach it. The serial console is last so that programs write to it.
+  const commandLine = [
     ...kernelArguments.filter((word) => !/^(?:console|net\.ifnames|biosdevname)=/.test(word)),
     'console=tty0',
     `console=${console}`,
@@ -33,7 +32,7 @@ export function preparationScripts(
     ...daemonSettings,
     {
       path: 'etc/default/grub.d/zz-lab.cfg',
-      content: `GRUB_TIMEOUT=0\nGRUB_TERMINAL=console\nGRUB_CMDLINE_LINUX_DEFAULT="$GRUB_CMDLINE_LINUX_DEFAULT ${words.join(' ')}"\n`,
+      content: `GRUB_TIMEOUT=0\nGRUB_TERMINAL=console\nGRUB_CMDLINE_LINUX_DEFAULT="$GRUB_CMDLINE_LINUX_DEFAULT ${commandLine.join(' ')}"\n`,
     },
     // Address randomisation slows down emulated machines; guest-setup.sh disables it too.
     ...(emulated
@@ -42,14 +41,14 @@ export function preparationScripts(
   ].map(
     ({ path, content }) => `mkdir -p /${posix.dirname(path)}\nprintf %s ${shellQuote(content)} >/${path}`,
   );
-  const own =
+  const installUserPackages =
     image?.own === undefined ? [] : [`mv /tmp${ownPackagesFolder} /`, installOwnPackages(image.own)];
   const disabled = (image?.disabledUnits ?? []).map((unit) => `systemctl disable ${shellQuote(unit)} || :`);
   const values = {
     console,
     files: files.join('\n'),
-    // No line is added for a platform without user packages or disabled units, because the name of a box has the hash of its scripts.
-    packages: [packages.map(shellQuote).join(' '), ...own].join('\n'),
+    // Append to these values rather than adding placeholders: even an empty line would change the hash in every box's name.
+    packages: [packages.map(shellQuote).join(' '), ...installUserPackages].join('\n'),
     quietSystem: [quietSystem(), ...disabled].join('\n'),
   };
   return {

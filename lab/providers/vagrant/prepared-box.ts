@@ -71,7 +71,7 @@ export async function preparedBox(
     if (!hasBox(boxes, name, provider))
       await progress.step(`prepare ${source.name}, once for all clusters`, (inner) =>
         withScratchMachine(work, async () => {
-          await writeFolder(work, id, preparation);
+          await writeVagrantProject(work, id, preparation);
           await prepare(work, name, preparation, inner, signal);
         }),
       );
@@ -81,7 +81,7 @@ export async function preparedBox(
   return { name };
 }
 
-async function writeFolder(
+async function writeVagrantProject(
   work: string,
   id: string,
   { platform, provider, source, emulated }: Preparation,
@@ -128,7 +128,7 @@ async function prepare(
     'reboot, and check kernel modules, NICs and console': 'reload --provision-with prove',
     'shut it down': 'halt',
     'pack the box': 'package base --output prepared.box',
-    'hand it to Vagrant': `box add --name ${name} prepared.box`,
+    'add it to Vagrant': `box add --name ${name} prepared.box`,
   };
   for (const [title, command] of Object.entries(steps))
     await progress.step(title, async (inner) => {
@@ -137,10 +137,10 @@ async function prepare(
         notes.push(text);
         inner.note(text);
       };
-      const listening: Progress = { step: (...given) => inner.step(...given), note };
-      await vagrant(command.split(' '), { cwd, progress: listening, signal, timeoutMs, env }).catch(
+      const recording: Progress = { step: (...given) => inner.step(...given), note };
+      await vagrant(command.split(' '), { cwd, progress: recording, signal, timeoutMs, env }).catch(
         (error: unknown) => {
-          // Vagrant's error only refers to the output of the script.
+          // If a script fails, Vagrant's error does not include its output, so quote the last lines.
           if (!(error instanceof HostError) || !error.message.includes('non-zero exit status')) throw error;
           throw new HostError(
             `the box could not be prepared:\n${notes.slice(-8).join('\n')}`,

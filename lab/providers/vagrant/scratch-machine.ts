@@ -12,8 +12,8 @@ export async function removeScratchMachine(folder: string): Promise<void> {
 }
 
 /**
- * Runs work that makes a machine in this folder, and then removes the machine and the folder. If this process is killed, a detached process
- * (the sweeper) removes them. The caller holds the lock `<folder>.lock`.
+ * Calls `work`, which creates a temporary machine in `folder`, and then removes both. If lab is killed first, a detached process
+ * (the sweeper) removes them. The caller must hold the lock `<folder>.lock`.
  */
 export async function withScratchMachine(folder: string, work: () => Promise<void>): Promise<void> {
   const sweeper = spawnDetached(new URL('sweeper/main.ts', import.meta.url), folder, {

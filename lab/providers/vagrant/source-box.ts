@@ -18,7 +18,7 @@ export interface BoxHost {
   missing: readonly string[];
 }
 
-/** Where the machines of a lab come from. `why` is a line for the user. */
+/** `packed`: made from lab's system image. `prepared`: `box` with lab's packages added. `why` is shown to the user. */
 export type SourceBox = { why: string } & ({ use: 'packed' } | { use: 'prepared' | 'as it is'; box: Box });
 
 export function thisBoxHost(): BoxHost {
@@ -38,26 +38,26 @@ export function sourceBox(
 ): SourceBox {
   const title = ({ name, version = '' }: Box): string => `${name} ${version}`.trim();
   if (configured !== undefined) {
-    const isComplete =
+    const needsNoPreparation =
       platform.addsTo === undefined &&
       (platform.image === undefined || configured.name.startsWith('lab/') || configured.prepare === false);
     return {
-      use: isComplete ? 'as it is' : 'prepared',
+      use: needsNoPreparation ? 'as it is' : 'prepared',
       box: configured,
       why: `${title(configured)} (from lab.yaml)`,
     };
   }
   const obstacle = platform.image === undefined ? `lab has none of ${platform.title}` : buildObstacle(host);
   if (obstacle === undefined) return { use: 'packed', why: 'packed from the system image' };
-  const { addsTo: plain = platform } = platform;
-  const box = defaultBox(plain, provider);
+  const { addsTo: basePlatform = platform } = platform;
+  const box = defaultBox(basePlatform, provider);
   if (box === undefined)
     throw new HostError(
       `there is no public box of ${platform.title}, and no system image: ${obstacle}`,
       `use --edition current, or name your own box under boxes.${platform.name} in lab.yaml`,
     );
   const use = platform.image === undefined ? 'as it is' : 'prepared';
-  const origin = baseBox(plain) === undefined ? 'public' : "from Debian's cloud image";
+  const origin = baseBox(basePlatform) === undefined ? 'public' : "from Debian's cloud image";
   return { use, box, why: `${title(box)} (${origin}; no system image, because ${obstacle})` };
 }
 
@@ -67,7 +67,7 @@ function buildObstacle({ platform, arch, missing }: BoxHost): string | undefined
 }
 
 export interface BoxRequest extends Omit<Preparation, 'source'> {
-  /** The box of lab.yaml. */
+  /** The box configured in lab.yaml, if any. */
   configured: Box | undefined;
 }
 
@@ -76,13 +76,12 @@ export async function boxOfNodes(request: BoxRequest, progress: Progress, signal
   const { platform, provider, configured, packages } = request;
   const source = sourceBox(platform, provider, thisBoxHost(), configured);
   progress.note(`box: ${source.why}`);
-  if (source.use === 'packed') return await ownBox(platform, provider, progress, signal, packages);
+  if (source.use === 'packed') return await addPackedBox(platform, provider, progress, signal, packages);
   if (source.use === 'as it is') return source.box;
   try {
     return await preparedBox({ ...request, source: source.box }, progress, signal);
   } catch (error) {
-    // Fall back to a user's own box: it may have all that the user's stack needs, even if it cannot install the packages of the other
-    // stacks.
+    // If the user's own box cannot be prepared, use it unchanged: it may lack only packages that other stacks need.
     if (
       configured === undefined ||
       platform.addsTo !== undefined ||
@@ -98,7 +97,7 @@ export async function boxOfNodes(request: BoxRequest, progress: Progress, signal
 }
 
 /** Packs the system image of the platform as a box, and adds it to Vagrant's boxes. */
-export async function ownBox(
+export async function addPackedBox(
   platform: Platform,
   provider: BoxProvider,
   progress: Progress,
@@ -109,7 +108,7 @@ export async function ownBox(
   const options = { cwd: dirname(file), progress, signal };
   const messages = await vagrant(['box', 'list'], { ...options, timeoutMs: 60_000 });
   if (!hasBox(messages, name, provider))
-    await progress.step(`hand the box ${name} to Vagrant`, (inner) =>
+    await progress.step(`add the box ${name} to Vagrant`, (inner) =>
       vagrant(['box', 'add', '--name', name, '--provider', provider, file], {
         ...options,
         progress: inner,

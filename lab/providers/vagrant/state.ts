@@ -8,13 +8,13 @@ import { readJson } from '../../util/strict-schema.ts';
 
 const Endpoint = z.strictObject({ host: z.string(), port: z.int().min(1).max(65535) });
 
-/** What a later process needs to attach to machines that Vagrant made: `.lab/<name>/vagrant.json`. Holds a key, mode 0600. */
+/** `.lab/<name>/vagrant.json`, which later commands read to reach the machines. It has mode 0600, as it holds an SSH key. */
 const VagrantState = z.strictObject({
   schema: z.literal(1),
   provider: z.enum(['virtualbox', 'libvirt']),
-  /** Box and version of the guests, for the record. */
+  /** Box and version of the guests; copied into the record of each run. */
   box: z.string(),
-  /** Versions of what made the machines, for the record. */
+  /** Tool versions, e.g. `vagrant: 2.3.4`; copied into the record of each run. */
   versions: z.record(z.string(), z.string()),
   /** Key of the lab, with which root can log in on every node. */
   privateKey: z.string(),
@@ -22,7 +22,7 @@ const VagrantState = z.strictObject({
     z.string(),
     z.strictObject({
       ssh: Endpoint,
-      /** As in a .pub file, learned when the machine was made. */
+      /** The SSH host key in .pub format, saved at the first login. */
       hostKey: z.string(),
       /** MAC address of each NIC of the topology. */
       macs: z.record(z.string(), z.string()),
@@ -51,10 +51,7 @@ export async function writeState(directory: string, state: VagrantState): Promis
   await replaceFile(join(directory, stateFile), `${JSON.stringify(state, null, 2)}\n`, { mode: 0o600 });
 }
 
-/**
- * The hypervisor's own id of a machine, where Vagrant keeps it (`.vagrant/machines/<name>/<provider>/id`); undefined when
- * there is no such machine.
- */
+/** Reads the hypervisor's UUID for a node from Vagrant's state. Returns undefined if Vagrant has not created the machine. */
 export async function machineId(
   directory: string,
   node: string,

@@ -17,8 +17,7 @@ export async function existingMachines(directory: string, provider: Hypervisor['
 }
 
 /**
- * Ends and removes every machine of the folder with its disks, snapshots and networks, even if somebody has removed the Vagrantfile.
- * Idempotent.
+ * Destroys the folder's machines with their disks, snapshots and networks, even if the Vagrantfile is gone. Idempotent.
  * @throws HostError from Vagrant
  */
 export async function destroyMachines(

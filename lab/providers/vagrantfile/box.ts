@@ -2,7 +2,7 @@ import { baseBox } from '../../machines/platforms/platform.ts';
 import type { VagrantfileRequest } from './request.ts';
 import { rubyComment, rubyString } from './ruby.ts';
 
-/** Machines answer within seconds on hardware; emulated ones take minutes to boot. */
+/** Long enough for emulated machines, which take minutes to boot. */
 export const defaultBootTimeoutSeconds = 600;
 
 /** Returns the lines that say which version of a box to use, and where to get it. */
@@ -19,7 +19,7 @@ export function boxSource({ box: { version, url, checksum } }: VagrantfileReques
 }
 
 /** Returns the lines that build the base box from Debian's cloud image; no lines if the request names a different box. */
-export function boxMaking({ box, platform, options }: VagrantfileRequest): string[] {
+export function baseBoxLines({ box, platform, options }: VagrantfileRequest): string[] {
   if (box.name !== baseBox(platform)?.name || box.url !== undefined) return [];
   const release = `system: ${rubyString(platform.name)}, suite: ${rubyString(platform.image?.suite ?? '')}`;
   return [

@@ -16,7 +16,7 @@ export const libvirt: Dialect = {
     ...reconnectOption(request),
     ...block('config.vm.provider "libvirt" do |libvirt|', [
       `libvirt.default_prefix = ${rubyString(machineName(request.lab, ''))}`,
-      ...processor(request.options?.accelerator),
+      ...cpuSettings(request.options?.accelerator),
       ...commonCpusAndRam(request.topology, 'libvirt', userChoices),
       `libvirt.nic_model_type = ${rubyString(request.platform.nicModel ?? 'virtio')}`,
       `libvirt.disk_bus = ${rubyString(request.platform.diskBus ?? 'virtio')}`,
@@ -37,15 +37,15 @@ export const libvirt: Dialect = {
   ],
 
   machine: (request, node) => {
-    const own = [...nodeCpusAndRam(request.topology, node, 'libvirt'), ...devices(request, node)];
-    return own.length === 0 ? [] : block('node.vm.provider "libvirt" do |libvirt|', own);
+    const settings = [...nodeCpusAndRam(request.topology, node, 'libvirt'), ...devices(request, node)];
+    return settings.length === 0 ? [] : block('node.vm.provider "libvirt" do |libvirt|', settings);
   },
 };
 
 function devices(request: VagrantfileRequest, node: Node): string[] {
   return [
     ...(node.disks ?? []).map((disk) => storage(request, disk)),
-    ...console(request, node),
+    ...serialConsole(request, node),
     ...serialCable(request, node),
   ];
 }
@@ -56,7 +56,7 @@ const isolatedNetworkOptions = [
   'isolated = { libvirt__forward_mode: "veryisolated", libvirt__dhcp_enabled: false, libvirt__bridge_stp: false }',
 ];
 
-function processor(accelerator: 'kvm' | 'tcg' | undefined): string[] {
+function cpuSettings(accelerator: 'kvm' | 'tcg' | undefined): string[] {
   const kvm = ['libvirt.driver, libvirt.cpu_mode = "kvm", "host-passthrough"'];
   const emulated = ['libvirt.driver, libvirt.cpu_mode, libvirt.cpu_model = "qemu", "custom", "qemu64"'];
   if (accelerator !== undefined) return accelerator === 'kvm' ? kvm : emulated;
@@ -81,7 +81,7 @@ function storage({ platform }: VagrantfileRequest, disk: Disk): string {
   return `libvirt.storage :file, size: "${disk.sizeMib}M", bus: ${bus}, serial: ${serial}, cache: "unsafe"`;
 }
 
-function console(request: VagrantfileRequest, node: Node): string[] {
+function serialConsole(request: VagrantfileRequest, node: Node): string[] {
   const file = consoleFile(request, node);
   if (file === undefined) return [];
   return [

@@ -43,9 +43,7 @@ export function nicsInOrder(node: Node): Nic[] {
   return nics;
 }
 
-/**
- * Returns the options of `vm.network` that give a NIC its address; a NIC without one, or one that the plan renames, is left to the guest.
- */
+/** Returns the address options for `vm.network`. Vagrant leaves a NIC unconfigured if it has no address or will be renamed. */
 export function addressOptions(nic: Nic): string {
   if (nic.address === undefined || nic.guestName !== undefined) return 'auto_config: false';
   return `ip: ${rubyString(addressOf(nic.address))}, netmask: ${rubyString(netmaskOf(prefixOf(nic.address)))}`;
@@ -62,14 +60,14 @@ export function commonCpusAndRam(topology: Topology, rubyVarName: string, chosen
   if (chosen !== undefined)
     return [`${rubyVarName}.memory = ${chosen.memory}`, `${rubyVarName}.cpus = ${chosen.cpus}`];
   const [first] = topology.nodes;
-  return first !== undefined && isUniform(topology) ? size(first, rubyVarName) : [];
+  return first !== undefined && isUniform(topology) ? cpusAndRam(first, rubyVarName) : [];
 }
 
 export function nodeCpusAndRam(topology: Topology, node: Node, rubyVarName: string): string[] {
-  return isUniform(topology) ? [] : size(node, rubyVarName);
+  return isUniform(topology) ? [] : cpusAndRam(node, rubyVarName);
 }
 
-function size(node: Node, rubyVarName: string): string[] {
+function cpusAndRam(node: Node, rubyVarName: string): string[] {
   return [`${rubyVarName}.memory = ${node.memoryMib}`, `${rubyVarName}.cpus = ${node.cpus}`];
 }
 

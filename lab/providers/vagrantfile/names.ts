@@ -19,7 +19,7 @@ export function safeName(name: string): string {
   return name.replace(/[^A-Za-z0-9._-]/g, '');
 }
 
-/** The end of a null-modem cable at a node. */
+/** One end of a null-modem cable, on a node's second serial port. */
 export interface SerialEnd {
   peer: string;
   /** Names the cable; the same at both ends. */
@@ -30,7 +30,6 @@ export interface SerialEnd {
   port: number;
 }
 
-/** The cable in a node's second serial port, if there is one. */
 export function serialCableEnd(lab: string, topology: Topology, node: Node): SerialEnd | undefined {
   const line = topology.serialLines?.find(({ between }) => between.includes(node.name));
   if (line === undefined) return undefined;

@@ -33,7 +33,7 @@ export function oldSshPreamble({ ssh, title }: Platform): string[] {
 /** Returns the lines inside `Vagrant.configure` that enable the old algorithms for the ssh program, which `vagrant ssh` runs. */
 export function oldSshSettings({ ssh }: Platform): string[] {
   if (ssh === undefined) return [];
-  // OpenSSH 10 refuses a list with ssh-dss in it, which it no longer knows.
+  // Leave out ssh-dss: OpenSSH 10 no longer supports it, and would reject the whole list.
   const keys = ssh.serverHostKey?.filter((name) => name !== 'ssh-dss');
   const options = [
     ['KexAlgorithms', ssh.kex],

@@ -21,13 +21,13 @@ export interface VagrantfileOptions {
    * Vagrantfile, and the folders must exist. By default, no console is kept.
    */
   consoleDirectory?: string;
-  /** How long a machine may take until it answers. Emulated ones take minutes. */
+  /** Vagrant's `boot_timeout`. Emulated machines take minutes to boot. */
   bootTimeoutSeconds?: number;
-  /** What runs the guests' instructions under libvirt; if absent, the Vagrantfile decides when it runs. */
+  /** For libvirt: KVM or emulation (`tcg`). If absent, the Vagrantfile checks for KVM when it runs. */
   accelerator?: 'kvm' | 'tcg';
   /** If false, libvirt guests can reach only the host. Has no effect on VirtualBox, whose NAT cannot be restricted. Default: true. */
   internet?: boolean;
-  /** Ruby at the end of `Vagrant.configure`. */
+  /** Lines of Ruby to append to the `Vagrant.configure` block. */
   lastLines?: readonly string[];
   /** Defaults of the environment variables that say where the base box comes from. */
   sources?: Readonly<Record<string, string>>;

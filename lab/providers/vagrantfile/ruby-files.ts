@@ -24,7 +24,7 @@ export interface Draft {
 /** In a single-file Vagrantfile, this line introduces the helper code and scripts. */
 const machineryHeading = '# The rest is machinery. "lab vagrantfile --out" writes it to files of its own.';
 
-/** Returns the Vagrantfile, followed by all that it needs. */
+/** Returns the Vagrantfile, followed by its files in lib/ and scripts/. */
 export function asFolder(draft: Draft): VagrantFolderFile[] {
   const requires = librariesOf(draft).map((name) => `require_relative "lib/${name}"`);
   const lines = [...draft.heading, ...(requires.length === 0 ? [] : ['', ...requires]), '', ...draft.body];
@@ -71,7 +71,7 @@ function librariesOf({ body, requires = [] }: Draft): string[] {
   return [...used.map(([, file]) => file), ...requires];
 }
 
-/** Each file comes after those that it requires. */
+/** Returns the files in lib/ and scripts/ that a draft needs, dependencies first. */
 function filesOf(draft: Draft): VagrantFolderFile[] {
   const files = new Map<string, string>();
   const add = (path: string): void => {

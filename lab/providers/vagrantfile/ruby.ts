@@ -7,12 +7,12 @@ export function rubyString(value: string): string {
   if (/\p{Cs}/u.test(value)) throw new TypeError(`no Ruby text can hold ${JSON.stringify(value)}`);
   const inner = value.replace(
     /["\\]|#(?=[{$@])|[\p{C}\p{Z}]/gu,
-    (character) => named[character] ?? codePoint(character),
+    (character) => escapes[character] ?? codePoint(character),
   );
   return `"${inner}"`;
 }
 
-const named: Readonly<Record<string, string>> = {
+const escapes: Readonly<Record<string, string>> = {
   ' ': ' ',
   '"': '\\"',
   '\\': '\\\\',
@@ -60,7 +60,7 @@ const magicPattern =
  * returns, invisible characters, every line indented).
  */
 export function rubyText(text: string): { opening: string; following: string[] } {
-  if (!holdsInHereDocument(text)) return { opening: rubyString(text), following: [] };
+  if (!fitsHereDocument(text)) return { opening: rubyString(text), following: [] };
   const lines = text.slice(0, -1).split('\n');
   let label = 'SCRIPT';
   while (lines.some((line) => line.trim() === label)) label += '_';
@@ -68,7 +68,7 @@ export function rubyText(text: string): { opening: string; following: string[] }
 }
 
 /** `<<~` takes the smallest indentation off every line, so at least one line must be unindented. */
-function holdsInHereDocument(text: string): boolean {
+function fitsHereDocument(text: string): boolean {
   return (
     text.endsWith('\n') &&
     !/[^\P{C}\n\t]|[\u2028\u2029]/u.test(text) &&
@@ -77,12 +77,10 @@ function holdsInHereDocument(text: string): boolean {
   );
 }
 
-/** Indents the lines by one level. Empty lines stay empty. */
 export function indented(lines: readonly string[]): string[] {
   return lines.map((line) => (line === '' ? '' : `  ${line}`));
 }
 
-/** Returns a Ruby block: the `opening` line, the indented body, and `end`. */
 export function block(opening: string, body: readonly string[]): string[] {
   return [opening, ...indented(body), 'end'];
 }

@@ -5,7 +5,7 @@ import type { Plan } from '../../stack/plans/plan.ts';
 import { baseBox } from '../../machines/platforms/platform.ts';
 import type { Secrets } from '../../stack.ts';
 import type { FaultTargets } from '../../stack/fault-targets.ts';
-import { boxMaking, boxSource, defaultBootTimeoutSeconds } from './box.ts';
+import { baseBoxLines, boxSource, defaultBootTimeoutSeconds } from './box.ts';
 import { dialects } from './dialects.ts';
 import { block, indented, rubyComment, rubyString, rubyStrings } from './ruby.ts';
 import { networkName } from './names.ts';
@@ -14,7 +14,7 @@ import type { VagrantfileRequest } from './request.ts';
 import { asFolder, asOneFile, fixedFile, type VagrantFolderFile } from './ruby-files.ts';
 import { hooksOf, withLifeCycle } from './standalone/life-cycle.ts';
 import {
-  diskCreation,
+  diskCreationStep,
   diskDefinitions,
   loopDisksOf,
   withDiskPlaceholders,
@@ -31,17 +31,17 @@ export interface StandaloneCluster {
   secretNames: readonly string[];
   /** Names the cluster's service, mounts and fencing. Undefined for an edition that cannot run, which gets no boot or suspend hooks. */
   targets: FaultTargets | undefined;
-  /** Defaults of the variables, by name. */
+  /** Values from the command line, e.g. for `memory`. They become the defaults in the Vagrantfile. */
   chosen?: Readonly<Record<string, string | undefined>>;
-  /** Disks instead of loop devices. */
+  /** Gives the servers extra virtual disks instead of loop devices. */
   realDisks?: boolean;
-  /** Everything goes into the Vagrantfile. */
+  /** Embeds lib/ and scripts/ in the Vagrantfile. */
   oneFile?: boolean;
 }
 
 /**
  * Returns a Vagrantfile and the files beside it, with which `vagrant up` builds a cluster without `lab`. They hold no secrets: the
- * Vagrantfile makes its own.
+ * Vagrantfile generates those when it runs.
  * @throws UsageError for a choice that is invalid for this cluster
  */
 export function standaloneFolder(
@@ -55,7 +55,7 @@ export function standaloneFolder(
     cluster.realDisks === true ? withRealDisks(original, machines.topology) : { ...machines, plan: original };
   const request = { ...machines, topology };
   const stages = stagesOf(plan);
-  const creation = diskCreation(plan);
+  const creation = diskCreationStep(plan);
   const disks = creation === undefined ? [] : loopDisksOf(creation);
   const variables = variablesOf(request, plan, cluster.chosen ?? {});
   const scripts = Object.entries(scriptsOf([...stages, ...hooksOf(plan, targets)], plan.nodes)).map(
@@ -82,14 +82,12 @@ export function standaloneFolder(
   return cluster.oneFile === true ? [{ path: 'Vagrantfile', text: asOneFile(draft) }] : asFolder(draft);
 }
 
-/**
- * Returns a marker that takes the place of a secret while the plan is built. It has the format of a secret, so that the plan accepts it.
- */
+/** Returns a dummy secret for building the plan. In the finished scripts, it is replaced with a {{placeholder}}. */
 function markerOf(name: string): string {
   return createHash('sha256').update(name).digest('hex').slice(0, 32);
 }
 
-/** Returns lib/plan.rb: what the other Ruby files need to know of this cluster. */
+/** Returns lib/plan.rb: the constants that describe this cluster to the other Ruby files. */
 function planFile(
   { lab, topology, platform }: VagrantfileRequest,
   { targets, secretNames }: StandaloneCluster,
@@ -137,7 +135,7 @@ function configuration(
     '',
     'config.vm.box = cluster[:box]',
     ...(source.length === 0 ? [] : block(`if cluster[:box] == ${rubyString(box.name)}`, source)),
-    ...boxMaking(request),
+    ...baseBoxLines(request),
     'config.vm.box_check_update = false',
     `config.vm.boot_timeout = ${defaultBootTimeoutSeconds}`,
     ...(provider === 'libvirt'

@@ -2,8 +2,8 @@ import type { Warning } from '../../machines/host/candidates.ts';
 import { isAtLeast } from '../../machines/host/programs.ts';
 import { HostError, messageOf } from '../../util/errors.ts';
 import { moduleHint } from './refusal.ts';
-import { refusedBy } from './releases.ts';
-import { findVBoxManage, headlessOf, runVBoxManage, parseVersion } from './tools.ts';
+import { versionConflict } from './releases.ts';
+import { findVBoxManage, findVBoxHeadless, runVBoxManage, parseVersion } from './tools.ts';
 
 export interface VirtualBoxDiagnosis {
   /** Path of VBoxManage. */
@@ -27,13 +27,13 @@ export function noVirtualbox(): Warning {
   };
   return {
     why: 'VirtualBox is not installed (VBoxManage was not found)',
-    hint: `${commands[process.platform] ?? 'install it from your system'} (or see https://www.virtualbox.org/wiki/Downloads)`,
+    hint: `${commands[process.platform] ?? 'install it with your package manager'} (or see https://www.virtualbox.org/wiki/Downloads)`,
   };
 }
 
 /**
  * Checks the VirtualBox of this host. Starts no machine.
- * @param vagrant version of the Vagrant that is to use it, e.g. `2.3.4`; undefined when there is none
+ * @param vagrant the installed version of Vagrant, e.g. `2.3.4`; undefined if it is not installed
  */
 export async function diagnoseVirtualbox(
   env: NodeJS.ProcessEnv,
@@ -44,16 +44,16 @@ export async function diagnoseVirtualbox(
   let stdout;
   try {
     stdout = await runVBoxManage(found, ['--version'], versionTimeoutMs);
-    if (judge(found, stdout, vagrant).usable) headlessOf(found);
+    if (diagnoseVersion(found, stdout, vagrant).usable) findVBoxHeadless(found); // Throws if VBoxHeadless is missing.
   } catch (error) {
     const hint = (error instanceof HostError ? error.hint : undefined) ?? 'reinstall VirtualBox';
     return { found, version: undefined, usable: false, why: messageOf(error), hint };
   }
-  return judge(found, stdout, vagrant);
+  return diagnoseVersion(found, stdout, vagrant);
 }
 
 /** Evaluates the output of `VBoxManage --version`. */
-export function judge(
+export function diagnoseVersion(
   found: string,
   stdout: string,
   vagrant: string | undefined,
@@ -61,18 +61,18 @@ export function judge(
 ): VirtualBoxDiagnosis {
   const { version, warning } = parseVersion(stdout);
   const unusable = { found, version, usable: false };
-  const not = (why: string, hint: string): VirtualBoxDiagnosis => ({ ...unusable, why, hint });
+  const fail = (why: string, hint: string): VirtualBoxDiagnosis => ({ ...unusable, why, hint });
   if (warning !== undefined && /vboxdrv|kernel module/i.test(warning))
-    return not(`the kernel module of VirtualBox is not loaded: ${warning}`, moduleHint);
+    return fail(`the kernel module of VirtualBox is not loaded: ${warning}`, moduleHint);
   if (version === undefined)
-    return not(
+    return fail(
       `VBoxManage --version prints no version: ${JSON.stringify(stdout.slice(0, 200))}`,
       'reinstall VirtualBox',
     );
   // Boxes are made by exporting a machine, which is reported to fail on ARM with older releases (issue 1582 of chef/bento).
   if (arch === 'arm64' && !isAtLeast(version.replace(/[^\d.].*/, ''), '7.1.6'))
-    return not(`VirtualBox ${version} is too old; on ARM lab needs 7.1.6 or newer`, 'update VirtualBox');
-  const refused = vagrant === undefined ? undefined : refusedBy(version, vagrant);
-  if (refused !== undefined) return not(refused.why, refused.hint);
+    return fail(`VirtualBox ${version} is too old; on ARM lab needs 7.1.6 or newer`, 'update VirtualBox');
+  const refused = vagrant === undefined ? undefined : versionConflict(version, vagrant);
+  if (refused !== undefined) return fail(refused.why, refused.hint);
   return { found, version, usable: true, why: '', hint: '' };
 }

@@ -1,15 +1,15 @@
 import { InfrastructureError, UsageError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import type { Hypervisor, MachineId } from '../vagrant/hypervisor.ts';
-import { knownInfo, pause, powerOff, powerOn, resume, stateOf, whileRefused } from './machines.ts';
+import { requireInfo, pause, powerOff, powerOn, resume, stateOf, retryWhileRefused } from './machines.ts';
 import { hasSnapshot, restoreSnapshot, takeSnapshot } from './snapshots.ts';
 import { parseVersion, type VirtualBoxTools } from './tools.ts';
 
-/** Machines of VirtualBox, through VBoxManage. An id is the machine's UUID, as Vagrant keeps it, or its name. */
+/** Controls machines through VBoxManage. An id is a machine's UUID or name. */
 export function virtualboxHypervisor(tools: VirtualBoxTools): Hypervisor {
   const linkState: Hypervisor['linkState'] = async (machine, nic) => {
     const number = nicNumber(machine, nic);
-    const cable = (await knownInfo(tools, machine.id)).cables.get(number);
+    const cable = (await requireInfo(tools, machine.id)).cables.get(number);
     if (cable === undefined)
       throw new InfrastructureError(`${machine.node.name} has no ${nic}: its machine has no NIC ${number}`);
     return cable === 'on' ? 'up' : 'down';
@@ -21,7 +21,7 @@ export function virtualboxHypervisor(tools: VirtualBoxTools): Hypervisor {
     powerOff: (id) => powerOff(tools, id),
     powerOn: (id) => powerOn(tools, id),
     reset: async (id) => {
-      await whileRefused('locked', () => tools.manage(['controlvm', id, 'reset']));
+      await retryWhileRefused('locked', () => tools.manage(['controlvm', id, 'reset']));
     },
     pause: (id) => pause(tools, id),
     resume: (id) => resume(tools, id),
@@ -33,10 +33,10 @@ export function virtualboxHypervisor(tools: VirtualBoxTools): Hypervisor {
         state === 'running' || state === 'paused'
           ? ['controlvm', machine.id, `setlinkstate${number}`, cable]
           : ['modifyvm', machine.id, `--cableconnected${number}`, cable];
-      await whileRefused('locked', () => tools.manage(command));
-      const seen = await linkState(machine, nic);
-      if (seen !== wanted)
-        throw new InfrastructureError(`${nic} of ${machine.node.name} is ${seen} but should be ${wanted}`);
+      await retryWhileRefused('locked', () => tools.manage(command));
+      const actual = await linkState(machine, nic);
+      if (actual !== wanted)
+        throw new InfrastructureError(`${nic} of ${machine.node.name} is ${actual} but should be ${wanted}`);
     },
     linkState,
     takeSnapshot: (machines, name) => takeSnapshot(tools, machines, name),
@@ -58,8 +58,8 @@ function nicNumber({ node }: MachineId, nic: string): number {
 }
 
 /**
- * What runs a machine's instructions, from its VBox.log (HMR3Init in HM.cpp, NEMR3Init in NEMR3.cpp): `virtualbox` for VT-x
- * and AMD-V, `virtualbox-nem` for the host's own hypervisor (as Hyper-V), `virtualbox-interpreted` without hardware
+ * Reads a machine's execution engine from its VBox.log (HMR3Init in HM.cpp, NEMR3Init in NEMR3.cpp): `virtualbox` for VT-x
+ * and AMD-V, `virtualbox-nem` for the host's own hypervisor (e.g. Hyper-V), `virtualbox-interpreted` without hardware
  * virtualisation, `virtualbox-unknown` if the log does not show it.
  */
 export function engineOf(log: string): string {
@@ -67,7 +67,7 @@ export function engineOf(log: string): string {
   return found === undefined ? 'virtualbox-unknown' : found.engine;
 }
 
-/** The order matters: a machine that falls back first logs what it tried. */
+/** Fallback engines are listed first, because the log also mentions the engines that VirtualBox tried before them. */
 const engines = [
   { engine: 'virtualbox-interpreted', line: /^[\d:.]+ HM: HMR3Init: Falling back on IEM/m },
   { engine: 'virtualbox-nem', line: /^[\d:.]+ NEM: NEMR3Init: (?:Active|Snail|Turtle)/m },

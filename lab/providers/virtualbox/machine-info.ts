@@ -35,7 +35,7 @@ export function parseMachineReadable(text: string): Map<string, string> {
     if (key === undefined || rest === undefined) continue;
     let value = rest;
     if (value.startsWith('"')) {
-      while (isOpen(value) && i + 1 < lines.length) value += `\n${lines[++i] ?? ''}`;
+      while (hasUnclosedQuote(value) && i + 1 < lines.length) value += `\n${lines[++i] ?? ''}`;
       value = value.replace(/^"(.*)"$/s, '$1').replaceAll(/\\(["\\])/g, '$1');
     }
     if (!values.has(key)) values.set(key, value);
@@ -43,8 +43,7 @@ export function parseMachineReadable(text: string): Map<string, string> {
   return values;
 }
 
-/** Whether a quoted value continues in the next line: its opening quote has not been closed. */
-function isOpen(value: string): boolean {
+function hasUnclosedQuote(value: string): boolean {
   const quotes = (text: string): number => text.replaceAll(/\\./g, '').split('"').length - 1;
   const [first = '', ...others] = value.split('\n');
   const last = (others.at(-1) ?? '').replaceAll(/\\./g, '');
@@ -97,7 +96,7 @@ function snapshotsOf(values: ReadonlyMap<string, string>): SnapshotInfo[] {
 
 export type SettledState = 'running' | 'paused' | 'off' | 'saved';
 
-/** What VirtualBox's states (machineStateToName in VBoxManageInfo.cpp) count as. States such as `starting` are left out. */
+/** Maps VirtualBox's states (machineStateToName in VBoxManageInfo.cpp) to lab's, except transitional ones like `starting`. */
 const settled: ReadonlyMap<string, SettledState> = new Map([
   ['running', 'running'],
   ['livesnapshotting', 'running'],
@@ -113,6 +112,6 @@ const settled: ReadonlyMap<string, SettledState> = new Map([
 ]);
 
 /** @returns undefined for a transitional state, and for `gurumeditation`, in which a machine hangs until its power is cut */
-export function settledState(word: string): SettledState | undefined {
-  return settled.get(word);
+export function settledState(vboxState: string): SettledState | undefined {
+  return settled.get(vboxState);
 }

@@ -5,7 +5,7 @@ import { parseMachineInfo, settledState, type MachineInfo, type SettledState } f
 import { VBoxManageRefusal } from './refusal.ts';
 import type { VirtualBoxTools } from './tools.ts';
 
-/** Transitional states (starting, saving, restoring ...) end by themselves; loading a large memory takes a while. */
+/** How long to wait for a transitional state (starting, saving, restoring) to end. Loading a lot of memory is slow. */
 const settleTimeoutMs = 120_000;
 const startTimeoutMs = 180_000;
 /** A lock held by an exiting process or by another command is usually released within a second. */
@@ -15,7 +15,7 @@ const checkEveryMs = 50;
 /** Undefined for a machine that VirtualBox does not know. */
 export async function infoOf(tools: VirtualBoxTools, id: string): Promise<MachineInfo | undefined> {
   try {
-    return await knownInfo(tools, id);
+    return await requireInfo(tools, id);
   } catch (error) {
     if (error instanceof VBoxManageRefusal && error.what === 'no such machine') return undefined;
     throw error;
@@ -23,9 +23,9 @@ export async function infoOf(tools: VirtualBoxTools, id: string): Promise<Machin
 }
 
 /** @throws VBoxManageRefusal (`no such machine`) */
-export async function knownInfo(tools: VirtualBoxTools, id: string): Promise<MachineInfo> {
+export async function requireInfo(tools: VirtualBoxTools, id: string): Promise<MachineInfo> {
   return parseMachineInfo(
-    await whileRefused('busy', () => tools.manage(['showvminfo', id, '--machinereadable'])),
+    await retryWhileRefused('busy', () => tools.manage(['showvminfo', id, '--machinereadable'])),
   );
 }
 
@@ -33,7 +33,7 @@ export async function knownInfo(tools: VirtualBoxTools, id: string): Promise<Mac
  * Repeats a command for up to `unlockTimeoutMs` while VirtualBox refuses it as `busy` or for `temporaryReason`. Waiting for the lock
  * beforehand would not be enough, because an exiting process keeps it slightly longer than any query shows.
  */
-export async function whileRefused<T>(
+export async function retryWhileRefused<T>(
   temporaryReason: 'busy' | 'locked',
   command: () => Promise<T>,
 ): Promise<T> {
@@ -56,7 +56,7 @@ export async function whileRefused<T>(
  * @throws InfrastructureError for a machine that hangs in VirtualBox's guru meditation
  */
 export async function stateOf(tools: VirtualBoxTools, id: string): Promise<SettledState | 'missing'> {
-  const seen = await untilInfo(tools, id, 'a state that lasts', isSettled);
+  const seen = await untilInfo(tools, id, 'a stable state', isSettled);
   if (seen === undefined) return 'missing';
   const state = settledState(seen.state);
   if (state === undefined)
@@ -76,9 +76,9 @@ export async function powerOff(tools: VirtualBoxTools, id: string): Promise<void
   const info = await untilInfo(tools, id, 'a state in which power can be cut', isSettled);
   if (info === undefined) return;
   const state = settledState(info.state);
-  if (state === 'saved') await whileRefused('locked', () => tools.manage(['discardstate', id]));
+  if (state === 'saved') await retryWhileRefused('locked', () => tools.manage(['discardstate', id]));
   else if (state !== 'off')
-    await attempt(tools, id, 'off', () => tools.manage(['controlvm', id, 'poweroff']));
+    await changeState(tools, id, 'off', () => tools.manage(['controlvm', id, 'poweroff']));
   await untilInfo(
     tools,
     id,
@@ -95,24 +95,24 @@ export async function powerOn(tools: VirtualBoxTools, id: string): Promise<void>
     return;
   }
   const start = (): Promise<string> => tools.manage(['startvm', id, '--type', 'headless'], startTimeoutMs);
-  if (state !== 'running') await attempt(tools, id, 'running', () => whileRefused('locked', start));
-  await until(tools, id, 'running');
+  if (state !== 'running') await changeState(tools, id, 'running', () => retryWhileRefused('locked', start));
+  await waitForState(tools, id, 'running');
 }
 
 export async function pause(tools: VirtualBoxTools, id: string): Promise<void> {
   if ((await stateOf(tools, id)) === 'paused') return;
-  await attempt(tools, id, 'paused', () => tools.manage(['controlvm', id, 'pause']));
-  await until(tools, id, 'paused');
+  await changeState(tools, id, 'paused', () => tools.manage(['controlvm', id, 'pause']));
+  await waitForState(tools, id, 'paused');
 }
 
 export async function resume(tools: VirtualBoxTools, id: string): Promise<void> {
   if ((await stateOf(tools, id)) === 'running') return;
-  await attempt(tools, id, 'running', () => tools.manage(['controlvm', id, 'resume']));
-  await until(tools, id, 'running');
+  await changeState(tools, id, 'running', () => tools.manage(['controlvm', id, 'resume']));
+  await waitForState(tools, id, 'running');
 }
 
 /** Waits until the machine is in this state. @throws TimeoutError with the last state seen */
-export async function until(
+export async function waitForState(
   tools: VirtualBoxTools,
   id: string,
   wanted: SettledState,
@@ -150,7 +150,7 @@ async function untilInfo(
 }
 
 /** Runs a command. VirtualBox refuses it if the machine has already reached the wanted state, and that refusal is ignored. */
-async function attempt(
+async function changeState(
   tools: VirtualBoxTools,
   id: string,
   wanted: SettledState,

@@ -23,11 +23,11 @@ export type Refused =
   | 'other';
 
 /** Error messages of VirtualBox 7.2, with COM codes if it prints them, and what the user can do. */
-const known: readonly { pattern: RegExp; what: Refused; hint: string }[] = [
+const knownErrors: readonly { pattern: RegExp; what: Refused; hint: string }[] = [
   {
     pattern: /Failed to (?:get|create) (?:the |a )?(?:VirtualBox(?:Client)?|session) object/i,
     what: 'not connected',
-    hint: 'run VBoxManage list vms to check the service of VirtualBox; its log is VBoxSVC.log',
+    hint: 'run VBoxManage list vms to check the VirtualBox service; its log is VBoxSVC.log',
   },
   {
     pattern: /Could not find a registered machine/,
@@ -68,7 +68,7 @@ const known: readonly { pattern: RegExp; what: Refused; hint: string }[] = [
   },
 ];
 
-/** Messages of a host on which no machine can start. */
+/** Errors that mean that VirtualBox's kernel module is missing or inaccessible. */
 const modulePattern =
   /vboxdrv|Kernel driver not installed|VERR_VM_DRIVER_NOT_(?:INSTALLED|ACCESSIBLE)|VERR_SUPDRV/i;
 
@@ -81,8 +81,8 @@ const unreadablePattern = /object functionality is limited/;
  * @param stderr output of VBoxManage or VBoxHeadless
  */
 export function refusalOf(command: string, stderr: string, status: number | undefined): LabError {
-  const said = messageIn(stderr);
-  const reason = said === '' ? `status ${status === undefined ? 'unknown' : String(status)}` : said;
+  const errorText = messageIn(stderr);
+  const reason = errorText === '' ? `status ${status === undefined ? 'unknown' : String(status)}` : errorText;
   const message = `${command}: ${reason}`;
   if (unreadablePattern.test(stderr))
     return new HostError(
@@ -92,11 +92,11 @@ export function refusalOf(command: string, stderr: string, status: number | unde
   if (/VERR_VMX_IN_VMX_ROOT_MODE|VERR_SVM_IN_USE/.test(stderr)) return new HostError(message, kvmHint);
   if (modulePattern.test(stderr))
     return new HostError(`VirtualBox cannot run machines here: ${reason}`, moduleHint);
-  const found = known.find(({ pattern }) => pattern.test(stderr));
+  const found = knownErrors.find(({ pattern }) => pattern.test(stderr));
   return new VBoxManageRefusal(found?.what ?? 'other', message, found?.hint);
 }
 
-/** On rare occasions a program cannot connect to VBoxSVC. It has done nothing by then, so any command is safe to repeat. */
+/** Retries a command that could not connect to VBoxSVC. That is always safe, because the command has done nothing yet. */
 export async function reconnecting<T>(command: () => Promise<T>): Promise<T> {
   return await pRetry(command, {
     retries: 3,

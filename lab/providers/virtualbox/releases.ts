@@ -23,7 +23,7 @@ export const acceptedSeries = [
  * @param virtualbox a version such as `7.0.20r163906`
  * @param vagrant a version such as `2.3.4`
  */
-export function refusedBy(virtualbox: string, vagrant: string): Warning | undefined {
+export function versionConflict(virtualbox: string, vagrant: string): Warning | undefined {
   const series = virtualbox.split('.').slice(0, 2).join('.');
   const known = acceptedSeries.find((each) => each.series === series);
   const newest = acceptedSeries.findLast((each) => isAtLeast(vagrant, each.firstVagrant));
@@ -34,7 +34,7 @@ export function refusedBy(virtualbox: string, vagrant: string): Warning | undefi
       why: `VirtualBox ${series} is too old; lab needs ${oldest} or newer`,
       hint: `install VirtualBox ${newest?.series ?? oldest}`,
     };
-  // A Vagrant that knows the newest series of the table may also know a later one.
+  // If the series is not in the table, accept any Vagrant that supports the table's newest series: it may support this one too.
   const needed = (known ?? acceptedSeries.at(-1))?.firstVagrant;
   if (needed !== undefined && isAtLeast(vagrant, needed)) return undefined;
   const wanted = known === undefined ? 'the newest Vagrant' : `Vagrant ${known.firstVagrant} or newer`;

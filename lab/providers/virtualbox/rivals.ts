@@ -15,9 +15,9 @@ export interface Rivals {
 /** @param modules the kernel's folder of modules; only tests override it */
 export async function findRivals(modules = '/sys/module'): Promise<Rivals> {
   if (process.platform === 'win32') {
-    const question = ['-NoProfile', '-Command', '(Get-CimInstance Win32_ComputerSystem).HypervisorPresent'];
-    const end = await runProgram('powershell', question, { timeoutMs: 20_000 }).catch(() => undefined);
-    return { hasHyperV: end?.stdout.trim() === 'True' };
+    const args = ['-NoProfile', '-Command', '(Get-CimInstance Win32_ComputerSystem).HypervisorPresent'];
+    const result = await runProgram('powershell', args, { timeoutMs: 20_000 }).catch(() => undefined);
+    return { hasHyperV: result?.stdout.trim() === 'True' };
   }
   const atLoad = await readIfExists(`${modules}/kvm/parameters/enable_virt_at_load`).catch(() => undefined);
   const loaded = ['kvm_intel', 'kvm_amd'].find((name) => existsSync(`${modules}/${name}`));
@@ -34,11 +34,11 @@ export function warningOf({ kvmModule, hasHyperV, isWsl }: Rivals): Warning | un
   if (kvmModule !== undefined)
     return {
       why: `${kvmModule} has taken the processor's virtualisation, so VirtualBox may not start machines`,
-      hint: `sudo modprobe -r ${kvmModule}; to make it last, boot with kvm.enable_virt_at_load=0`,
+      hint: `sudo modprobe -r ${kvmModule}; to make that permanent, boot with kvm.enable_virt_at_load=0`,
     };
   if (hasHyperV === true)
     return {
-      why: 'Hyper-V is on, so machines of VirtualBox can stall for minutes',
+      why: 'Hyper-V is on, so VirtualBox machines can stall for minutes',
       hint: "run lab in WSL 2, or run 'bcdedit /set hypervisorlaunchtype off' as administrator and reboot, which disables WSL 2",
     };
   return undefined;

@@ -2,7 +2,15 @@ import { randomUUID } from 'node:crypto';
 import { InfrastructureError, messageOf } from '../../util/errors.ts';
 import type { MachineId } from '../vagrant/hypervisor.ts';
 import type { SnapshotInfo } from './machine-info.ts';
-import { infoOf, knownInfo, powerOff, resume, stateOf, until, whileRefused } from './machines.ts';
+import {
+  infoOf,
+  requireInfo,
+  powerOff,
+  resume,
+  stateOf,
+  waitForState,
+  retryWhileRefused,
+} from './machines.ts';
 import { VBoxManageRefusal, reconnecting, refusalOf } from './refusal.ts';
 import type { VirtualBoxTools } from './tools.ts';
 import { awaitAll } from '../../util/concurrent.ts';
@@ -14,7 +22,7 @@ import { awaitAll } from '../../util/concurrent.ts';
 const momentMark = 'lab moment ';
 
 /**
- * Time limit for pausing or resuming all machines, because a running server takes a peer that stays paused for dead. About 200 ms is
+ * Time limit for pausing or resuming all machines, because a running server would declare a paused peer dead. About 200 ms is
  * usual, but while other programs use VirtualBox, one command can take ten seconds.
  */
 const maxApartMs = 1000;
@@ -26,7 +34,7 @@ const stateTimeoutMs = 600_000;
 
 /**
  * Pauses all machines, saves their memory and disks, and resumes those that were running, also after an error.
- * Older snapshots of this name are removed when the new ones are there.
+ * Older snapshots of this name are removed once the new ones exist.
  * @throws InfrastructureError when a machine is off
  */
 export async function takeSnapshot(
@@ -61,7 +69,7 @@ export async function takeSnapshot(
   }
 }
 
-/** Whether all machines have a snapshot of this name from one moment. */
+/** Whether all machines have a snapshot of this name and all were taken together. */
 export async function hasSnapshot(
   tools: VirtualBoxTools,
   machines: readonly MachineId[],
@@ -90,7 +98,7 @@ export async function restoreSnapshot(
   let apartMs = Infinity;
   for (let attempt = 1; attempt <= maxAttempts && apartMs > maxApartMs; attempt++)
     apartMs = await restoreOnce(tools, machines, name, snapshotUuids);
-  if (apartMs > maxApartMs) throw notTogether('resume', apartMs);
+  if (apartMs > maxApartMs) throw tooSlowError('resume', apartMs);
 }
 
 /** Makes one attempt of `restoreSnapshot`. @returns how long it took to resume all machines, in milliseconds */
@@ -104,7 +112,9 @@ async function restoreOnce(
   await awaitAll(
     machines.map(async ({ id, node }) => {
       const uuid = snapshotUuids.get(id) ?? '';
-      await whileRefused('locked', () => tools.manage(['snapshot', id, 'restore', uuid], stateTimeoutMs));
+      await retryWhileRefused('locked', () =>
+        tools.manage(['snapshot', id, 'restore', uuid], stateTimeoutMs),
+      );
       const state = await stateOf(tools, id);
       if (state !== 'saved')
         throw new InfrastructureError(
@@ -113,7 +123,7 @@ async function restoreOnce(
     }),
   );
   try {
-    const infos = await awaitAll(machines.map(({ id }) => knownInfo(tools, id)));
+    const infos = await awaitAll(machines.map(({ id }) => requireInfo(tools, id)));
     for (const isSerialClient of [false, true]) {
       const group = machines.filter((_, i) => infos[i]?.isSerialClient === isSerialClient);
       await awaitAll(group.map(({ id }) => startPaused(tools, id)));
@@ -121,7 +131,7 @@ async function restoreOnce(
     const fromMs = tools.nowMs();
     await awaitAll(machines.map(({ id }) => tools.manage(['controlvm', id, 'resume'])));
     const apartMs = tools.nowMs() - fromMs;
-    await awaitAll(machines.map(({ id }) => until(tools, id, 'running')));
+    await awaitAll(machines.map(({ id }) => waitForState(tools, id, 'running')));
     return apartMs;
   } catch (error) {
     await Promise.allSettled(machines.map(({ id }) => powerOff(tools, id)));
@@ -135,14 +145,14 @@ async function pauseTogether(tools: VirtualBoxTools, machines: readonly MachineI
     const fromMs = tools.nowMs();
     await awaitAll(machines.map(({ id }) => tools.manage(['controlvm', id, 'pause'])));
     const apartMs = tools.nowMs() - fromMs;
-    await awaitAll(machines.map(({ id }) => until(tools, id, 'paused')));
+    await awaitAll(machines.map(({ id }) => waitForState(tools, id, 'paused')));
     if (apartMs <= maxApartMs) return;
-    if (attempt === maxAttempts) throw notTogether('pause', apartMs);
+    if (attempt === maxAttempts) throw tooSlowError('pause', apartMs);
     await awaitAll(machines.map(({ id }) => resume(tools, id)));
   }
 }
 
-function notTogether(what: 'pause' | 'resume', apartMs: number): InfrastructureError {
+function tooSlowError(what: 'pause' | 'resume', apartMs: number): InfrastructureError {
   return new InfrastructureError(
     `VirtualBox took ${(apartMs / 1000).toFixed(1)} s to ${what} all machines; at most ${maxApartMs / 1000} s is allowed (${maxAttempts} attempts)`,
     'stop other programs on this host, then try again',
@@ -153,26 +163,26 @@ function notTogether(what: 'pause' | 'resume', apartMs: number): InfrastructureE
 async function startPaused(tools: VirtualBoxTools, id: string): Promise<void> {
   const start = async (): Promise<void> => {
     const starting = await tools.startPaused(id);
-    const over = new AbortController();
+    const stopWaiting = new AbortController();
     try {
       await Promise.race([
-        until(tools, id, 'paused', over.signal),
+        waitForState(tools, id, 'paused', stopWaiting.signal),
         starting.failed.then((words) => {
           throw refusalOf(`VBoxHeadless --startvm ${id} --start-paused`, words, undefined);
         }),
       ]);
     } finally {
-      over.abort();
+      stopWaiting.abort();
       starting.release();
     }
   };
-  await whileRefused('locked', () => reconnecting(start));
+  await retryWhileRefused('locked', () => reconnecting(start));
 }
 
 async function take(tools: VirtualBoxTools, id: string, name: string, moment: string): Promise<void> {
   const words = ['snapshot', id, 'take', name, '--description', `${momentMark}${moment}`];
   await tools.manage(words, stateTimeoutMs);
-  const { snapshots } = await knownInfo(tools, id);
+  const { snapshots } = await requireInfo(tools, id);
   if (!snapshots.some((each) => each.name === name && momentOf(each) === moment))
     throw new InfrastructureError(`VirtualBox reported success, but ${id} has no snapshot ${name}`);
 }
@@ -187,7 +197,7 @@ async function discard(
   name: string,
   picked: (snapshot: SnapshotInfo) => boolean,
 ): Promise<void> {
-  const { snapshots } = await knownInfo(tools, id);
+  const { snapshots } = await requireInfo(tools, id);
   for (const old of snapshots.filter((each) => each.name === name && picked(each))) {
     try {
       await tools.manage(['snapshot', id, 'delete', old.uuid], stateTimeoutMs);
@@ -209,7 +219,7 @@ async function commonSnapshots(
   machines: readonly MachineId[],
   name: string,
 ): Promise<ReadonlyMap<string, string> | undefined> {
-  const kept = await awaitAll(
+  const snapshotsByMachine = await awaitAll(
     machines.map(async ({ id }) => {
       const snapshots = (await infoOf(tools, id))?.snapshots ?? [];
       const byMoment = new Map<string, string>();
@@ -220,12 +230,12 @@ async function commonSnapshots(
       return { id, byMoment };
     }),
   );
-  const [first, ...others] = kept;
+  const [first, ...others] = snapshotsByMachine;
   const moment = [...(first?.byMoment.keys() ?? [])].findLast((each) =>
     others.every(({ byMoment }) => byMoment.has(each)),
   );
   if (moment === undefined) return undefined;
-  return new Map(kept.map(({ id, byMoment }) => [id, byMoment.get(moment) ?? '']));
+  return new Map(snapshotsByMachine.map(({ id, byMoment }) => [id, byMoment.get(moment) ?? '']));
 }
 
 function momentOf({ description }: SnapshotInfo): string | undefined {

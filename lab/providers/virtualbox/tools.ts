@@ -26,7 +26,7 @@ export interface VirtualBoxTools {
 }
 
 export interface StartingMachine {
-  /** Resolves when the process ends; never, while the machine lives. */
+  /** Resolves with the output of VBoxHeadless when it exits. Stays pending while the machine runs. */
   failed: Promise<string>;
   /** Detaches from the process, which continues. */
   release(): void;
@@ -35,7 +35,7 @@ export interface StartingMachine {
 /** Most commands answer within 0.1 s; the first command takes a few seconds, because it starts VBoxSVC. */
 const commandTimeoutMs = 60_000;
 
-/** The tools of the VirtualBox that is installed here. It is looked for at the first use. */
+/** Wraps the installed VirtualBox. VBoxManage is located on first use, so this call works even if it is missing. */
 export function installedTools(env: NodeJS.ProcessEnv): VirtualBoxTools {
   let found: string | undefined;
   const program = (): string => {
@@ -55,8 +55,8 @@ export function installedTools(env: NodeJS.ProcessEnv): VirtualBoxTools {
       previousCommand = running.catch(() => undefined);
       return await running;
     },
-    startPaused: async (id) => await spawnHeadless(headlessOf(program()), id),
-    ensureCanStartPaused: () => void headlessOf(program()),
+    startPaused: async (id) => await spawnHeadless(findVBoxHeadless(program()), id),
+    ensureCanStartPaused: () => void findVBoxHeadless(program()),
   };
 }
 
@@ -83,7 +83,7 @@ export function findVBoxManage(env: NodeJS.ProcessEnv, platform: NodeJS.Platform
  * Returns VBoxHeadless, which lies beside VBoxManage, or beside the file that VBoxManage is a link to.
  * @throws HostError if it is not there
  */
-export function headlessOf(manage: string): string {
+export function findVBoxHeadless(manage: string): string {
   const places = [manage, realpathSync(manage)].map((file) =>
     join(dirname(file), `VBoxHeadless${extname(manage)}`),
   );
@@ -95,8 +95,8 @@ export function headlessOf(manage: string): string {
   );
 }
 
-/** Messages must be in English to be recognised; file names stay UTF-8. */
-const plainEnglish = { LC_ALL: 'C.UTF-8', LANG: 'C.UTF-8', LANGUAGE: 'C' };
+/** Forces English messages, which the error patterns expect, while keeping file names in UTF-8. */
+const englishLocale = { LC_ALL: 'C.UTF-8', LANG: 'C.UTF-8', LANGUAGE: 'C' };
 
 /** @throws HostError, VBoxManageRefusal; InfrastructureError when it does not end in time */
 export async function runVBoxManage(
@@ -104,16 +104,16 @@ export async function runVBoxManage(
   args: readonly string[],
   timeoutMs: number,
 ): Promise<string> {
-  const end = await runProgram(program, args, { timeoutMs, env: plainEnglish });
-  // Some commands print an error and end with 0: discardstate, modifyvm with a NIC that does not exist.
-  if (end.succeeded && !/^VBoxManage(?:\.exe)?: error: /m.test(end.stderr)) return end.stdout;
+  const result = await runProgram(program, args, { timeoutMs, env: englishLocale });
+  // Check stderr too, because some commands fail with exit status 0: discardstate, or modifyvm with a nonexistent NIC.
+  if (result.succeeded && !/^VBoxManage(?:\.exe)?: error: /m.test(result.stderr)) return result.stdout;
   const command = `VBoxManage ${args.join(' ')}`;
-  if (end.timedOut)
+  if (result.timedOut)
     throw new InfrastructureError(
-      `${command} ${end.how}`,
+      `${command} ${result.how}`,
       'end the processes VBoxSVC and VBoxHeadless if they hang',
     );
-  throw refusalOf(command, `${end.stderr}\n${refusalOnStdout(end.stdout)}`, end.status);
+  throw refusalOf(command, `${result.stderr}\n${refusalOnStdout(result.stdout)}`, result.status);
 }
 
 /** Some refusals go to stdout, mixed with the normal output. */
@@ -130,7 +130,7 @@ async function spawnHeadless(program: string, id: string): Promise<StartingMachi
     detached: true,
     cwd: '/',
     stdio: ['ignore', 'pipe', 'pipe'],
-    env: { ...process.env, ...plainEnglish },
+    env: { ...process.env, ...englishLocale },
     windowsHide: true,
   });
   let output = '';
@@ -159,7 +159,6 @@ async function spawnHeadless(program: string, id: string): Promise<StartingMachi
   };
 }
 
-/** The parsed output of `VBoxManage --version`. */
 export interface VirtualBoxVersion {
   /** For example `7.0.20r163906`; undefined if the output has no version. */
   version: string | undefined;

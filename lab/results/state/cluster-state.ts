@@ -1,6 +1,5 @@
-/** What the events of a run say about its cluster at one moment. */
+/** The state of a cluster at one moment, reconstructed from the events of a run. */
 export interface ClusterState {
-  /** By name. */
   servers: Record<string, ServerState>;
 }
 
@@ -46,7 +45,7 @@ export interface ReplicaState {
   behindSinceMs: number | null;
 }
 
-/** Every run begins with a healthy cluster. */
+/** Returns the state at the start of a run, when the cluster is always healthy. */
 export function initialState(servers: readonly string[]): ClusterState {
   const server = (): ServerState => ({
     ...afterPowerLoss(),
@@ -105,7 +104,7 @@ export function isActive(server: ServerState): boolean {
 
 export const hasAddress = ({ addresses }: ServerState): boolean => addresses.length > 0;
 
-/** DRBD calls a disk `Consistent` until it has compared it with the peer's, and says nothing about its data while it attaches it. */
+/** Also accepts the states that a good disk passes through while DRBD attaches it and compares it with the peer's. */
 const isUsable = (disk = 'UpToDate'): boolean =>
   ['UpToDate', 'Consistent', 'Attaching', 'Negotiating'].includes(disk);
 
@@ -136,7 +135,7 @@ export function isResyncing({ replicas }: ServerState): boolean {
   );
 }
 
-/** Returns true if its replicas may lack a write that was acknowledged before this time. */
+/** Returns true if a server's replicas may lack a write that was acknowledged before `atMs`. */
 export function isBehind({ replicas }: ServerState, atMs: number): boolean {
   return Object.values(replicas).some(({ behindSinceMs }) => behindSinceMs !== null && behindSinceMs < atMs);
 }
@@ -169,7 +168,6 @@ export function defectOf(server: ServerState): 'resyncing' | 'no disk' | 'old da
   return roleOf(server) === 'standby' && !isCurrent(server, Infinity) ? 'old data' : undefined;
 }
 
-/** Returns the state of a server in a word or two. */
 export function stateInWords(server: ServerState): string {
   return server.power === 'up' ? [roleOf(server), defectOf(server)].filter(Boolean).join(', ') : server.power;
 }

@@ -20,21 +20,21 @@ export function nextState(before: ClusterState, event: TimelineEvent): ClusterSt
   // This runs for most events of a run, and structuredClone takes nearly three times as long as JSON.parse.
   const json = JSON.stringify(before);
   const state = JSON.parse(json) as ClusterState;
-  const named = (name: string): ServerState | undefined =>
+  const serverNamed = (name: string): ServerState | undefined =>
     Object.hasOwn(state.servers, name) ? state.servers[name] : undefined;
-  const [server, subjectServer] = [named(node), named(subject)];
+  const [server, subjectServer] = [serverNamed(node), serverNamed(subject)];
   if (server === undefined && subjectServer === undefined) return before;
   // These events show that the monitors are running. Address events count too, because after a boot DRBD reports nothing until the cluster
   // manager starts it.
   if (server !== undefined && (isVolumeEvent || (kind.startsWith('address-') && source === 'kernel'))) {
     // During a `reboot` fault, the event may date from the shutdown: a server still logs after its last network frame.
     if (server.power === 'booting' && !server.faults.includes('reboot')) server.power = 'up';
-    if (isVolumeEvent) noteVolume(server, event);
+    if (isVolumeEvent) updateReplica(server, event);
     server.watched = true;
   }
   if (server !== undefined) changeNode?.(server, event, state);
   if (subjectServer !== undefined && subjectServer !== server) changeSubject?.(subjectServer, event, state);
-  noteWhoIsBehind(state, event.atMs);
+  updateBehindSince(state, event.atMs);
   return JSON.stringify(state) === json ? before : state;
 }
 
@@ -65,14 +65,15 @@ const markServing: Change = (server) => {
   if (server.power === 'up') Object.assign(server, { serves: true, joining: null, started: true });
 };
 
-/** What an event says about the server on which it happened. Events of faults have the name of the fault as their subject. */
+/** How each kind of event changes the server on which it happened. For fault events, `subject` is the name of the fault. */
 const changesToNode: Partial<Record<string, Change>> = {
   'fault-injected': (server, { subject = '' }) => {
     server.faults.push(subject);
     if (subject === 'freeze') server.power = 'frozen';
     else if (subject === 'power-off' || subject === 'reset') goDown(server);
   },
-  // `node-lost` is dated by the server's last frame, which on an idle server precedes the fault. Then `fault-proven` is used instead.
+  // `node-lost` has the time of the server's last frame. If that precedes the fault, `fault-proven` marks the server down
+  // instead.
   'node-lost': (server, { source }) => {
     if (source === 'console') losePower(server, 'down');
     else if (server.power === 'up' && hasFault(server)) goDown(server);
@@ -124,7 +125,7 @@ const changesToNode: Partial<Record<string, Change>> = {
   'connection-accepted': markServing,
 };
 
-/** What an event says about another server, which is its subject. */
+/** How each kind of event changes the server named in its `subject`, e.g. the peer that was declared dead. */
 const changesToSubject: Partial<Record<string, Change>> = {
   'peer-dead': (server) => (server.declaredDead = true),
   'peer-active': (server, { node = '' }, { servers }) => {
@@ -141,7 +142,7 @@ const changesToSubject: Partial<Record<string, Change>> = {
   'fence-confirmed': (server) => (server.fencing = null),
   'fence-failed': (server) => {
     server.fenceFailures += 1;
-    // The server may have come back meanwhile.
+    // Ignore the failure if the server has rejoined in the meantime.
     server.fencing = server.declaredDead ? 'failed' : null;
   },
   fenced: (server, { action }) => {
@@ -152,7 +153,7 @@ const changesToSubject: Partial<Record<string, Change>> = {
     server.power === 'down' && !server.faults.includes('power-off') && (server.power = 'booting'),
 };
 
-function noteVolume(server: ServerState, { source, kind, subject = '', drbd = {} }: TimelineEvent): void {
+function updateReplica(server: ServerState, { source, kind, subject = '', drbd = {} }: TimelineEvent): void {
   if (server.power === 'down') return;
   const { change, object, connection, volume, disk, 'peer-disk': peerDisk, replication } = drbd;
   const known = Object.hasOwn(server.replicas, subject) ? server.replicas[subject] : undefined;
@@ -182,8 +183,8 @@ function noteVolume(server: ServerState, { source, kind, subject = '', drbd = {}
   };
 }
 
-/** A replica falls behind when a primary can write without it, and is current again after a resync. */
-function noteWhoIsBehind({ servers }: ClusterState, atMs: number): void {
+/** Marks a replica as behind when a primary can write without it, and clears the mark once it is in sync again. */
+function updateBehindSince({ servers }: ClusterState, atMs: number): void {
   const all = Object.values(servers).flatMap(({ replicas }) => Object.entries(replicas));
   for (const [resource, replica] of all) {
     const primaries = all.flatMap(([name, each]) => (name === resource && each.primary ? [each] : []));

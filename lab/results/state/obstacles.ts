@@ -38,7 +38,7 @@ export function stretchesOf(
   const periods = periodsOf(history, startMs, endMs);
   const fencedMs = periods.find(({ until }) => until?.event.kind === 'fenced')?.toMs ?? startMs;
   const blind = blindPeriods(periods);
-  const failures = periods
+  const fenceFailureTimes = periods
     .filter(({ until }) => until?.event.kind === 'fence-failed')
     .map(({ toMs }) => toMs);
   const stretches: Stretch[] = [];
@@ -46,10 +46,10 @@ export function stretchesOf(
   let [isRecovering, isRolledBack] = [false, false];
   for (const period of periods) {
     const { state, toMs, until } = period;
-    // Until its last attempt has failed, the manager waits for fencing, even if the server is back.
+    // Count all time between two failed fencing attempts as `fence-failed`: the manager waits even if the server is back.
     const isRetrying =
-      failures.some((ms) => ms <= period.fromMs) &&
-      failures.some((ms) => ms >= toMs) &&
+      fenceFailureTimes.some((ms) => ms <= period.fromMs) &&
+      fenceFailureTimes.some((ms) => ms >= toMs) &&
       serversThat(state, isPrimary).length === 0;
     const stateObstacle = obstacleIn(state, startMs, isRecovering, period.fromMs >= fencedMs);
     const obstacle: PhaseName | undefined = isRetrying
@@ -61,12 +61,12 @@ export function stretchesOf(
     isRecovering = obstacle !== undefined && obstacle !== 'no-quorum';
     const last = stretches.at(-1);
     const hasPrimary = (each: ClusterState): boolean => serversThat(each, isPrimary).length > 0;
-    // Once a primary without data is gone, a normal takeover may follow.
-    const isNew =
+    // Start a new stretch after a rollback, or if a primary comes or goes during an obstacle: a normal takeover may follow.
+    const startsNewStretch =
       obstacle === undefined
         ? isRolledBack
         : last !== undefined && hasPrimary(last.state) !== hasPrimary(state);
-    const extendsLast = last !== undefined && last.obstacle === obstacle && !isNew;
+    const extendsLast = last !== undefined && last.obstacle === obstacle && !startsNewStretch;
     if (extendsLast) stretches.pop();
     stretches.push({
       obstacle,
@@ -126,7 +126,7 @@ function obstacleIn(
     : startupPhase(current.length > 0 ? current : up);
 }
 
-/** Returns how far the servers that could serve have got after a boot. */
+/** Returns the startup phase that these servers have reached after a boot. */
 function startupPhase(servers: readonly ServerState[]): PhaseName | undefined {
   if (!servers.some(({ started }) => started))
     return servers.every(({ joining }) => joining === 'alone') ? 'wait-for-peer' : 'form';
@@ -154,7 +154,7 @@ function withConfirmedObstacles(stretches: readonly Stretch[]): Stretch[] {
   return merged;
 }
 
-/** Servers that boot at the same time do not wait for each other: until they meet, each is still starting its cluster manager. */
+/** Returns true if a `wait-for-peer` stretch is really boot time: all servers booted together, and met within 15 s. */
 function bootedTogether(previous: Stretch | undefined, { obstacle, state, until }: Stretch): boolean {
   if (previous?.obstacle !== 'server-boot' || obstacle !== 'wait-for-peer' || until?.kind !== 'peer-active')
     return false;
@@ -164,7 +164,7 @@ function bootedTogether(previous: Stretch | undefined, { obstacle, state, until 
 
 /** Returns what the cluster was really waiting for, judging by the event that ended the stretch. */
 function confirmedObstacle({ obstacle, state, until }: Stretch): PhaseName | undefined {
-  // A server with old data took over regardless.
+  // If a server was promoted despite its old data, the cluster was not waiting for current data.
   if (obstacle === 'no-data' && until?.kind === 'promoted' && serversThat(state, isPrimary).length === 0)
     return undefined;
   if (obstacle === 'connect' && until?.kind === 'promoted') return 'promote';

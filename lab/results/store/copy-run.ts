@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { UsageError, hostFailure } from '../../util/errors.ts';
 import { renameWhenFree, ifExists } from '../../util/files.ts';
 import { recordFile, samplesFile } from './record-files.ts';
-import { keepingPrefix, summaryFile } from './run-folder.ts';
+import { savingPrefix, summaryFile } from './run-folder.ts';
 
 /** Paths in the folder of a run. Folders come before their content. */
 export interface RunFiles {
@@ -36,7 +36,7 @@ export async function filesOfRun(directory: string): Promise<RunFiles> {
   return found;
 }
 
-/** Compares record and samples of two runs. Reports may differ. */
+/** Returns true if two run folders have identical records and samples. Reports are not compared. */
 export async function sameRun(a: string, b: string): Promise<boolean> {
   for (const name of [recordFile, samplesFile]) {
     const [one, other] = await Promise.all([a, b].map((run) => ifExists(readFile(join(run, name)))));
@@ -57,7 +57,7 @@ export async function copyRun(
   { folders, files }: RunFiles,
   summary: string | undefined,
 ): Promise<void> {
-  const tempFolder = join(into, `${keepingPrefix}${run}-${randomBytes(4).toString('hex')}`);
+  const tempFolder = join(into, `${savingPrefix}${run}-${randomBytes(4).toString('hex')}`);
   try {
     await mkdir(tempFolder);
     for (const folder of folders) await mkdir(join(tempFolder, folder));
@@ -74,7 +74,7 @@ export async function copyRun(
   }
 }
 
-/** Copies a file and waits until it is on disk. Windows only flushes a file through a handle that may write. */
+/** Copies a file and flushes it to disk while it is still open for writing, as Windows requires. */
 async function copyToDisk(from: string, to: string): Promise<void> {
   const source = await open(from);
   try {

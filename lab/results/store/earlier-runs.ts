@@ -6,7 +6,7 @@ import { openStore } from './open-store.ts';
 import { sweepsIn } from './run-folder.ts';
 
 /** More records hardly improve a prediction, and reading them takes time. */
-const mostRecords = 40;
+const maxRecords = 40;
 
 /**
  * Returns the newest records of a scenario on a stack, from a results folder and the sweeps in it.
@@ -25,12 +25,12 @@ export async function earlierRuns(
   };
   for (const store of folders.map(openStore)) {
     const { runs, setAside: unreadable } = await store.read();
-    const fitting = runs.filter((run) => run.stack === stack && run.scenario === scenario);
-    found.push(...fitting.slice(-mostRecords).map(({ id }) => ({ store, id })));
+    const matching = runs.filter((run) => run.stack === stack && run.scenario === scenario);
+    found.push(...matching.slice(-maxRecords).map(({ id }) => ({ store, id })));
     for (const { run, problem } of unreadable) if (run.includes(`-${stack}-${scenario}-`)) skip(run, problem);
   }
   const records: RunRecord[] = [];
-  for (const { store, id } of found.sort((a, b) => (a.id < b.id ? -1 : 1)).slice(-mostRecords))
+  for (const { store, id } of found.sort((a, b) => (a.id < b.id ? -1 : 1)).slice(-maxRecords))
     try {
       records.push(await store.readRecord(id));
     } catch (error) {

@@ -16,7 +16,7 @@ export const IndexEntry = z.strictObject({ sequence: z.int().positive(), ...RunS
 export type IndexEntry = z.infer<typeof IndexEntry>;
 
 interface IndexText {
-  /** By run. The last line of a run counts. */
+  /** Keyed by run id. If a run has several lines, the last one wins. */
   entries: Map<string, IndexEntry>;
   /** True if the index is missing or has an invalid line, and has to be rewritten. */
   damaged: boolean;
@@ -46,7 +46,7 @@ export async function readIndex(folder: string): Promise<IndexText> {
   return { entries, damaged };
 }
 
-/** Appends to the index, after removing an unfinished line. Requires its lock. */
+/** Appends to the index, after removing an unfinished last line. The caller must hold the index lock. */
 export async function appendToIndex(folder: string, entries: readonly IndexEntry[]): Promise<void> {
   if (entries.length === 0) return;
   const path = join(folder, indexFile);
@@ -67,7 +67,10 @@ export async function appendToIndex(folder: string, entries: readonly IndexEntry
   }
 }
 
-/** Replaces the index. Requires its lock. A file without any entry may be the user's own, and is kept as index.jsonl.old. */
+/**
+ * Replaces the index. The caller must hold the index lock. An existing file that does not look like an index may belong to the
+ * user, so it is renamed to index.jsonl.old.
+ */
 export async function writeIndex(folder: string, entries: readonly IndexEntry[]): Promise<void> {
   const file = join(folder, indexFile);
   const present = (await readIfExists(file)) ?? '';

@@ -8,10 +8,10 @@ import type { SetAside, Store } from '../store.ts';
 import { copyRun, filesOfRun, sameRun, type RunFiles } from './copy-run.ts';
 import { readIndex, summaryFrom } from './index-file.ts';
 import { linkLatest } from './latest-link.ts';
-import { keepNight, readNights } from './night-files.ts';
+import { saveNight, readNights } from './night-files.ts';
 import { openStore } from './open-store.ts';
 import { reconcile } from './reconcile.ts';
-import { besideRecord, recordBytes } from './run-folder.ts';
+import { summaryFileText, recordBytes } from './run-folder.ts';
 
 export interface Merged {
   /** Runs that were copied, and those that already existed. */
@@ -34,7 +34,7 @@ interface Run {
 }
 
 interface Source {
-  /** In the order of the history. */
+  /** In the order in which they were added to the folder. */
   runs: Run[];
   nights: Night[];
   setAside: Merged['setAside'];
@@ -58,15 +58,15 @@ export async function mergeFolders(into: string, folders: readonly string[]): Pr
 
   const store = openStore(into);
   await store.makeReady();
-  // The target's own runs must come first, even if its index has to be rebuilt.
+  // Update the target's index before copying, so that its existing runs are numbered before the new ones.
   await store.read();
-  for (const night of allNights) await keepNight(into, night);
+  for (const night of allNights) await saveNight(into, night);
   const setAside = sources.flatMap((source) => source.setAside);
   const merged: Merged = { copied: [], present: [], joined, setAside };
   for (const [i, { id, from, files, summary, present }] of inOrderOfNights(runs, allNights).entries()) {
     if (!present) {
       const entry = summary && { sequence: i + 1, ...summary, night: nightOf.get(id) ?? summary.night };
-      await copyRun(from, into, id, files, entry && besideRecord(entry, recordBytes(from, id) ?? 0));
+      await copyRun(from, into, id, files, entry && summaryFileText(entry, recordBytes(from, id) ?? 0));
     }
     (present ? merged.present : merged.copied).push(id);
   }
@@ -133,22 +133,22 @@ function withEarlierId(night: Night, existing: readonly Night[]): Night {
   return before === undefined ? night : { ...night, id: before.id };
 }
 
-/** Chooses the most complete state of each night. @throws UsageError if none has all runs of the others */
-function mostComplete(states: readonly Night[]): Night[] {
+/** Picks the most complete copy of each night. @throws UsageError if no copy contains all runs of the others */
+function mostComplete(copies: readonly Night[]): Night[] {
   const nights = new Map<string, Night>();
-  for (const state of states) {
-    const other = nights.get(state.id);
-    if (other === undefined || isWithin(other, state)) nights.set(state.id, state);
-    else if (!isWithin(state, other))
+  for (const copy of copies) {
+    const other = nights.get(copy.id);
+    if (other === undefined || isSubsetOf(other, copy)) nights.set(copy.id, copy);
+    else if (!isSubsetOf(copy, other))
       throw new UsageError(
-        `there are two different nights called ${state.id}`,
+        `there are two different nights called ${copy.id}`,
         'if they are shards of one night, merge all of their folders at once into a new folder',
       );
   }
   return [...nights.values()];
 }
 
-function isWithin(a: Night, b: Night): boolean {
+function isSubsetOf(a: Night, b: Night): boolean {
   const runs = new Set(b.attempts.map(({ run }) => run));
   return a.attempts.every(({ run }) => runs.has(run));
 }
@@ -180,7 +180,6 @@ function inOrderOfNights(runs: readonly Run[], nights: readonly Night[]): Run[] 
   return [...new Set(runs.flatMap((run) => [...siblingsOf(run), run]))];
 }
 
-/** Updates the night of each run in the index. */
 async function updateNights(store: Store, nightOf: ReadonlyMap<string, string>): Promise<void> {
   for (const { id, night } of await store.summaries()) {
     const now = nightOf.get(id);

@@ -9,13 +9,12 @@ import { makeFolder } from '../../util/make-folder.ts';
 
 const nightFile = 'night.json';
 
-/** The folder of a night in a results folder. */
 export function nightDirectory(folder: string, id: string): string {
   return join(folder, 'nights', id);
 }
 
 /** Writes night.json atomically and waits until it is on disk. @throws HostError if it cannot be written */
-export async function keepNight(folder: string, night: Night): Promise<void> {
+export async function saveNight(folder: string, night: Night): Promise<void> {
   const directory = nightDirectory(folder, night.id);
   try {
     await makeFolder(directory);

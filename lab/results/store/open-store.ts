@@ -11,14 +11,14 @@ import { linkLatest } from './latest-link.ts';
 import { pruneRuns } from './prune.ts';
 import { readRecordFile, recordFile } from './record-files.ts';
 import { reconcile, type Inspections, type Reconciled } from './reconcile.ts';
-import { writeBesideRecord, writeRun } from './run-folder.ts';
+import { writeSummaryFile, writeRun } from './run-folder.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 
 const lockFile = 'index.lock';
 /** Longer than it takes to restore a large index. */
 const lockWaitMs = 60_000;
 /** Enough for the records and logs of a few runs. */
-const leastFreeBytes = 64 * 1024 * 1024;
+const minFreeBytes = 64 * 1024 * 1024;
 
 /** Opens a results folder, which does not have to exist. Keeps no file open. */
 export function openStore(folder: string): Store {
@@ -88,7 +88,7 @@ async function bringUpToDate(
 }
 
 async function persist(folder: string, found: Reconciled, { whole }: { whole: boolean }): Promise<void> {
-  for (const entry of found.needSummaryFile) await writeBesideRecord(folder, entry);
+  for (const entry of found.needSummaryFile) await writeSummaryFile(folder, entry);
   if (whole) await writeIndex(folder, found.entries);
   else await appendToIndex(folder, found.fresh);
 }
@@ -117,23 +117,23 @@ async function add(folder: string, record: RunRecord, night: string | null): Pro
     const index = await readIndex(folder);
     let { entries } = index;
     if (index.damaged) {
-      // Other runs in the folder are older than this one.
+      // Rebuild the index without this run first, so that this run gets the highest sequence number.
       const found = await reconcile(folder, entries, { trusted: true, except: record.id });
       await persist(folder, found, { whole: true });
       entries = new Map(found.entries.map((entry) => [entry.id, entry]));
     }
     let last = 0;
     for (const { sequence } of entries.values()) last = Math.max(last, sequence);
-    // Another process may have found the folder of this run and added it.
+    // If another process has already indexed this run's folder, reuse its sequence number.
     const found = entries.get(record.id);
     const entry = { sequence: found?.sequence ?? last + 1, ...summaryOf(record, night) };
-    await writeBesideRecord(folder, entry);
+    await writeSummaryFile(folder, entry);
     if (found === undefined || found.night !== night) await appendToIndex(folder, [entry]);
   });
 }
 
 /** Creates the results folder if necessary. @throws HostError if runs could not be saved there */
-export async function makeReady(folder: string, leastBytes = leastFreeBytes): Promise<void> {
+export async function makeReady(folder: string, minBytes = minFreeBytes): Promise<void> {
   let freeBytes: number;
   try {
     await makeFolder(folder);
@@ -143,10 +143,10 @@ export async function makeReady(folder: string, leastBytes = leastFreeBytes): Pr
   } catch (error) {
     throw hostFailure(`cannot save runs in ${folder}`, error, 'name another directory with --out');
   }
-  if (freeBytes >= leastBytes) return;
+  if (freeBytes >= minBytes) return;
   const mib = (bytes: number): string => `${(bytes / 1_048_576).toFixed(0)} MiB`;
   throw new HostError(
-    `cannot save runs in ${folder}: only ${mib(freeBytes)} are free; lab needs ${mib(leastBytes)}`,
+    `cannot save runs in ${folder}: only ${mib(freeBytes)} are free; lab needs ${mib(minBytes)}`,
     "delete old runs with 'lab prune', or name another directory with --out",
   );
 }

@@ -6,7 +6,7 @@ import { readIndex, summaryFrom, writeIndex } from './index-file.ts';
 import { linkLatest } from './latest-link.ts';
 import { nightsOfRuns, reconcile } from './reconcile.ts';
 import { chooseRuns } from './retention.ts';
-import { keepingPrefix } from './run-folder.ts';
+import { savingPrefix } from './run-folder.ts';
 import { readIfExists, ifExists } from '../../util/files.ts';
 import { fileStatsIn } from '../../util/disk-usage.ts';
 
@@ -33,7 +33,7 @@ export async function pruneRuns(
     chosen.remove.map(async (each) => ({ ...each, bytes: await sizeOf(join(folder, each.run)) })),
   );
   const staying = entries.filter(({ id }) => !toDelete.has(id));
-  // A night goes with its last run. A night without any run stays, because its runs may be in another folder.
+  // Delete a night when its last run is deleted. Keep a night that had no runs here: they may be in another folder.
   const emptied = new Set(chosen.remove.map(({ run }) => nightsByRun.get(run)));
   for (const { id } of staying) emptied.delete(nightsByRun.get(id));
   const pruning: Pruning = {
@@ -54,7 +54,7 @@ export async function pruneRuns(
 }
 
 /**
- * Returns the runs that baseline.json names. Does not depend on its format, so that accepted runs are never deleted by mistake.
+ * Returns every run id that appears anywhere in baseline.json. Ignores the schema, so that accepted runs survive format changes.
  * @throws HostError if it cannot be read
  */
 async function acceptedRuns(folder: string, runs: ReadonlySet<string>): Promise<ReadonlySet<string>> {
@@ -75,7 +75,7 @@ async function acceptedRuns(folder: string, runs: ReadonlySet<string>): Promise<
 
 async function leftovers(folder: string, now: Date): Promise<string[]> {
   const names = (await readdir(folder)).filter((name) =>
-    [keepingPrefix, removingPrefix, capturingPrefix].some((prefix) => name.startsWith(prefix)),
+    [savingPrefix, removingPrefix, capturingPrefix].some((prefix) => name.startsWith(prefix)),
   );
   const old: string[] = [];
   for (const name of names.sort()) {

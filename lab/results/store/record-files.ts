@@ -8,10 +8,10 @@ import { recordOf, type RunRecord } from '../record.ts';
 import { replaceFile } from '../../util/files.ts';
 
 export const recordFile = 'record.json';
-/** Most of a record is samples, which only charts need. */
+/** Samples are stored in a separate, compressed file, because they make up most of a record. */
 export const samplesFile = 'samples.json.gz';
 /** This limit exceeds what two clients write in a day at 10 ms intervals, so a larger file cannot be from lab. */
-const mostSampleBytes = 1024 * 1024 * 1024;
+const maxSampleBytes = 1024 * 1024 * 1024;
 
 /** A record on disk, with the name of the file of samples instead of the samples. */
 const WithoutSamples = z.looseObject({
@@ -66,7 +66,7 @@ async function withSamples(bare: z.infer<typeof WithoutSamples>, file: string): 
 
 async function readSamples(file: string): Promise<z.infer<typeof SamplesOfRun>> {
   try {
-    const text = await promisify(gunzip)(await readFile(file), { maxOutputLength: mostSampleBytes });
+    const text = await promisify(gunzip)(await readFile(file), { maxOutputLength: maxSampleBytes });
     return SamplesOfRun.parse(JSON.parse(text.toString('utf8')));
   } catch (error) {
     throw new InfrastructureError(

@@ -17,7 +17,7 @@ interface Chosen {
 /**
  * Chooses the runs to delete: those that meet all conditions, except accepted runs and runs of the newest nights. To survive clock changes,
  * a run is never considered older than the runs added before it, and start times in the future are ignored.
- * @param runs in the order of the history
+ * @param runs in the order in which they were added
  */
 export function chooseRuns(
   runs: readonly RunSummary[],

@@ -14,10 +14,10 @@ import { idTime } from '../../util/id-time.ts';
 
 export const summaryFile = 'summary.json';
 /** Prefix of the folder while a run is being written. */
-export const keepingPrefix = '.keeping-';
+export const savingPrefix = '.keeping-';
 
 /** summary.json, from which an index can be restored without reading every record. */
-const SummaryBesideRecord = z.looseObject({
+const SummaryFileSchema = z.looseObject({
   /** Position in the order in which runs were added. */
   sequence: z.int().positive(),
   /** Size of the record that was summarised. The summary is invalid for another size. */
@@ -25,9 +25,9 @@ const SummaryBesideRecord = z.looseObject({
   summary: z.unknown(),
 });
 
-interface BesideRecord {
+interface SummaryFileContent {
   sequence: number | undefined;
-  /** undefined if the summary is missing, was written by an incompatible release, or belongs to another record. */
+  /** undefined if the summary is missing, was written by an incompatible version of lab, or belongs to another record. */
   summary: RunSummary | undefined;
 }
 
@@ -37,7 +37,7 @@ export async function writeRun(
   record: RunRecord,
   files: ReadonlyMap<string, string>,
 ): Promise<string> {
-  const tempFolder = join(folder, `${keepingPrefix}${record.id}`);
+  const tempFolder = join(folder, `${savingPrefix}${record.id}`);
   const directory = join(folder, record.id);
   let made = false;
   try {
@@ -73,20 +73,20 @@ export function recordBytes(folder: string, run: string): number | undefined {
   return found?.isFile() === true ? found.size : undefined;
 }
 
-export function readSummaryFile(folder: string, run: string, bytes: number): BesideRecord {
-  const beside = validJson(SummaryBesideRecord, readOrEmpty(join(folder, run, summaryFile)));
-  const summary = beside?.recordBytes === bytes ? RunSummary.safeParse(beside.summary).data : undefined;
-  return { sequence: beside?.sequence, summary: summary?.id === run ? summary : undefined };
+export function readSummaryFile(folder: string, run: string, bytes: number): SummaryFileContent {
+  const stored = validJson(SummaryFileSchema, readOrEmpty(join(folder, run, summaryFile)));
+  const summary = stored?.recordBytes === bytes ? RunSummary.safeParse(stored.summary).data : undefined;
+  return { sequence: stored?.sequence, summary: summary?.id === run ? summary : undefined };
 }
 
-/** Writes summary.json. Does not wait for the disk, since the file can be restored. */
-export async function writeBesideRecord(folder: string, entry: IndexEntry): Promise<void> {
-  const text = besideRecord(entry, recordBytes(folder, entry.id) ?? 0);
+/** Writes summary.json without flushing it, since it can be rebuilt from the record. */
+export async function writeSummaryFile(folder: string, entry: IndexEntry): Promise<void> {
+  const text = summaryFileText(entry, recordBytes(folder, entry.id) ?? 0);
   await replaceFile(join(folder, entry.id, summaryFile), text, { flush: false });
 }
 
 /** The text of summary.json. @param bytes size of the record */
-export function besideRecord({ sequence, ...summary }: IndexEntry, bytes: number): string {
+export function summaryFileText({ sequence, ...summary }: IndexEntry, bytes: number): string {
   return `${JSON.stringify({ sequence, recordBytes: bytes, summary })}\n`;
 }
 

@@ -19,13 +19,13 @@ export function explainByRetries<W extends Pick<Window, 'stalls' | 'worst' | 'ph
   events: readonly TimelineEvent[],
 ): { window: W; retries: TimelineEvent[] } {
   const reconnect = window.phases.findLast((phase) => phase.name === 'reconnect' && phase.startMs !== null);
-  // If the phase includes others, the time at which the service was back is unknown.
+  // If the end of the previous phase was not observed, it is not known when the service came back.
   const serviceMs = reconnect?.includes.length === 0 ? reconnect.startMs : null;
   const retries = window.stalls.flatMap((stall) => retriesOf(stall.client, stall, serviceMs, events) ?? []);
-  const own = retries.find((event) => event.node === window.worst);
+  const worstClientRetries = retries.find((event) => event.node === window.worst);
   const phases = window.phases.map((phase) =>
-    phase === reconnect && own !== undefined
-      ? { ...phase, evidence: `${phase.evidence}; ${own.text} (${own.source})` }
+    phase === reconnect && worstClientRetries !== undefined
+      ? { ...phase, evidence: `${phase.evidence}; ${worstClientRetries.text} (${worstClientRetries.source})` }
       : phase,
   );
   return { window: { ...window, phases }, retries };
@@ -67,7 +67,7 @@ export function retriesOf(
     kind: 'client-tries',
     text:
       `${client} retried ${listTimes(afterMs)} s into its stall${rhythmOf(afterMs)}` +
-      // If further retries were needed, or an earlier answer did not help, the service may not have been back.
+      // Say when the service was back only if the next retry was the last, and the client had no reply well before it.
       (next !== last || wasAnswered || serviceMs === null
         ? ''
         : `; the service was back after ${seconds(serviceMs - stall.startMs)} s, and the next retry came ${seconds(next.atMs - serviceMs)} s later, ` +
@@ -88,12 +88,12 @@ function rhythmOf(afterMs: readonly number[]): string {
   const pauses = afterMs.slice(1).map((ms, i) => ms - (afterMs[i] ?? 0));
   if (pauses.length < 2) return '';
   const ratios = pauses.slice(1).map((ms, i) => ms / (pauses[i] ?? ms));
-  const middle = [...pauses].sort((a, b) => a - b)[Math.floor(pauses.length / 2)] ?? 0;
+  const median = [...pauses].sort((a, b) => a - b)[Math.floor(pauses.length / 2)] ?? 0;
   const end = ratios.findIndex((ratio) => ratio < 1.6 || ratio > 2.5);
   const doubling = end < 0 ? ratios.length : end;
   if (doubling === ratios.length) return ', each pause about twice as long as the previous one';
   if (doubling >= 2) return `, with pauses that first doubled, up to ${seconds(pauses[doubling] ?? 0)} s`;
-  return pauses.every((ms) => Math.abs(ms - middle) < 0.15 * middle) ? `, every ${seconds(middle)} s` : '';
+  return pauses.every((ms) => Math.abs(ms - median) < 0.15 * median) ? `, every ${seconds(median)} s` : '';
 }
 
 function seconds(ms: number): string {

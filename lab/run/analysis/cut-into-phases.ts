@@ -45,7 +45,7 @@ export function cutIntoPhases(
     phases.push({
       name: marker.name,
       evidence,
-      ...facts(marker),
+      ...settingFieldsOf(marker),
       seconds: boundary && (boundary.offsetMs - from.offsetMs) / 1000,
       observed: boundary !== null,
       startMs: boundary && from.atMs,
@@ -57,8 +57,8 @@ export function cutIntoPhases(
     includes = boundary ? [] : [...includes, marker.name];
   };
 
-  const named = markers.at(-1);
-  const last = named !== undefined && endsWithStall(named.name) ? named : undefined;
+  const lastMarker = markers.at(-1);
+  const last = lastMarker !== undefined && endsWithStall(lastMarker.name) ? lastMarker : undefined;
   for (const marker of markers) {
     if (marker !== last) close(marker, endingOf(marker, inOrder, from, stall));
   }
@@ -78,7 +78,7 @@ function endsWithStall(name: string): boolean {
   return known !== undefined && known.ends === undefined;
 }
 
-function facts({ governedBy, setting, timer, shorten }: Partial<PhaseMarker>): Partial<Phase> {
+function settingFieldsOf({ governedBy, setting, timer, shorten }: Partial<PhaseMarker>): Partial<Phase> {
   return {
     ...(governedBy === undefined ? {} : { governedBy }),
     ...(setting !== undefined && { setting }),

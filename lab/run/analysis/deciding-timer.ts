@@ -23,7 +23,7 @@ export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'p
     const own = events.filter(
       ({ subject, atMs }) => subject === stall.client && atMs >= stall.startMs && atMs <= endMs,
     );
-    // A FIN that the client sends again is a retransmission too.
+    // Count a repeated FIN from the client as a retransmission.
     const isRepeatedFin = (event: TimelineEvent): boolean =>
       event.kind === 'connection-closed' &&
       event.node === stall.client &&

@@ -46,9 +46,9 @@ export function explainStall(stall: Stall & { client: string }, evidence: Eviden
       { client: stall.client, startMs, endMs, seconds, open, isFirst: n === 0, state },
       evidence,
     );
-    return until === undefined ? withUnexplained(cut, state) : interrupted(cut, until);
+    return until === undefined ? withUnexplained(cut, state) : closeInterrupted(cut, until);
   });
-  return joined(phases);
+  return mergeAdjacent(phases);
 }
 
 function cutEpisode(episode: Episode, { events, markersOf }: Evidence): Phase[] {
@@ -73,7 +73,7 @@ function obstaclePhases(
   isOpen: boolean,
   evidence: Evidence,
 ): Phase[] {
-  // Startup timers are longer than `unnoticedSeconds`, so they cannot have ended a shorter wait.
+  // Blame no setting for a short wait: all startup timers are longer than `unnoticedSeconds`.
   const governedBy = seconds > unnoticedSeconds ? evidence.governedBy[name] : undefined;
   const common = {
     observed: true,
@@ -94,8 +94,8 @@ function obstaclePhases(
   ];
 }
 
-/** The rest of an interrupted episode belongs to the phase that was under way. */
-function interrupted(phases: readonly Phase[], by: TimelineEvent): Phase[] {
+/** Ends an episode that the event `by` interrupted. Its remaining time is assigned to the phase that was in progress. */
+function closeInterrupted(phases: readonly Phase[], by: TimelineEvent): Phase[] {
   const rest = phases.at(-1);
   if (rest === undefined) return [];
   const underWay = phases.find(({ name }) => name === rest.includes[0]);
@@ -107,7 +107,7 @@ function interrupted(phases: readonly Phase[], by: TimelineEvent): Phase[] {
   ];
 }
 
-/** Renames a client's phase to `unexplained` if it covers time in which the cluster was not seen to do its part. */
+/** Relabels a client phase as `unexplained` if it includes unobserved cluster phases, or is a slow write without a fault. */
 function withUnexplained(phases: readonly Phase[], state: ClusterState | undefined): Phase[] {
   const isClusterPhase = (name: string): boolean => !isClientPhase(name);
   const expected = phases.filter(({ name }) => isClusterPhase(name)).length;
@@ -126,7 +126,7 @@ function withUnexplained(phases: readonly Phase[], state: ClusterState | undefin
 }
 
 /** Joins a phase that continues across two stretches, and leaves out obstacles that took no time. */
-function joined(phases: readonly Phase[]): Phase[] {
+function mergeAdjacent(phases: readonly Phase[]): Phase[] {
   const all: Phase[] = [];
   for (const phase of phases) {
     const last = all.at(-1);
@@ -143,7 +143,7 @@ function joined(phases: readonly Phase[]): Phase[] {
   return all;
 }
 
-/** If one of these events comes first, a failed monitor is a side effect of the stall. */
+/** If one of these events precedes a failed monitor, that failure is a side effect of the stall, not its cause. */
 const otherCauses = ['token-lost', 'peer-dead', 'replication-lost', 'resource-stopping', 'fenced'];
 
 /** Corrects the phases of a stall in which Pacemaker restarted or moved a resource because its monitor failed. */

@@ -5,9 +5,9 @@ import { eventsDuring, type TimelineEvent } from '../../results/timeline.ts';
 import type { EventKind } from '../../results/event-kinds.ts';
 
 /** Events that show that a takeover continued after a failure. */
-const started: ReadonlySet<EventKind> = new Set(['promoted', 'mounted', 'serving']);
+const progressKinds: ReadonlySet<EventKind> = new Set(['promoted', 'mounted', 'serving']);
 /** Events that mark the start of a takeover, in any cluster manager. */
-const arrivals: ReadonlySet<EventKind> = new Set([...started, 'address-holder', 'service-holder']);
+const takeoverKinds: ReadonlySet<EventKind> = new Set([...progressKinds, 'address-holder', 'service-holder']);
 
 /**
  * Returns the takeover that a stall was part of. It is not always the one that the scenario expected: the service may have moved
@@ -27,16 +27,16 @@ export function takeoverSeen(
   const seen = moveSeen(events, stall, cause, expected, [expected.from, expected.to, ...servers]);
   if (seen === undefined) return undefined;
   const during = eventsDuring(events, stall).filter(({ node }) => node === seen.to);
-  // In a partition, the peer begins to take over while the active server waits for its replica, and then answers after all.
+  // No takeover happened if the active server only waited for its replica and then carried on, as it may in a partition.
   const hasOnlyWaited =
     seen.to === expected.from &&
     during.some(({ kind }) => kind === 'replication-silent') &&
-    !during.some(({ kind }) => started.has(kind));
+    !during.some(({ kind }) => progressKinds.has(kind));
   if (hasOnlyWaited && !stall.open) return undefined;
   const restarts = seen.cause === 'planned' && during.some(({ kind }) => kind === 'manager-restarting');
   const failure = during.findLast(({ kind }) => kind === 'takeover-failed');
   const failed =
-    failure !== undefined && !during.some(({ kind, atMs }) => started.has(kind) && atMs > failure.atMs);
+    failure !== undefined && !during.some(({ kind, atMs }) => progressKinds.has(kind) && atMs > failure.atMs);
   return { ...seen, ...(restarts ? { restarts } : {}), ...(failed ? { failed } : {}) };
 }
 
@@ -48,7 +48,7 @@ function moveSeen(
   servers: readonly string[],
 ): Takeover | undefined {
   const last = events
-    .filter(({ kind, node = '' }) => arrivals.has(kind) && servers.includes(node))
+    .filter(({ kind, node = '' }) => takeoverKinds.has(kind) && servers.includes(node))
     .filter(({ atMs, uncertaintyMs }) => atMs + uncertaintyMs >= startMs && atMs <= endMs)
     .sort((a, b) => a.atMs - b.atMs)
     .at(-1)?.node;
@@ -58,7 +58,7 @@ function moveSeen(
   if (last === to) return cause === 'none' && lost ? { ...expected, cause: 'node-lost' } : expected;
   if (cause === 'node-lost' && open) return expected;
   if (last === undefined) return cause === 'planned' && open ? expected : undefined;
-  // The service may have moved earlier in the window, and then have lost its new server.
+  // Detect a second failover: the service moved to `to` before this stall, and now `from` declares its peer dead.
   const isLostAgain =
     events.findLast(({ kind, atMs }) => kind === 'promoted' && atMs < startMs)?.node === to &&
     eventsDuring(events, { startMs, endMs }).some(({ kind, node }) => kind === 'peer-dead' && node === from);

@@ -65,7 +65,7 @@ export function undisturbedBudget({ outageMs, outageEnds = 'fault-lifted' }: Out
     const ownPhase = outageEnds === 'service-restarted' ? 'restart' : 'outage';
     const phases = outageEnds === 'service-started' ? startPhases : [ownPhase];
     terms.push({ name: 'outage', seconds, from: outageTerms[outageEnds], phases });
-    // After `replication-lost` the server answers at once: it kept the connections of its clients.
+    // Allow for TCP back-off, except after `replication-lost`: the server kept its connections, and answers at once.
     if (outageEnds !== 'replication-lost') terms.push(retransmission(seconds));
   }
   terms.push({

@@ -17,17 +17,18 @@ import {
   detectionMs,
 } from '../../results/state/story/name-settings.ts';
 import { retryKinds } from '../../results/client-timers.ts';
-import { isAnswer } from '../../results/state/story/silent-waits.ts';
+import { isServerError } from '../../results/state/story/silent-waits.ts';
 
 /**
- * Checks the phases of each stall, which were first cut as for a clean takeover, against the events. Time in which something failed is
- * renamed after that failure, and time without evidence becomes `unexplained`.
+ * Corrects the phases of each window's longest stall, which were computed as if the takeover had been clean. Time lost to a
+ * failure gets its own phase, e.g. `failed-stop`. A phase that the events do not confirm is relabelled, usually as `unexplained`.
+ * A phase's `governedBy` is the setting that the report blames for its length; it is corrected here too.
  */
 export function withProvenPhases(record: RunRecord): RunRecord {
   const { happenings, history } = happeningsOf(record);
   const windows = record.windows.map((window): Window => {
     const stall = window.stalls.find(({ client }) => client === window.worst);
-    // Add the obstacles that the phases lack: early releases treated every stall as a single takeover.
+    // Add missing phases for obstacles such as `no-quorum`. Records from early versions of lab do not have them.
     const obstacles = (stall === undefined ? [] : stretchesOf(stall, history))
       .filter(
         ({ obstacle }) =>
@@ -40,27 +41,27 @@ export function withProvenPhases(record: RunRecord): RunRecord {
         toMs,
         evidence: until?.text ?? '',
       }));
-    const failures = happenings.flatMap(({ waits = [], text, setting }) =>
+    const storyWaits = happenings.flatMap(({ waits = [], text, setting }) =>
       waits
         .filter(({ client = window.worst }) => client === window.worst)
         .map((wait, n) => ({ ...wait, evidence: text, governedBy: n === 0 ? setting : undefined })),
     );
-    const phases = [...obstacles, ...failures].reduce(withSpan, window.phases).map(inSequence);
-    const named = phases
-      .flatMap((phase) => proven(phase, window, record, history))
-      .flatMap((phase) => afterServiceIsBack(phase, window.worst, record))
-      .flatMap((phase) => withinTimer(phase, record, failures))
+    const phases = [...obstacles, ...storyWaits].reduce(withSpan, window.phases).map(relabelIfOutOfSequence);
+    const corrected = phases
+      .flatMap((phase) => relabelIfUnconfirmed(phase, window, record, history))
+      .flatMap((phase) => splitOffDowntime(phase, window.worst, record))
+      .flatMap((phase) => splitOffTimerExcess(phase, record, storyWaits))
       .flatMap((phase) => withClientEvidence(phase, window.worst, record))
       .map((phase) => withAllStarts(withDecisiveSetting(phase, window, record), record));
-    return { ...window, phases: named.flatMap((phase) => withReasons(phase, failures)) };
+    return { ...window, phases: corrected.flatMap((phase) => relabelAsTrouble(phase, storyWaits)) };
   });
   return { ...record, windows, phases: windows[0]?.phases ?? record.phases };
 }
 
-/** Marks the part of a phase that is longer than its timer as unexplained. */
-function withinTimer(phase: Phase, { settings, events }: RunRecord, waits: readonly Span[]): Phase[] {
+/** If a `detect` or `monitor` phase lasted at least 5 s longer than its timer allows, labels the excess `unexplained`. */
+function splitOffTimerExcess(phase: Phase, { settings, events }: RunRecord, waits: readonly Span[]): Phase[] {
   const [startMs, endMs] = [phase.startMs ?? 0, phase.endMs ?? 0];
-  // If the cluster manager started during the phase, its startup timers applied, so the detection time is not used.
+  // Leave `detect` unchanged if the cluster manager started during it: other timers apply at startup, e.g. `initdead`.
   const begunMs = events.findLast(({ kind, atMs }) => kind === 'manager-started' && atMs < endMs)?.atMs ?? 0;
   const fromMs =
     {
@@ -71,7 +72,12 @@ function withinTimer(phase: Phase, { settings, events }: RunRecord, waits: reado
   return [...part({ ...bare(phase), name: 'unexplained' }, startMs, fromMs), ...part(phase, fromMs, endMs)];
 }
 
-/** Cites the setting that counts: a `consensus` that outweighs the token, or the files of the server that becomes master. */
+/**
+ * Corrects the setting that a phase cites, in three cases:
+ * - The user's files disagree about its value: cites those lines.
+ * - It is `token`, but `consensus` is over twice as long and fits into the phase: cites both.
+ * - keepalived has a new master: cites that server's files rather than its peer's.
+ */
 function withDecisiveSetting(phase: Phase, { startMs }: Window, record: RunRecord): Phase {
   if (phase.setting !== undefined && keepsFileValues(record.settings, phase.setting))
     return { ...bare(phase), governedBy: settingOf(record, [phase.setting]) ?? '' };
@@ -89,7 +95,7 @@ function withDecisiveSetting(phase: Phase, { startMs }: Window, record: RunRecor
     : { ...phase, governedBy: inFilesOf(record, node, governedBy) };
 }
 
-/** A phase cites the last resource that starts in it. If the earlier ones took long, this lists them all instead. */
+/** Makes `other-resources` cite every resource that it started, not just the last, if the earlier ones took 5 s or more. */
 function withAllStarts(phase: Phase, record: RunRecord): Phase {
   const [fromMs, toMs] = [phase.startMs ?? 0, phase.endMs ?? 0];
   const starts = record.events.filter(
@@ -101,7 +107,10 @@ function withAllStarts(phase: Phase, record: RunRecord): Phase {
   return { ...phase, governedBy: joinNotes(...resources, settingOf(record, ['property.batch-limit'])) ?? '' };
 }
 
-/** Blames a client's retries and timers only if its TCP segments and its errors agree. */
+/**
+ * Checks `reconnect` (the client has yet to retry) and `resume` (it has reached the server, but cannot write yet) against the
+ * client's TCP segments and write errors. If they do not fit, relabels the phase or stops blaming its setting.
+ */
 function withClientEvidence(phase: Phase, client: string | null, { events, clients }: RunRecord): Phase[] {
   const { name, timer, startMs, endMs } = phase;
   if (startMs === null || endMs === null || !['reconnect', 'resume'].includes(name)) return [phase];
@@ -112,10 +121,10 @@ function withClientEvidence(phase: Phase, client: string | null, { events, clien
     ({ atMs, uncertaintyMs }) => atMs + uncertaintyMs > startMs - 50 && atMs - uncertaintyMs < endMs + 50,
   );
   const acceptedMs = during.findLast(({ kind }) => kind === 'connection-accepted')?.atMs;
-  // A client that only connects in this phase cannot have been refused by the grace period.
+  // If the client connected over 0.5 s into `resume`, it was still reconnecting, not waiting for the NFS grace period.
   if (name === 'resume')
     return [(acceptedMs ?? 0) > startMs + 500 ? { ...bare(phase), name: 'reconnect' } : phase];
-  // On a connection that stays open, the retries end with the client's last segment.
+  // If the client made no new connection, blame its retry timer only up to the last TCP segment, and split off the rest.
   const lastSegmentMs = Math.max(startMs, during.at(-1)?.atMs ?? 0);
   if (
     timer !== undefined &&
@@ -130,27 +139,31 @@ function withClientEvidence(phase: Phase, client: string | null, { events, clien
   const lastError = error.findLast(
     (each, n) => each !== null && (ends[n] ?? 0) < endMs && (ends[n] ?? 0) > startMs - 1000,
   );
-  // `timeo` is only left as the timer if the segments did not show which timer ended the wait.
+  // Blame no setting if the server replied with an error, or if the phase is brief and has no timer. Nor blame `timeo` if packets
+  // were captured: it is the default guess, which `withDecidingTimer` replaces whenever the capture identifies the timer.
   const isUnproven =
-    isAnswer(lastError) ||
+    isServerError(lastError) ||
     (timer === undefined && endMs - startMs < 500) ||
     (timer === 'timeo' && segments.length > 0);
   return [isUnproven ? { ...bare(phase), includes: phase.includes, ...(timer && { timer }) } : phase];
 }
 
-/** Renames unexplained time to `trouble` where the story of the run has a reason for it. */
-function withReasons(phase: Phase, waits: readonly (Wait & Span)[]): Phase[] {
+/** Relabels the parts of an `unexplained` phase as `trouble` that overlap a wait with a known cause for 5 s or more. */
+function relabelAsTrouble(phase: Phase, waits: readonly (Wait & Span)[]): Phase[] {
   const [startMs, endMs] = [phase.startMs ?? 0, phase.endMs ?? 0];
   const wait = waits.find(
     ({ fromMs, toMs }) => toMs < Infinity && Math.min(toMs, endMs) - Math.max(fromMs, startMs) >= longWaitMs,
   );
   if (phase.name !== 'unexplained' || wait === undefined) return [phase];
   const own = { ...wait, phase: 'trouble', toMs: Math.min(wait.toMs, endMs) };
-  return withSpan([phase], own).flatMap((each) => withReasons(each, waits));
+  return withSpan([phase], own).flatMap((each) => relabelAsTrouble(each, waits));
 }
 
-/** Renames a phase that cannot follow the previous one: nothing is released after fencing, and nothing starts after a stale ARP entry. */
-function inSequence(phase: Phase, n: number, all: readonly Phase[]): Phase {
+/**
+ * Relabels a phase that makes no sense after the previous one. After `fence`, the old server is known to be down, so `detect` or
+ * `release` becomes `decide`. After `arp` (a stale ARP entry), the service is already up, so `serve` becomes `reconnect`.
+ */
+function relabelIfOutOfSequence(phase: Phase, n: number, all: readonly Phase[]): Phase {
   const previous = all.slice(0, n).findLast(({ seconds }) => (seconds ?? 0) > 0)?.name;
   if ((phase.seconds ?? 0) === 0) return phase;
   if (previous === 'fence' && ['release', 'detect'].includes(phase.name))
@@ -158,20 +171,27 @@ function inSequence(phase: Phase, n: number, all: readonly Phase[]): Phase {
   return previous === 'arp' && phase.name === 'serve' ? { ...bare(phase), name: 'reconnect' } : phase;
 }
 
-/** The phases in which the cluster manager runs one action after the other. */
+/** The phases in which the cluster manager should be busy stopping or starting resources. */
 const actionPhases = ['decide', 'release', 'promote', 'mount', 'address', 'serve', 'export'];
 
-function proven(phase: Phase, window: Window, record: RunRecord, history: readonly StateChange[]): Phase[] {
+/** Relabels a phase, or removes the setting that it blames, if the events do not confirm it. */
+function relabelIfUnconfirmed(
+  phase: Phase,
+  window: Window,
+  record: RunRecord,
+  history: readonly StateChange[],
+): Phase[] {
   const { name, startMs, endMs, includes } = phase;
   if (startMs === null || endMs === null) return [phase];
-  const within = (fromMs: number, test: (event: TimelineEvent) => boolean): TimelineEvent | undefined =>
+  const eventSince = (fromMs: number, test: (event: TimelineEvent) => boolean): TimelineEvent | undefined =>
     record.events.findLast((event) => event.atMs >= fromMs && event.atMs <= endMs && test(event));
   const unexplained = { ...bare(phase), name: 'unexplained', includes };
-  // keepalived reports no actions, and a virtual machine boots after the cluster has started it.
+  // An action phase is unexplained if the cluster manager was idle for over 10 s of it. Skip this test for keepalived, which logs
+  // no actions, and if the service is a virtual machine, which is still booting after its start action has ended.
   const reportsActions =
     history.length > 0 &&
     ['pacemaker', 'heartbeat'].includes(managerOf(record) ?? '') &&
-    !within(0, ({ kind }) => kind === 'vm-started');
+    !eventSince(0, ({ kind }) => kind === 'vm-started');
   if (
     actionPhases.includes(name) &&
     reportsActions &&
@@ -181,47 +201,54 @@ function proven(phase: Phase, window: Window, record: RunRecord, history: readon
   if (name === 'release') {
     const advertMs = 1000 * Number(record.settings['advert_int']);
     const releasing = /^(?:demoted|address-removed|release-begun|resource-stop|became-backup)/;
-    // A master of keepalived that hands over is replaced within one advertisement.
+    // `release` means that the old server gave up the service, so require an event that shows it. With keepalived, the phase must
+    // also be short: a handover takes at most one `advert_int`, and two are allowed here. For other managers, `advertMs` is NaN.
     const isReleased =
-      !(endMs - startMs > 2 * advertMs) && within(startMs - 1000, ({ kind }) => releasing.test(kind));
-    // The setting for a failback has no part in a release that an operator or a fault has caused.
+      !(endMs - startMs > 2 * advertMs) && eventSince(startMs - 1000, ({ kind }) => releasing.test(kind));
+    // Blame no setting if an operator command (`order`) caused the handover, and do not blame `autoFailback` after a fault.
     const causes = phase.setting === 'autoFailback' ? ['order', 'fault-injected'] : ['order'];
-    const isCaused = within(Math.min(window.startMs, startMs), ({ kind }) => causes.includes(kind));
-    if (endMs - startMs < 1000 || isReleased) return [isCaused ? { ...bare(phase), includes } : phase];
-    // keepalived declares no server dead. The backup just becomes master, so the phase is really `detect`.
+    const trigger = eventSince(Math.min(window.startMs, startMs), ({ kind }) => causes.includes(kind));
+    if (endMs - startMs < 1000 || isReleased) return [trigger ? { ...bare(phase), includes } : phase];
+    // No handover was seen. If a keepalived backup became master within the detection time, the phase was really `detect`.
+    // keepalived logs no "peer is dead" message that would have shown this.
     const governedBy = settingOf(record, ['advert_int']);
     const isTooLong = endMs - startMs > (detectionMs(record.settings) ?? 0);
-    if (isTooLong || !within(endMs, ({ kind }) => kind === 'became-master')) return [unexplained];
+    if (isTooLong || !eventSince(endMs, ({ kind }) => kind === 'became-master')) return [unexplained];
     const detection = { ...bare(phase), name: 'detect', setting: 'advert_int' };
     return [governedBy === undefined ? detection : { ...detection, governedBy }];
   }
-  const hasNoServer = periodsOf(history, startMs, endMs).every(
+  const hasNoPrimary = periodsOf(history, startMs, endMs).every(
     ({ state }) => serversThat(state, isPrimary).length === 0,
   );
-  if (name === 'reconnect' && history.length > 0 && hasNoServer && endMs - startMs >= 1000)
+  if (name === 'reconnect' && history.length > 0 && hasNoPrimary && endMs - startMs >= 1000)
     return [unexplained];
   if (endMs - startMs < longWaitMs || name === 'open') return [phase];
+  // `includes` lists earlier phases whose end was not observed. If the cluster's are among them, the time may be theirs.
   if (includes.some((each) => !isClientPhase(each))) return [unexplained];
-  // A takeover that was rolled back may never have begun the step that was next.
-  const isRolledBack = within(endMs - 1, ({ kind }) => kind === 'demoted');
+  // If a demotion ended the phase, the takeover was rolled back, and the action that the phase is named after may never have run.
+  const isRolledBack = eventSince(endMs - 1, ({ kind }) => kind === 'demoted');
   if (isRolledBack && actionPhases.includes(name)) return [unexplained];
-  // A stopped service does not wait for a replica.
+  // `outage` is a wait for a fault to end, or for blocked replication. If the phase did not end with the fault, and the
+  // service address was removed, the service was down, so blocked replication does not explain it either.
   if (
     name === 'outage' &&
-    within(startMs - 1000, ({ kind }) => kind === 'address-removed') &&
-    !within(endMs, ({ kind }) => kind === 'fault-lifted')
+    eventSince(startMs - 1000, ({ kind }) => kind === 'address-removed') &&
+    !eventSince(endMs, ({ kind }) => kind === 'fault-lifted')
   )
     return [unexplained];
-  // If a command or a repair ended the phase, neither a timer nor the cluster's work explains its length.
-  const isEnded = within(endMs - 1500, ({ kind }) => kind === 'order' || kind === 'fault-lifted');
-  if (isEnded && (actionPhases.includes(name) || isClientPhase(name))) return [unexplained];
-  // keepalived does not say which line of its script took so long.
+  // If the phase ended just after an operator command or the end of a fault, no timer or cluster action explains its length.
+  const endedByScenario = eventSince(endMs - 1500, ({ kind }) => kind === 'order' || kind === 'fault-lifted');
+  if (endedByScenario && (actionPhases.includes(name) || isClientPhase(name))) return [unexplained];
+  // With keepalived, keep the phase but blame no setting: the log does not show which line of the notify script was slow.
   if (actionPhases.includes(name) && 'advert_int' in record.settings) return [{ ...bare(phase), includes }];
   return [phase];
 }
 
-/** A client's timers are only to blame after the last sign that the service was not back. The time before that becomes `unexplained`. */
-function afterServiceIsBack(phase: Phase, client: string | null, record: RunRecord): Phase[] {
+/**
+ * Labels the start of a `reconnect` or `resume` phase `unexplained` if the service was still down then, e.g. because no server
+ * had the address or a retry failed. The client's timers can only explain the time after that.
+ */
+function splitOffDowntime(phase: Phase, client: string | null, record: RunRecord): Phase[] {
   const { name, startMs, endMs } = phase;
   if (startMs === null || endMs === null || !['reconnect', 'resume'].includes(name)) return [phase];
   const run = happeningsOf(record);
@@ -235,30 +262,31 @@ function afterServiceIsBack(phase: Phase, client: string | null, record: RunReco
       (each) =>
         each.isRough !== true && (each.client ?? client) === client && each.toMs > startMs + longWaitMs,
     );
-  const signs = [...withoutAddress, ...waits].map(({ toMs }) => toMs);
+  const stillDownTimes = [...withoutAddress, ...waits].map(({ toMs }) => toMs);
   if (name === 'reconnect' && endMs - startMs >= longWaitMs) {
     const retriedMs = lastMs(run, endMs - 1000, ({ kind, node }) => retryKinds.has(kind) && node === client);
     const { error = [], startMs: starts = [] } =
       run.clients.find((each) => each.name === client)?.samples ?? {};
-    // Soft NFS mounts fail with EIO while TCP is still backing off, so that error says nothing about the service.
+    // Find the last failed write. Ignore EIO: soft NFS mounts return it while TCP is backing off, even if the service is up.
     const failedMs = starts.findLast((ms, n) => ms < endMs && (error[n] ?? 'EIO') !== 'EIO') ?? 0;
-    const triedMs = Math.max(retriedMs, failedMs);
-    if (triedMs > startMs + longWaitMs) signs.push(triedMs);
-    // A repair after a failed try may be what has brought the service back.
-    if (triedMs >= startMs) signs.push(lastMs(run, endMs, { kind: 'order' }));
-    signs.push(
+    const lastAttemptMs = Math.max(retriedMs, failedMs);
+    if (lastAttemptMs > startMs + longWaitMs) stillDownTimes.push(lastAttemptMs);
+    // If a retry failed during the phase, assume that the service was down until the last operator command (`order`).
+    if (lastAttemptMs >= startMs) stillDownTimes.push(lastMs(run, endMs, { kind: 'order' }));
+    stillDownTimes.push(
       lastMs(run, endMs, {
         kind: 'fault-lifted',
         node: before(run, endMs + 1, { kind: 'service-holder' })?.node,
       }),
     );
   }
-  const backMs = Math.max(...signs.filter((ms) => ms <= endMs));
+  const backMs = Math.max(...stillDownTimes.filter((ms) => ms <= endMs));
   if (backMs - startMs < 1000) return [phase];
   const unexplained = { ...bare(phase), name: 'unexplained', includes: phase.includes };
   return [...part(unexplained, startMs, backMs), ...part(phase, backMs, endMs)];
 }
 
+/** A time range with a known cause. If `phase` is set, that part of the stall is relabelled with it. */
 interface Span {
   phase?: string | undefined;
   fromMs: number;
@@ -269,19 +297,19 @@ interface Span {
 
 /** Inserts a phase for a span of time, and shortens or removes the phases that it overlaps. */
 function withSpan(all: Phase[], { phase: name, fromMs, toMs, evidence, governedBy }: Span): Phase[] {
-  const touched = all.filter(
+  const overlapped = all.filter(
     ({ startMs, endMs }) => Math.min(endMs ?? 0, toMs) - Math.max(startMs ?? Infinity, fromMs) >= 1,
   );
-  const [first, last] = [touched[0], touched.at(-1)];
+  const [first, last] = [overlapped[0], overlapped.at(-1)];
   if (name === undefined || first === undefined || last === undefined) return all;
   const [startMs, endMs] = [Math.max(fromMs, first.startMs ?? 0), Math.min(toMs, last.endMs ?? 0)];
-  // If the clients wrote again before the span ended, they were not waiting for it.
+  // Ignore a span that outlasted the stall: the clients cannot have been waiting for it. (`open`: the stall never ended.)
   const isAwaited = toMs <= endMs + 1 || all.at(-1)?.name === 'open';
-  if (!isAwaited || endMs - startMs < 1000 || touched.every((each) => each.name === name)) return all;
+  if (!isAwaited || endMs - startMs < 1000 || overlapped.every((each) => each.name === name)) return all;
   const [head, tail] = [part(first, -Infinity, fromMs), part(last, toMs, Infinity)];
   const total = (phases: readonly Phase[]): number =>
     phases.reduce((ms, { seconds }) => ms + 1000 * (seconds ?? 0), 0);
-  const seconds = Math.round(total(touched) - total([...head, ...tail])) / 1000;
+  const seconds = Math.round(total(overlapped) - total([...head, ...tail])) / 1000;
   const own = {
     ...bare(first),
     name,
@@ -294,12 +322,12 @@ function withSpan(all: Phase[], { phase: name, fromMs, toMs, evidence, governedB
   return [...all.slice(0, all.indexOf(first)), ...head, own, ...tail, ...all.slice(all.indexOf(last) + 1)];
 }
 
-/** Returns a phase without the fields that depend on its name, such as its setting and advice. */
+/** Returns a phase without its setting, timer, advice and `includes`, e.g. so that it can be relabelled. */
 function bare({ name, seconds, observed, startMs, endMs, evidence, uncertaintyMs }: Phase): Phase {
   return { name, seconds, observed, startMs, endMs, includes: [], evidence, uncertaintyMs };
 }
 
-/** Returns the part of a phase between two moments. The parts of a phase add up to it, to the millisecond. */
+/** Returns the part of a phase within a time range, if any. Rounds so that the parts add up to the whole phase exactly. */
 function part(phase: Phase, fromMs: number, toMs: number): Phase[] {
   const [startMs, endMs] = [Math.max(fromMs, phase.startMs ?? 0), Math.min(toMs, phase.endMs ?? 0)];
   const offsetMs = (ms: number): number =>

@@ -4,7 +4,7 @@ import type { TimelineEvent } from '../../results/timeline.ts';
 /** Gaps in the frames of a holder that are shorter than this do not end its holding period. */
 const mergeMs = 5000;
 
-/** Events from frames, and what they show the node to hold. */
+/** Maps each kind of network event to what it proves that the node holds. */
 const networkEvents: Readonly<Record<string, HoldingPeriod['of']>> = {
   'address-holder': 'address',
   'address-announcer': 'announcement',
@@ -70,14 +70,13 @@ interface Loss {
   atMs: number;
 }
 
-/** Returns when nodes gave up an address. A node cannot serve clients at an address that it does not have. */
+/** Returns when nodes removed an address, which ends their holding periods for it. */
 function removalsOf(address: string | undefined, events: readonly TimelineEvent[]): Loss[] {
   return events.flatMap(({ kind, subject, node, atMs }) =>
     kind === 'address-removed' && subject === address && node !== undefined ? [{ node, atMs }] : [],
   );
 }
 
-/** An event that names its node. */
 type NodeEvent = TimelineEvent & { node: string };
 
 function bySubject(events: readonly TimelineEvent[], kinds: readonly string[]): NodeEvent[][] {

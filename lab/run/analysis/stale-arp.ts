@@ -29,7 +29,7 @@ export function withStaleArp(
     matches: (event) => event === learned,
     governedBy: 'the ARP cache of the client: the new MAC address was not announced',
   };
-  // Later phases end with events that clients could only cause after their ARP entry was right again.
+  // Insert `arp` before the first phase that ended after the MAC address changed: that phase needed a correct ARP entry.
   const after = markers.findIndex((each) => {
     const seen = during.find((event) => each.matches(event, stall.client));
     return seen !== undefined && seen.atMs > first.atMs;

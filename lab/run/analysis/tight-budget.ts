@@ -12,30 +12,30 @@ export function tightBudget(
   { budget, phases }: Pick<Window, 'budget' | 'phases'>,
   timings: readonly Timing[],
 ): Window['budget'] {
-  const isAway = ({ name, includes }: Phase): boolean =>
+  const isDowntime = ({ name, includes }: Phase): boolean =>
     !isClientPhase(name) || name === 'write' || !includes.every(isClientPhase);
-  const measured = sum(phases.filter(isAway).map(({ seconds }) => seconds ?? 0));
-  // The measured stall may have had the timers at their shortest, so allow for the rest of their range.
+  const measured = sum(phases.filter(isDowntime).map(({ seconds }) => seconds ?? 0));
+  // The timers may have expired as early as possible in this run, so add the difference to their worst case.
   const slack = sum(
     timings[0]?.timers.map(({ leastSeconds, mostSeconds }) => mostSeconds - leastSeconds) ?? [],
   );
   const allowed = sum(
     budget.terms.filter((term) => term.phases?.every(isClientPhase) !== true).map(({ seconds }) => seconds),
   );
-  const tenths = (seconds: number): number => Math.ceil(seconds * 10) / 10;
-  const away = tenths(Math.min(measured + slack, allowed));
-  const retries = tenths(
-    Math.max(...timings.map(({ clients }) => (clients.expectedSeconds ?? clients.mostSeconds)(away))),
+  const roundUpToTenths = (seconds: number): number => Math.ceil(seconds * 10) / 10;
+  const downtime = roundUpToTenths(Math.min(measured + slack, allowed));
+  const retries = roundUpToTenths(
+    Math.max(...timings.map(({ clients }) => (clients.expectedSeconds ?? clients.mostSeconds)(downtime))),
   );
-  const explained = Math.round(10 * (away + retries)) / 10;
+  const explained = Math.round(10 * (downtime + retries)) / 10;
   if (2 * explained >= budget.seconds || explained === 0) return budget;
   return {
     seconds: 2 * explained,
     terms: [
       {
         name: 'timers and work',
-        seconds: away,
-        from: `the timers at their longest and the work as measured; the settings allow at most ${tenths(allowed)} s`,
+        seconds: downtime,
+        from: `the timers at their longest and the work as measured; the settings allow at most ${roundUpToTenths(allowed)} s`,
       },
       {
         name: 'retries of the clients',

@@ -33,7 +33,7 @@ export function markersOf(
       : [phase('reconnect')];
   }
   const up = state && serversThat(state);
-  // The active server is gone, and no write followed. Whatever the scenario expected, another server should have taken over.
+  // If the active server is down and writes never resumed, use the phases of a takeover, whatever the scenario expected.
   if (episode.open && up?.[0] !== undefined && !up.includes(window.from)) {
     const cause = window.cause === 'planned' ? 'planned' : 'node-lost';
     const expected = { ...window.takeover, cause, to: up[0] } as const;
@@ -47,7 +47,7 @@ export function markersOf(
   const isRestart =
     (outageEnds === 'service-started' || outageEnds === 'service-restarted') && seen?.to === window.from;
   return seen === undefined || isRestart || (outageEnds === 'service-started' && state === undefined)
-    ? stayingMarkers(window, episode, events)
+    ? markersWithoutTakeover(window, episode, events)
     : phasesOf(seen);
 }
 
@@ -68,7 +68,7 @@ function wasActiveAlready(
   );
 }
 
-function stayingMarkers(
+function markersWithoutTakeover(
   window: WindowRequest,
   episode: Episode,
   events: readonly TimelineEvent[],
@@ -78,7 +78,7 @@ function stayingMarkers(
   const declaredOutage = window.cause === 'none' ? outagePhases(window) : [];
   const isSeen = during.some((event) => declaredOutage[0]?.matches(event));
   const faults = Object.values(episode.state?.servers ?? {}).flatMap((server) => server.faults);
-  // A slow disk causes no outage, only slow writes.
+  // Ignore the scenario's declared outage if all faults are slow disks, which delay writes but do not block them.
   const isOnlySlow = faults.length > 0 && faults.every((name) => name === 'slow-disk');
   // Use the first explanation that applies. A fault only explains the stall if it ended during the stall.
   const [markers = []] = [
@@ -89,7 +89,7 @@ function stayingMarkers(
     resyncPhases(events, episode),
   ].filter((each) => each.length > 0);
   if (markers[0]?.name !== 'outage') return markers;
-  // DRBD may hold the writes until its peer is fenced. With SBD there is no power switch, so only the cluster manager reports it.
+  // Add a `fence` phase if fencing came last, since DRBD may suspend writes until then. SBD only produces `fence-confirmed`.
   const fencing = during.some(({ kind }) => kind === 'fenced') ? 'fenced' : 'fence-confirmed';
   const last = during.findLast(({ kind }) => kind === fencing || kind === 'replication-lost');
   return last?.kind === fencing ? markers.toSpliced(1, 0, phase('fence', { ends: [[fencing]] })) : markers;

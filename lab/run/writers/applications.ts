@@ -6,33 +6,33 @@ import type { Settings, Stack } from '../../stack.ts';
 import { applicationDefaults, writesToMount } from '../../stack/application-settings.ts';
 import { InfrastructureError, TimeoutError, ignoring } from '../../util/errors.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
-import { pause, waitFor, type Seen } from '../../util/wait.ts';
-import { folder, startCaller, type Caller, type Wanted } from './caller.ts';
+import { pause, waitFor, type PollResult } from '../../util/wait.ts';
+import { clientFolder, startCaller, type Caller, type RepeatedCommand } from './caller.ts';
 import { readClientFiles } from './client-files.ts';
 
 /** The user's own client and the load, on all clients. They run beside the built-in writers. */
 export interface Applications {
-  /** One for each application on each client, to restart it after a reboot of the client. */
+  /** One writer for each application on each client. The stage restarts them after their client has rebooted. */
   readonly writers: readonly RunningWriter[];
-  /** @throws InfrastructureError if one of them never succeeds */
+  /** @throws InfrastructureError if an application never succeeds */
   start(signal: AbortSignal): Promise<void>;
   /** Makes the load write without pauses for a second, and returns when each client is in the middle of a write. */
-  intoWrites(signal: AbortSignal): Promise<void>;
-  /** Waits until each has succeeded again, stops them, and verifies their data. @param isServed if false, the waits are shorter */
-  conclude(isServed: boolean, signal: AbortSignal): Promise<void>;
+  untilMidWrite(signal: AbortSignal): Promise<void>;
+  /** Waits until each application succeeds again, stops it, and verifies its data. Waits are shorter if the service is down. */
+  conclude(isServiceUp: boolean, signal: AbortSignal): Promise<void>;
   stop(): Promise<Application[]>;
 }
 
 /** If this many calls fail before the first success, the command is assumed to be wrong. */
-const hopelessFailures = 10;
+const maxInitialFailures = 10;
 /** The load is timed over this many calls, before the scenario and after it. */
 const timedCalls = 4;
 
 export function applicationsOf(lab: Lab, stack: Stack, settings: Settings, zeroMs: number): Applications {
   const limitMs = 1000 * Number(settings['client.wait'] ?? applicationDefaults.timeoutSeconds);
   const running: Caller[] = [];
-  const present = (): Caller[] => running.filter(({ writer }) => !writer.away);
-  const needed = ({ wanted }: Caller): number => (wanted.kind === 'own' ? 1 : timedCalls);
+  const onLiveClients = (): Caller[] => running.filter(({ writer }) => !writer.away);
+  const requiredSuccesses = ({ wanted }: Caller): number => (wanted.kind === 'own' ? 1 : timedCalls);
 
   const verify = async (caller: Caller, timeoutMs: number, signal: AbortSignal): Promise<void> => {
     const { wanted, result } = caller;
@@ -40,17 +40,17 @@ export function applicationsOf(lab: Lab, stack: Stack, settings: Settings, zeroM
     const command = settings['client.verify'];
     if (wanted.kind !== 'own' || command === undefined) return;
     const machine = lab.machine(wanted.client);
-    await machine.upload(`${folder}.succeeded`, succeeded, 0o644);
-    // The cache of the client could hide what the server has lost.
+    await machine.upload(`${clientFolder}.succeeded`, succeeded, 0o644);
+    // Drop the client's page cache, which could still hold data that the server has lost.
     await machine.exec('echo 3 >/proc/sys/vm/drop_caches', { signal, allowFailure: true });
-    const environment = { ...wanted.environment, LAB_SUCCEEDED: `${folder}.succeeded` };
-    const once = await startCaller(
+    const environment = { ...wanted.environment, LAB_SUCCEEDED: `${clientFolder}.succeeded` };
+    const verifier = await startCaller(
       lab,
       { ...wanted, command: String(command), intervalMs: 1e9, environment },
       zeroMs,
     );
-    await within(timeoutMs, signal, () => once.calls > 0).finally(once.stop);
-    result.verified = once.result.failures[0] ?? once.result.unfinished ?? once.calls > 0;
+    await waitAtMost(timeoutMs, signal, () => verifier.calls > 0).finally(verifier.stop);
+    result.verified = verifier.result.failures[0] ?? verifier.result.unfinished ?? verifier.calls > 0;
   };
 
   return {
@@ -60,23 +60,23 @@ export function applicationsOf(lab: Lab, stack: Stack, settings: Settings, zeroM
 
     start: async (signal) => {
       const files = await readClientFiles(settings, '.');
-      for (const wanted of wantedOn(lab, stack, settings)) {
+      for (const wanted of commandsToRun(lab, stack, settings)) {
         const machine = lab.machine(wanted.client);
         const own = wanted.kind === 'own' ? files : [];
-        const folders = new Set(own.map(({ path }) => `${folder}/${path}`.replace(/\/[^/]*$/, '')));
-        await machine.exec(`mkdir -p ${[folder, ...folders].map(shellQuote).join(' ')}`, { signal });
-        for (const { path, content } of own) await machine.upload(`${folder}/${path}`, content, 0o755);
+        const folders = new Set(own.map(({ path }) => `${clientFolder}/${path}`.replace(/\/[^/]*$/, '')));
+        await machine.exec(`mkdir -p ${[clientFolder, ...folders].map(shellQuote).join(' ')}`, { signal });
+        for (const { path, content } of own) await machine.upload(`${clientFolder}/${path}`, content, 0o755);
         // Flush the uploaded files, because the scenario may power off the client.
-        await machine.exec(`sync -f ${folder}`, { signal });
+        await machine.exec(`sync -f ${clientFolder}`, { signal });
         running.push(await startCaller(lab, wanted, zeroMs));
       }
       for (const caller of running) {
         const { writer, wanted, result } = caller;
-        const isHopeless = (): boolean => writer.acknowledged === 0 && caller.calls >= hopelessFailures;
-        await within(
+        const alwaysFails = (): boolean => writer.acknowledged === 0 && caller.calls >= maxInitialFailures;
+        await waitAtMost(
           limitMs,
           signal,
-          () => writer.acknowledged >= needed(caller) || writer.ended || isHopeless(),
+          () => writer.acknowledged >= requiredSuccesses(caller) || writer.ended || alwaysFails(),
         );
         if (writer.acknowledged > 0) continue;
         await caller.stop();
@@ -88,23 +88,23 @@ export function applicationsOf(lab: Lab, stack: Stack, settings: Settings, zeroM
       }
     },
 
-    intoWrites: async (signal) => {
-      const idle = present().filter(({ wanted, isInCall }) => wanted.kind !== 'own' && !isInCall());
-      for (const { wanted, hurry } of present()) if (wanted.kind !== 'own') hurry();
+    untilMidWrite: async (signal) => {
+      const idle = onLiveClients().filter(({ wanted, isInCall }) => wanted.kind !== 'own' && !isInCall());
+      for (const { wanted, hurry } of onLiveClients()) if (wanted.kind !== 'own') hurry();
       if (idle.length === 0) return;
-      await within(1000, signal, () => idle.every(({ isInCall }) => isInCall()), 5);
+      await waitAtMost(1000, signal, () => idle.every(({ isInCall }) => isInCall()), 5);
       await pause(Math.min(500, ...idle.map(({ lastCallMs }) => lastCallMs / 2)), signal);
     },
 
-    conclude: async (isServed, signal) => {
-      const timeoutMs = isServed ? limitMs : Math.min(limitMs, 10_000);
-      const before = new Map(present().map((each) => [each, each.writer.acknowledged]));
-      const since = (each: Caller): number => each.writer.acknowledged - (before.get(each) ?? 0);
-      await within(timeoutMs, signal, () =>
-        present().every((each) => since(each) >= needed(each) || each.writer.ended),
+    conclude: async (isServiceUp, signal) => {
+      const timeoutMs = isServiceUp ? limitMs : Math.min(limitMs, 10_000);
+      const before = new Map(onLiveClients().map((each) => [each, each.writer.acknowledged]));
+      const newSuccesses = (each: Caller): number => each.writer.acknowledged - (before.get(each) ?? 0);
+      await waitAtMost(timeoutMs, signal, () =>
+        onLiveClients().every((each) => newSuccesses(each) >= requiredSuccesses(each) || each.writer.ended),
       );
-      const callers = present();
-      for (const each of callers) each.result.isBack = since(each) > 0;
+      const callers = onLiveClients();
+      for (const each of callers) each.result.isBack = newSuccesses(each) > 0;
       await Promise.all(running.map((each) => each.stop()));
       for (const each of callers) await verify(each, timeoutMs, signal);
     },
@@ -116,7 +116,7 @@ export function applicationsOf(lab: Lab, stack: Stack, settings: Settings, zeroM
   };
 }
 
-function wantedOn(lab: Lab, stack: Stack, settings: Settings): Wanted[] {
+function commandsToRun(lab: Lab, stack: Stack, settings: Settings): RepeatedCommand[] {
   return clientsOf(lab.topology).flatMap(({ name: client }) => {
     const service = stack.services?.(settings).find(({ clients }) => clients.includes(client));
     const workload = service?.workload ?? stack.workload(settings);
@@ -136,31 +136,31 @@ function wantedOn(lab: Lab, stack: Stack, settings: Settings): Wanted[] {
   });
 }
 
-/** Waits until `holds` returns true, or the timeout expires. A timeout is not an error. */
-async function within(
+/** Waits until `isDone` returns true, or the timeout expires. A timeout is not an error. */
+async function waitAtMost(
   timeoutMs: number,
   signal: AbortSignal,
-  holds: () => boolean,
+  isDone: () => boolean,
   everyMs = 100,
 ): Promise<void> {
-  const poll = (): Seen<true> => (holds() ? { done: true, value: true } : { done: false, state: '' });
+  const poll = (): PollResult<true> => (isDone() ? { done: true, value: true } : { done: false, state: '' });
   await waitFor('', poll, { timeoutMs, signal, everyMs }).catch(ignoring(TimeoutError));
 }
 
 const fileKib = 4;
 const loadPath = '"$LAB_DIRECTORY/load-$LAB_CLIENT"';
 
-/** Each call replaces what the call before it wrote, so the disk never fills up. Only coreutils is needed. */
+/** The background loads. Each call overwrites the previous call's data, so the disk never fills up. They need only coreutils. */
 const loads = {
   stream: {
     rates: { emulated: 1024, native: 8192 },
-    mostKib: 4096,
+    maxKibPerCall: 4096,
     command: (kib: number) =>
       `exec dd if=/dev/zero of=${loadPath}.stream bs=${kib}K count=1 conv=fsync status=none`,
   },
   files: {
     rates: { emulated: 20, native: 200 },
-    mostKib: 400,
+    maxKibPerCall: 400,
     command: (kib: number) =>
       `set -e; rm -rf ${loadPath}; mkdir ${loadPath}; cd ${loadPath}; head -c ${kib}K /dev/zero | split -b ${fileKib}K; exec sync -- *`,
   },
@@ -173,10 +173,10 @@ function loadOf(
 ): { kind: keyof typeof loads; command: string; intervalMs: number; bytes: number } | undefined {
   const kind = settings['load'];
   if (kind !== 'files' && kind !== 'stream') return undefined;
-  const { rates, mostKib, command } = loads[kind];
+  const { rates, maxKibPerCall, command } = loads[kind];
   const isEmulated = ['virtual', 'tcg', 'virtualbox-interpreted'].includes(accelerator);
   const rate = Number(settings['load.rate'] ?? rates[isEmulated ? 'emulated' : 'native']);
-  // About one call a second.
-  const kib = Math.min(mostKib, fileKib * Math.ceil(rate / fileKib));
+  // `rate` is in KiB/s. Choose the size so that there is about one call per second.
+  const kib = Math.min(maxKibPerCall, fileKib * Math.ceil(rate / fileKib));
   return { kind, command: command(kib), intervalMs: (1000 * kib) / rate, bytes: 1024 * kib };
 }

@@ -5,11 +5,11 @@ import { printableLines } from '../../util/printable.ts';
 import { clientProgram } from './client-program.ts';
 import { parseSample, startWriterProgram } from './writer.ts';
 
-/** The working folder of the calls, with the user's files. */
-export const folder = '/var/lib/lab/client';
+/** The working folder of the command in the guest. The user's files are uploaded to it. */
+export const clientFolder = '/var/lib/lab/client';
 
 /** A command to call repeatedly on a client. */
-export type Wanted = Pick<Application, 'kind' | 'client' | 'bytes'> & {
+export type RepeatedCommand = Pick<Application, 'kind' | 'client' | 'bytes'> & {
   command: string;
   intervalMs: number;
   environment: Record<string, string | number>;
@@ -18,28 +18,30 @@ export type Wanted = Pick<Application, 'kind' | 'client' | 'bytes'> & {
 export type Caller = Awaited<ReturnType<typeof startCaller>>;
 
 /** Calls a command repeatedly on a client. `result` is complete after `stop`, which returns the numbers of the successful calls. */
-export async function startCaller(lab: Lab, wanted: Wanted, zeroMs: number) {
+export async function startCaller(lab: Lab, wanted: RepeatedCommand, zeroMs: number) {
   const { kind, client, bytes, command, intervalMs, environment } = wanted;
   const samples: Application['samples'] = { intervalMs, dueMs: [], startMs: [], endMs: [], error: [] };
   const result: Application = { kind, client, ...(bytes && { bytes }), samples, failures: [], stoppedMs: 0 };
-  const seen = { calls: 0, lastCallMs: 0 };
-  let open: FailedCall | undefined;
+  const counters = { calls: 0, lastCallMs: 0 };
+  let pending: FailedCall | undefined;
   const onLine = (line: string, hostMs: number): void => {
     // application.pl prints `B` when a call begins, and `T <hex>` with the end of the output of a call that failed.
-    if (line === 'B') open = { call: seen.calls, atMs: Math.round(hostMs - zeroMs), error: null, output: '' };
-    if (line.startsWith('T ') && open)
-      open.output = printableLines(Buffer.from(line.slice(2), 'hex').toString()).trim();
+    if (line === 'B')
+      pending = { call: counters.calls, atMs: Math.round(hostMs - zeroMs), error: null, output: '' };
+    if (line.startsWith('T ') && pending)
+      pending.output = printableLines(Buffer.from(line.slice(2), 'hex').toString()).trim();
     const sample = parseSample(line);
     if (sample === undefined) return;
     const isNew = result.failures.every(
-      ({ error, output }) => error !== sample.error || output !== open?.output,
+      ({ error, output }) => error !== sample.error || output !== pending?.output,
     );
-    if (sample.error !== null && open && isNew && (result.failures.length < 10 || sample.error === 'FLOOD'))
-      result.failures.push({ ...open, error: sample.error });
-    Object.assign(seen, { calls: sample.sequence + 1, lastCallMs: sample.endMs - sample.startMs });
-    open = undefined;
+    const hasRoom = result.failures.length < 10 || sample.error === 'FLOOD';
+    if (sample.error !== null && pending && isNew && hasRoom)
+      result.failures.push({ ...pending, error: sample.error });
+    Object.assign(counters, { calls: sample.sequence + 1, lastCallMs: sample.endMs - sample.startMs });
+    pending = undefined;
   };
-  const extraArguments = [`cd ${folder} || exit\n${command}`, ...Object.entries(environment).flat()];
+  const extraArguments = [`cd ${clientFolder} || exit\n${command}`, ...Object.entries(environment).flat()];
   const program = { program: clientProgram('application'), path: '', intervalMs, extraArguments, onLine };
   const writer = await startWriterProgram(lab, client, program, zeroMs);
   let stopped: Promise<number[]> | undefined;
@@ -52,12 +54,12 @@ export async function startCaller(lab: Lab, wanted: Wanted, zeroMs: number) {
       samples.error.push(sample.error);
     }
     if (data.restarts) result.restartsMs = data.restarts.map(({ atMs }) => Math.round(atMs));
-    if (open && !writer.away) result.unfinished = open;
+    if (pending && !writer.away) result.unfinished = pending;
     return data.ledger.map(({ sequence }) => sequence);
   };
-  return Object.assign(seen, {
+  return Object.assign(counters, {
     ...{ wanted, result, writer },
-    isInCall: () => open !== undefined,
+    isInCall: () => pending !== undefined,
     hurry: () => {
       writer.writeToStdin('\n');
     },

@@ -3,7 +3,7 @@ import { basename, join, resolve } from 'node:path';
 import type { Settings } from '../../stack.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 
-const most = { entries: 200, mib: 16 };
+const limits = { entries: 200, mib: 16 };
 
 interface ClientFile {
   /** Relative to the folder in the guest in which the user's command runs. */
@@ -16,25 +16,25 @@ export async function readClientFiles(settings: Settings, cwd: string): Promise<
   const files: ClientFile[] = [];
   let [entries, bytes] = [0, 0];
   const read = async (from: string, path: string): Promise<void> => {
-    const refuse = (error: NodeJS.ErrnoException): never => {
+    const throwUnreadable = (error: NodeJS.ErrnoException): never => {
       throw new UsageError(
         `client.files: cannot read ${inQuotes(from)}: ${error.code ?? error.message}`,
         'paths are relative to the working folder',
       );
     };
-    const found = await stat(from).catch(refuse);
-    if (++entries > most.entries || (bytes += found.isFile() ? found.size : 0) > most.mib * 2 ** 20)
+    const found = await stat(from).catch(throwUnreadable);
+    if (++entries > limits.entries || (bytes += found.isFile() ? found.size : 0) > limits.mib * 2 ** 20)
       throw new UsageError(
-        `client.files: with ${inQuotes(from)}, there are more than ${most.entries} files and folders or ${most.mib} MiB`,
-        'name only what the client needs, and get programs with client.packages',
+        `client.files: with ${inQuotes(from)}, there are more than ${limits.entries} files and folders or ${limits.mib} MiB`,
+        'list only the files that the client needs, and install programs with client.packages',
       );
     if (found.isDirectory())
-      for (const name of (await readdir(from).catch(refuse)).sort())
+      for (const name of (await readdir(from).catch(throwUnreadable)).sort())
         await read(join(from, name), `${path}/${name}`);
     else if (!found.isFile()) throw new UsageError(`client.files: ${inQuotes(from)} is not a regular file`);
     else if (files.some((each) => each.path === path))
       throw new UsageError(`client.files: two files would be copied to ${inQuotes(path)}`, 'rename one');
-    else files.push({ path, content: runnable(path, await readFile(from).catch(refuse)) });
+    else files.push({ path, content: normalizeScript(path, await readFile(from).catch(throwUnreadable)) });
   };
   for (const given of settings['client.files']?.toString().split(',') ?? [])
     await read(resolve(cwd, given), basename(resolve(cwd, given)));
@@ -42,7 +42,7 @@ export async function readClientFiles(settings: Settings, cwd: string): Promise<
 }
 
 /** Removes a byte order mark and Windows line endings from a script, because Linux could not run it otherwise. */
-function runnable(path: string, content: Buffer): Buffer {
+function normalizeScript(path: string, content: Buffer): Buffer {
   const text = content.toString('latin1').replace(/^\xEF\xBB\xBF/, '');
   const isScript = text.startsWith('#!') || path.endsWith('.sh');
   return isScript && !text.includes('\0') ? Buffer.from(text.replaceAll('\r\n', '\n'), 'latin1') : content;

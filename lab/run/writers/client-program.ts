@@ -1,6 +1,6 @@
 import { guestProgram } from '../../util/guest-program.ts';
 
-/** The programs that run on clients, each put together from these files in this order. */
+/** The programs that run on clients, each with the Perl files that are concatenated to build it. */
 export const clientPrograms = {
   'file-writer': ['common.pl', 'file-writer.pl', 'one-after-another.pl'],
   'http-writer': ['common.pl', 'http-writer.pl'],

@@ -1,7 +1,7 @@
 import type { Machine, RunningCommand } from '../../machines/machine.ts';
 import { perlCommand } from '../../util/guest-program.ts';
 import { labClock } from '../../util/lab-clock.ts';
-import { waitFor, type Seen } from '../../util/wait.ts';
+import { waitFor, type PollResult } from '../../util/wait.ts';
 import { clientProgram } from './client-program.ts';
 import type { LockTry } from './nfs-lock.ts';
 
@@ -9,7 +9,7 @@ import type { LockTry } from './nfs-lock.ts';
 const tryEveryMs = 5000;
 /** The programs end after this many seconds, even if nobody stops them. */
 const lifetimeSeconds = 3600;
-/** Tolerance between the clocks: the requested try may seem to begin this long before the request. */
+/** Because of clock error, an attempt may appear to start up to this long before `tryNow` requested it. */
 const clockToleranceMs = 50;
 
 /** When the lock was taken or released, on the clock of the run. `error` is an errno name. */
@@ -24,7 +24,7 @@ interface LockProgram {
   stop(timeoutMs: number): Promise<void>;
 }
 
-/** The client that holds the lock. Waits throw TimeoutError. */
+/** The client that holds the lock. `taken` and `release` wait for its answer, and may throw TimeoutError. */
 interface LockHolder extends LockProgram {
   mountOptions(): string | null;
   taken(timeoutMs: number, signal: AbortSignal): Promise<LockAction>;
@@ -62,7 +62,7 @@ export async function startLockHolder(machine: Machine, path: string, zeroMs: nu
       untilSeen(`${machine.name} to lock ${path}`, () => taken, timeoutMs, signal),
     release: (timeoutMs, signal) => {
       command.write('release\n');
-      return untilSeen(`${machine.name} to give the lock back`, () => released, timeoutMs, signal);
+      return untilSeen(`${machine.name} to release the lock`, () => released, timeoutMs, signal);
     },
   };
 }
@@ -116,7 +116,7 @@ function programOf(command: RunningCommand, zeroMs: number): LockProgram {
   };
 }
 
-/** Parses a line of either program: `H` (lock taken), `R` (released) or `T` (a try). Times are on the client's monotonic clock. */
+/** Parses a line of output: `H` (lock taken), `R` (released) or `T` (attempt). Times are on the client's monotonic clock. */
 export function parseLockLine(
   line: string,
 ): { what: 'H' | 'R' | 'T'; startMs: number; endMs: number; result: string } | undefined {
@@ -141,7 +141,7 @@ async function untilSeen<T>(
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<T> {
-  const look = (): Seen<T> => {
+  const look = (): PollResult<T> => {
     const value = poll();
     return value === undefined ? { done: false, state: 'no answer' } : { done: true, value };
   };

@@ -12,33 +12,33 @@ import type { NfsLock } from '../../results/record.ts';
 import { clientsOf } from '../../machines/topology.ts';
 import { startLockContender, startLockHolder } from './lock-clients.ts';
 
-/** A server that was started a moment ago grants no new locks for some time: lockd's default is 50 s. */
-const takenWithinMs = 75_000;
-const stopWithinMs = 3000;
+/** Long enough to outlast the grace period of a newly started server, which is 50 s by default for lockd. */
+const lockTimeoutMs = 75_000;
+const stopTimeoutMs = 3000;
 
-/** A lock on a file of the service: the first client holds it, the second one tries to get it. */
+/** Starts the NFS lock test: the first client locks a file on the export, and the second keeps trying to lock it too. */
 export const startLockWatch: StartLockWatch = async (lab, workload, { zeroMs, signal }) => {
   const [first, second] = clientsOf(lab.topology).map(({ name }) => lab.machine(name));
   if (workload.kind !== 'nfs-append' || first === undefined) return nothingToWatch;
   const path = `${workload.directory}/lock-${hexToken('lock', 4)}`;
   const holder = await startLockHolder(first, path, zeroMs);
-  const facts: LockFacts = { ...nothingSeen, holder: first.name, contender: second?.name ?? null };
+  const facts: LockFacts = { ...initialFacts, holder: first.name, contender: second?.name ?? null };
   let stopped: Promise<NfsLock> | undefined;
   let triesBeforeReboot: readonly LockTry[] = [];
   let triesWhileHeld: number | undefined;
   const end = async (): Promise<NfsLock> => {
     facts.holderEndedMs = holder.endedMs();
     facts.contenderEndedMs = contender?.endedMs() ?? null;
-    await Promise.all([holder.stop(stopWithinMs), contender?.stop(stopWithinMs)]);
+    await Promise.all([holder.stop(stopTimeoutMs), contender?.stop(stopTimeoutMs)]);
     const tries = [...triesBeforeReboot, ...(contender?.tries.slice(0, triesWhileHeld) ?? [])];
     return judgeLock({ ...facts, mountOptions: holder.mountOptions(), tries });
   };
 
   const stopHolder = async (error: unknown): Promise<never> => {
-    await holder.stop(stopWithinMs);
+    await holder.stop(stopTimeoutMs);
     throw error;
   };
-  const taken = await holder.taken(takenWithinMs, signal).catch(ignoring(TimeoutError)).catch(stopHolder);
+  const taken = await holder.taken(lockTimeoutMs, signal).catch(ignoring(TimeoutError)).catch(stopHolder);
   facts.takenMs = taken?.error === null ? taken.atMs : null;
   facts.refusal = taken?.error ?? null;
   let contender =
@@ -69,7 +69,7 @@ const nothingToWatch: LockWatch = {
   stop: () => Promise.resolve(noNfsLock),
 };
 
-const nothingSeen = {
+const initialFacts = {
   mountOptions: null,
   takenMs: null,
   refusal: null,

@@ -6,7 +6,7 @@ import { inSeconds } from '../../results/figures.ts';
 /** One attempt by the second client (the contender) to take the lock. `disputed` means refused, although F_GETLK reports no holder. */
 export type LockTry = NfsLock['tries'][number];
 
-/** What was seen of a lock. Times are on the clock of the run. */
+/** The observations of the lock test. Times are on the clock of the run. */
 export interface LockFacts {
   holder: string;
   contender: string | null;
@@ -15,17 +15,17 @@ export interface LockFacts {
   takenMs: number | null;
   /** The errno name if taking the lock failed; null if it succeeded, or if there was no answer. */
   refusal: string | null;
-  /** When the holder ended without being asked to. */
+  /** When the holder's program exited unexpectedly. */
   holderEndedMs: number | null;
-  /** When the contender ended without being asked to, e.g. because its client lost power. */
+  /** When the contender's program exited unexpectedly, e.g. because its client lost power. */
   contenderEndedMs: number | null;
-  /** The contender's tries while the lock was held. */
+  /** The contender's attempts while the lock was held. */
   tries: readonly LockTry[];
-  /** The last try, at the end of the run; also in `tries`. null if there was no answer. */
+  /** The last attempt, at the end of the run; also in `tries`. null if there was no answer. */
   lastTry: LockTry | null;
   /** The holder's answer when it was asked to release the lock; null if there was none. */
   released: { atMs: number; error: string | null } | null;
-  /** The contender's try after the release; null when no answer came. */
+  /** The contender's attempt after the lock was released; null if there was no answer. */
   tryAfterRelease: LockTry | null;
 }
 
@@ -53,7 +53,7 @@ export type StartLockWatch = (
  */
 export function judgeLock(facts: LockFacts): NfsLock {
   const { holder, contender, takenMs, tries, released } = facts;
-  const stolen = stolenTry(facts);
+  const stolen = grantedWhileHeld(facts);
   return {
     holder,
     contender,
@@ -65,7 +65,6 @@ export function judgeLock(facts: LockFacts): NfsLock {
   };
 }
 
-/** The result if no client mounts NFS. */
 export const noNfsLock: NfsLock = {
   holder: null,
   contender: null,
@@ -77,8 +76,8 @@ export const noNfsLock: NfsLock = {
   tries: [],
 };
 
-function stolenTry({ tries, takenMs, holderEndedMs, mountOptions }: LockFacts): LockTry | undefined {
-  if (takenMs === null || localLocking(mountOptions) !== undefined) return undefined;
+function grantedWhileHeld({ tries, takenMs, holderEndedMs, mountOptions }: LockFacts): LockTry | undefined {
+  if (takenMs === null || localLockOption(mountOptions) !== undefined) return undefined;
   return tries.find(
     (each) => each.result === 'granted' && each.startMs > takenMs && each.endMs < (holderEndedMs ?? Infinity),
   );
@@ -88,7 +87,7 @@ function outcomeOf(facts: LockFacts, stolen: LockTry | undefined): Pick<NfsLock,
   const { holder, takenMs, refusal, holderEndedMs, tries, lastTry, released, tryAfterRelease } = facts;
   const contender = facts.contender ?? 'another client';
   const unknown = (reason: string): Pick<NfsLock, 'outcome' | 'reason'> => ({ outcome: 'unknown', reason });
-  const local = localLocking(facts.mountOptions);
+  const local = localLockOption(facts.mountOptions);
   if (local !== undefined)
     return { outcome: 'local', reason: `not held on the server: ${holder} mounts the export with ${local}` };
   if (takenMs === null) return unknown(`${holder} did not get it: ${refusal ?? 'no answer came'}`);
@@ -122,7 +121,7 @@ function outcomeOf(facts: LockFacts, stolen: LockTry | undefined): Pick<NfsLock,
 }
 
 /** The option that keeps locks on the client (nfs(5)); undefined if locks are held on the server. */
-function localLocking(mountOptions: string | null): string | undefined {
+function localLockOption(mountOptions: string | null): string | undefined {
   const options = (mountOptions ?? '').split(',');
   return options.find((option) => ['nolock', 'local_lock=all', 'local_lock=posix'].includes(option));
 }

@@ -9,7 +9,6 @@ import { startWriterProgram, type WriterProgram } from './writer.ts';
 /** A writer on a block device allocates this much of its file in advance. That is enough for most runs; later records extend the file. */
 const allocatedSectors = 4096;
 
-/** Starts the writer that a workload asks for. */
 export const startWriter: StartWriter = (lab, client, workload, zeroMs) => {
   const { directory, intervalMs } = workload;
   const path = `${directory}/records-${client}-${hexToken(`records of ${client}`, 4)}`;
@@ -51,6 +50,6 @@ function programFor(
 
 /** Assigns the service's addresses to the clients round-robin. */
 function addressFor(lab: Lab, client: string, { addresses }: HttpPut): string {
-  const turn = clientsOf(lab.topology).findIndex((node) => node.name === client);
-  return addresses[Math.max(0, turn) % addresses.length] ?? '';
+  const clientIndex = clientsOf(lab.topology).findIndex((node) => node.name === client);
+  return addresses[Math.max(0, clientIndex) % addresses.length] ?? '';
 }

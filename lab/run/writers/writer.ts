@@ -28,10 +28,9 @@ const lifetimeSeconds = 3600;
 /** A program of client-program.ts and its arguments. */
 export interface WriterProgram {
   program: string;
-  /** Where the records go, as the clients see it. */
+  /** The path that the program writes to, as seen from the client. */
   path: string;
   intervalMs: number;
-  /** Additional arguments of the program. */
   extraArguments?: readonly (string | number)[];
   /** Time limit of an operation, where the program has one. */
   operationMs?: number;
@@ -56,7 +55,6 @@ export async function startWriterProgram(
   const confirmed = new Set<number>();
   let successfulOperations = 0;
   let lastAcknowledgedMs: number | undefined;
-  /** How far the writer is behind its schedule. */
   let behindMs: number | undefined;
   let running: RunningCommand | undefined;
   let hasExited = false;
@@ -168,7 +166,7 @@ function onRunClock({ samples, clock }: ProgramRun, client: string, zeroMs: numb
   }));
 }
 
-/** `S <sequence> <due> <start> <end> <error or ->`, milliseconds of the client's monotonic clock; the error as in Sample. */
+/** Parses `S <sequence> <due> <start> <end> <error or ->`. Times are milliseconds on the client's monotonic clock. */
 export function parseSample(line: string): GuestSample | undefined {
   const found = /^S (\d+) (\d+\.\d+) (\d+\.\d+) (\d+\.\d+) (-|[A-Z][A-Z0-9]*)$/.exec(line);
   if (found === null) return undefined;

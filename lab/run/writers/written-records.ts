@@ -4,7 +4,7 @@ import { rangesOf } from '../../results/missing-writes.ts';
 import type { ClientResult, ReadBack } from '../../results/record.ts';
 
 /**
- * The length of a record, including its newline. All records have this length, so that a shorter one is known to be torn. It is small
+ * The length of a record (the line that one write appends), including its newline. A shorter record is torn. The length is small
  * enough that one write appends a whole record.
  */
 export const recordBytes = 128;
@@ -48,7 +48,7 @@ export function formatRecord(client: string, sequence: number): string {
 }
 
 /**
- * Finds the records in a file's text, in its order, duplicates included. A torn record does not hide the next one, even
+ * Finds the records in a file's text, in file order and with duplicates. A torn record does not hide the next one, even
  * without a newline between them. Text that is not a record is skipped.
  */
 export function parseRecords(text: string): FoundRecord[] {
@@ -65,8 +65,8 @@ export function parseRecords(text: string): FoundRecord[] {
 type Written = Pick<WriterData, 'client' | 'ledger'>; // `ledger` lists the client's acknowledged writes.
 
 /**
- * Compares a client's acknowledged writes with what each reader (another client or a replica) found. One reader that finds a write lost
- * or damaged is enough. Outdated replicas (`cutOff`) are ignored, and both counts are null if no reader with current data is left.
+ * Compares a client's acknowledged writes with what each reader (another client or a replica) found. A write is lost or damaged
+ * if any reader finds it so. Outdated replicas (`cutOff`) are ignored; if no other reader is left, both counts are null.
  */
 export function readBacksOf(
   written: Written,

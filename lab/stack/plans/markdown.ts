@@ -2,8 +2,8 @@ import type { Erratum, Plan, PlanSection, PlanStep } from './plan.ts';
 
 /** Renders a plan as a runbook. Secrets are shown as dots, and the errata of the article follow the section that they concern. */
 export function renderMarkdown(plan: Plan): string {
-  const placed = new Set(plan.sections.map((section) => section.articleSection));
-  const rest = plan.errata.filter((erratum) => !placed.has(erratum.section));
+  const articleSections = new Set(plan.sections.map((section) => section.articleSection));
+  const otherErrata = plan.errata.filter((erratum) => !articleSections.has(erratum.section));
   const blocks = [
     `# ${oneLine(plan.title)}`,
     `Stack \`${plan.stack}\`, edition \`${plan.edition}\`.`,
@@ -18,7 +18,7 @@ export function renderMarkdown(plan: Plan): string {
       Object.entries(plan.settings).map(([name, value]) => [name, value === '' ? '(none)' : String(value)]),
     ),
     ...plan.sections.flatMap((section, n) => renderSection(section, n + 1, plan)),
-    ...(rest.length === 0 ? [] : ['## Further errata', ...rest.map(renderErratum)]),
+    ...(otherErrata.length === 0 ? [] : ['## Further errata', ...otherErrata.map(renderErratum)]),
   ];
   return `${blocks.join('\n\n')}\n`;
 }
@@ -41,20 +41,20 @@ function renderStep(step: PlanStep): string[] {
   ];
   switch (step.kind) {
     case 'packages':
-      return [...head, fenced('sh', `apt-get install ${step.packages.join(' ')}`)];
+      return [...head, codeBlock('sh', `apt-get install ${step.packages.join(' ')}`)];
     case 'file':
       return [
         ...head,
         `\`${step.path}\`, mode ${step.mode.toString(8).padStart(4, '0')}:`,
-        fenced('', step.secret === true ? dotted(step.content) : step.content),
+        codeBlock('', step.secret === true ? masked(step.content) : step.content),
       ];
     case 'run':
-      return [...head, fenced('sh', step.commands.join('\n'))];
+      return [...head, codeBlock('sh', step.commands.join('\n'))];
     case 'wait':
       return [
         ...head,
         `Look until this ends with status 0, for ${Math.round(step.timeoutMs / 1000)} s at most:`,
-        fenced('sh', step.until),
+        codeBlock('sh', step.until),
       ];
   }
 }
@@ -69,11 +69,11 @@ function renderErratum(erratum: Erratum): string {
 }
 
 /** Replaces each line with a fixed number of dots, which hides the length of the secret. */
-function dotted(content: string): string {
+function masked(content: string): string {
   return content.trimEnd().replaceAll(/[^\n]+/g, '••••••••');
 }
 
-function fenced(language: string, content: string): string {
+function codeBlock(language: string, content: string): string {
   const longest = Math.max(2, ...[...content.matchAll(/`+/g)].map(([ticks]) => ticks.length));
   const fence = '`'.repeat(longest + 1);
   return `${fence}${language}\n${content.replace(/\n$/, '')}\n${fence}`;

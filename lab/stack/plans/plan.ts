@@ -11,6 +11,7 @@ export interface Plan {
   errata: readonly Erratum[];
 }
 
+/** `period` is a stack as its how-to article described it; `current` runs on today's Debian. */
 export type Edition = 'period' | 'current';
 export type SettingValue = string | number | boolean;
 
@@ -28,7 +29,6 @@ interface StepBase {
   title: string;
   /** The nodes on which the step runs, in parallel. */
   nodes: readonly string[];
-  /** The reason for the step, if it is not obvious. */
   why?: string;
   /**
    * Commands that a replacement machine in a standalone cluster runs instead of this step. If not set, the machine runs the step itself.
@@ -73,7 +73,7 @@ export interface WaitStep extends StepBase {
 }
 
 /** Called after each unsuccessful poll of a wait step. Returns a reason if the wait can no longer succeed. */
-export type Hopeless = (look: {
+export type Hopeless = (poll: {
   /** The output of the step's `until` command, and how long that output has been unchanged. */
   seen: string;
   sameForMs: number;
@@ -88,7 +88,6 @@ export type PlanStep = PackagesStep | FileStep | RunStep | WaitStep;
 
 /** A mistake in an article, and what the stack does about it. */
 export interface Erratum {
-  /** The section of the article. */
   section: string;
   says: string;
   right: string;

@@ -72,7 +72,7 @@ function renderSections(sections: readonly PlanSection[], node: string): string[
       const isForThisNode = step.nodes.includes(node);
       // Packages and files do not depend on other nodes.
       const dependsOnOthers = isForThisNode && (step.kind === 'run' || step.kind === 'wait');
-      // If the previous step was for the same set of nodes, each of them goes on at its own pace, without a barrier.
+      // If the previous step was for the same set of nodes, each of them continues at its own pace, without a barrier.
       const continuesWithSameNodes = !hasSkippedStep && step.nodes.join() === previousNodes;
       if (dependsOnOthers && stepsOfOthers.size > 0 && !continuesWithSameNodes) {
         lines.push('', renderBarrier(stepsOfOthers));
@@ -105,7 +105,7 @@ function renderStep(step: PlanStep): string {
     case 'file':
       return renderFile(step);
     case 'run':
-      // In a subshell, so that a cd ends with the step.
+      // Use a subshell, so that a `cd` does not affect later steps.
       return `(\nset -e\n${step.commands.join('\n')}\n)`;
     case 'wait':
       return `wait_for ${shellQuote(step.awaited)} ${Math.ceil(step.timeoutMs / 1000)} ${shellQuote(step.until)}`;

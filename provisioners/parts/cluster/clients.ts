@@ -13,18 +13,18 @@ export function clientKernelLog(client: string): Monitor[] {
   return [followLogs(client, [common.kernelLog], parseKernelLine)];
 }
 
-/** Checks a condition on each client. `judge` returns the problems that it finds in the output of the command. */
+/** Runs `command` on each client as a health check. `findProblems` examines its output. */
 export async function onEachClient(
   lab: Reachable,
-  [what, failure]: readonly [string, string],
+  [okText, failureText]: readonly [string, string],
   command: (client: string) => string,
   signal: AbortSignal | undefined,
-  judge: (stdout: string) => string[] = () => [],
+  findProblems: (stdout: string) => string[] = () => [],
 ): Promise<Health> {
   return await Promise.all(
     clientsOf(lab.topology).map(({ name }) =>
-      checkThat(`${name} ${what}`, `${name} ${failure}`, async () =>
-        judge((await lab.machine(name).exec(command(name), { timeoutMs: 120_000, signal })).stdout),
+      checkThat(`${name} ${okText}`, `${name} ${failureText}`, async () =>
+        findProblems((await lab.machine(name).exec(command(name), { timeoutMs: 120_000, signal })).stdout),
       ),
     ),
   );

@@ -50,7 +50,7 @@ export const writeIntervalSetting: Setting = {
   schema: millisecondsBetween(10, 60_000),
 };
 
-/** Returns the beginning of a message about two settings. */
+/** Returns the prefix of a message about conflicting settings. The caller appends the reason. */
 export function contradiction(values: Settings, a: string, b: string): string {
   return `${a}=${String(values[a])} does not work with ${b}=${String(values[b])}: `;
 }

@@ -16,7 +16,7 @@ export interface DrbdOptions {
   metaDisk?: string;
   /** Set if an init script starts DRBD. Otherwise the cluster manager decides how long to wait for the peer. */
   init?: {
-    /** What to do when the only copy left is inconsistent. */
+    /** The pri-on-incon-degr handler, which runs if the only remaining replica is inconsistent. */
     inconsistentCommand?: string;
   };
   /** What DRBD does to its peer when replication breaks. */

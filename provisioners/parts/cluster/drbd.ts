@@ -52,7 +52,7 @@ export function parseProcDrbd(text: string, minor: number): DrbdState | undefine
   };
 }
 
-/** Returns what keeps the replicas from being connected and up to date, as a server sees it. */
+/** Lists the problems in the DRBD state of `server`; none if it is Connected and both replicas are UpToDate. */
 export function drbdProblems(state: DrbdState | undefined, server: string, peer: string): string[] {
   if (state === undefined) return [`DRBD is not running on ${server}`];
   const { connection, disk, peerDisk } = state;

@@ -6,7 +6,6 @@ import { file, run, enableAndStart } from '../guest/steps.ts';
 import { common, servers } from './machines.ts';
 
 export interface LoopDisk {
-  /** /dev/loop0 ... */
   device: string;
   image: string;
   sizeMib: number;
@@ -49,14 +48,14 @@ export function createImagesStep(disks: readonly LoopDisk[]): PlanStep {
   });
 }
 
-/** The device that users of the disk open. */
+/** Returns the path to use for I/O: the device-mapper device if the disk has one, otherwise the loop device. */
 export function usedDevice({ device, covered }: Pick<LoopDisk, 'device' | 'covered'>): string {
   return covered === undefined ? device : `/dev/mapper/${covered}`;
 }
 
 /** systemd unit that attaches the images at every boot, before whatever uses them. */
 export function loopDiskUnit(disks: readonly LoopDisk[], before: readonly string[]): string {
-  const covers = disks.flatMap(({ covered }) => covered ?? []);
+  const mapperNames = disks.flatMap(({ covered }) => covered ?? []);
   return bootUnit(
     [
       'Description=Loop devices of the replicated storage',
@@ -65,10 +64,10 @@ export function loopDiskUnit(disks: readonly LoopDisk[], before: readonly string
     ],
     [
       'ExecStartPre=/sbin/modprobe loop',
-      ...(covers.length > 0 ? ['ExecStartPre=/sbin/modprobe dm-mod'] : []),
+      ...(mapperNames.length > 0 ? ['ExecStartPre=/sbin/modprobe dm-mod'] : []),
       ...disks.map((disk) => `ExecStart=/sbin/losetup ${disk.device} ${disk.image}`),
-      ...coverCommands(disks).map((command) => `ExecStart=/sbin/${command}`),
-      ...covers.map((name) => `ExecStop=-/sbin/dmsetup remove ${name}`),
+      ...mapperCommands(disks).map((command) => `ExecStart=/sbin/${command}`),
+      ...mapperNames.map((name) => `ExecStop=-/sbin/dmsetup remove ${name}`),
       ...disks.map((disk) => `ExecStop=-/sbin/losetup -d ${disk.device}`),
     ],
   );
@@ -81,7 +80,7 @@ export function bootUnit(head: readonly string[], commands: readonly string[]): 
 }
 
 /** Returns the commands that create the device-mapper devices on top of the disks. Sizes are in sectors of 512 bytes. */
-export function coverCommands(disks: readonly LoopDisk[]): string[] {
+export function mapperCommands(disks: readonly LoopDisk[]): string[] {
   return disks.flatMap(({ covered, device, sizeMib }) =>
     covered === undefined
       ? []

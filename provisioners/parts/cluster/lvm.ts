@@ -49,7 +49,6 @@ export function volumeSteps(nodes: readonly string[], volume: Volume, sizeMib: n
   ];
 }
 
-/** lvm.conf(5) for one physical volume. */
 export function lvmConf(physicalVolume: string): string {
   return [
     'devices {',

@@ -13,7 +13,7 @@ export const servers = [first, second];
 export const clients = ['sv01', 'sv02'];
 export const peerOf = (server: string): string => (server === first ? second : first);
 
-/** Names and paths that those stacks have in common. */
+/** Names and paths that the built-in stacks have in common. */
 export const common = {
   device: '/dev/drbd0',
   minor: 0,
@@ -21,7 +21,7 @@ export const common = {
   dataDisk: 'lab-data',
   preferred: first, // The server on which the service starts.
   domain: 'lab.example',
-  /** The addresses of the network `cluster`. */
+  /** The subnet of the network `cluster`. */
   network: '192.168.33.0/24',
   /** The service address. */
   service: '192.168.33.20',
@@ -29,7 +29,7 @@ export const common = {
   kernelLog: '/var/log/kern.log',
 } as const;
 
-/** What the services of those stacks have in common. */
+/** What the services of the built-in stacks have in common. */
 export const commonService = {
   addresses: [common.service],
   network: 'cluster',
@@ -37,7 +37,7 @@ export const commonService = {
   minors: [common.minor],
 } as const satisfies Partial<ServiceModel>;
 
-/** Returns the only volume of such a stack. @param defaultRateMib the resync rate in MiB/s if `drbd.resyncRate` is 0 */
+/** Returns the DRBD volume of a built-in stack. @param defaultRateMib the resync rate in MiB/s if `drbd.resyncRate` is 0 */
 export function volumeOf(
   { resource, minor, drbdPort, dataDisk }: Pick<Volume, 'resource' | 'minor' | 'drbdPort' | 'dataDisk'>,
   network: string,
@@ -50,7 +50,7 @@ export function volumeOf(
 }
 
 /**
- * Returns the machines of such a stack: two clients and two servers on the network `cluster`.
+ * Returns the machines of a built-in stack: two clients and two servers on the network `cluster`.
  * @param purpose what that network carries
  * @param crossover a cable between the servers, with their addresses on it
  */

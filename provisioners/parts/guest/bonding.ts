@@ -67,10 +67,10 @@ export function bondProblems(text: string, bond: Pick<Bond, 'name' | 'slaves'>, 
   if (foundMode === undefined) return [`no ${bond.name}`];
   const isUp = (part: string): boolean => /^MII Status: up$/m.test(part);
   const slavesUp = slaves.filter(isUp).map((part) => part.split('\n')[0]);
-  const lacking = bond.slaves.filter((name) => !slavesUp.includes(name));
+  const slavesDown = bond.slaves.filter((name) => !slavesUp.includes(name));
   return [
     ...(foundMode === modeTitles[mode] ? [] : [`mode ${foundMode}`]),
     ...(isUp(head) ? [] : [`${bond.name} is down`]),
-    ...lacking.map((name) => `${name} is not up in ${bond.name}`),
+    ...slavesDown.map((name) => `${name} is not up in ${bond.name}`),
   ];
 }

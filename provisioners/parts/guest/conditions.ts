@@ -14,7 +14,7 @@ export function condition(what: string, found: string, problem: string | false):
 }
 
 /** Returns a condition that holds if `wrong` is empty. `failure` describes the failed state, e.g. `sv01 cannot write`. */
-export function unlessWrong(what: string, failure: string, wrong: readonly string[]): Condition {
+export function conditionFromProblems(what: string, failure: string, wrong: readonly string[]): Condition {
   const found = wrong.join(', ');
   return wrong.length === 0 ? condition(what, 'yes', false) : condition(what, found, `${failure}: ${found}`);
 }
@@ -28,5 +28,5 @@ export async function checkThat(
   const reasonOf = (error: unknown): string[] => [
     error instanceof TimeoutError ? 'the command hangs' : messageOf(error),
   ];
-  return unlessWrong(what, failure, await work().catch(reasonOf));
+  return conditionFromProblems(what, failure, await work().catch(reasonOf));
 }

@@ -3,7 +3,7 @@ import { isKernelCrash, syslogLine } from '../../../lab/results/log-lines.ts';
 import type { MonitorEvent } from '../../../lab/stack.ts';
 import { eventIn, type Meanings } from './logging.ts';
 
-/** What the kernel says about mounts, resynchronisation, NFS, iSCSI, bonds and the loss of a peer (Linux 6.1, DRBD 8.4). */
+/** Maps kernel messages to events. The patterns match Linux 6.1 and DRBD 8.4. */
 const meanings: Meanings = [
   { pattern: /^EXT4-fs \((?<subject>\w+)\): mounted filesystem\b/, kind: 'mounted' },
   { pattern: /^EXT4-fs \((?<subject>\w+)\): unmounting filesystem\b/, kind: 'unmounted' },
@@ -29,7 +29,7 @@ const meanings: Meanings = [
   },
 ];
 
-/** A line of /var/log/kern.log. */
+/** Parses a line of /var/log/kern.log. */
 export function parseKernelLine(line: string): MonitorEvent<EventKind> | undefined {
   const parsed = syslogLine(line);
   if (parsed?.tag !== 'kernel') return undefined;

@@ -1,7 +1,7 @@
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
 import type { Monitor, MonitorEvent } from '../../../lab/stack.ts';
 
-/** Follows log files until the input closes. */
+/** Follows log files until `lab` closes the command's stdin. */
 export function followLogs(node: string, files: readonly string[], parse: Monitor['parse']): Monitor {
   return {
     node,

@@ -2,14 +2,12 @@ import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import { file, packages, startService, wait } from './steps.ts';
 
 export interface MysqlOptions {
-  /** As the option file spells it: READ-COMMITTED ... */
+  /** The transaction isolation level in option file syntax, e.g. READ-COMMITTED. */
   isolation: string;
   bindAddress: string;
 }
 
-/**
- * Returns an option file for MariaDB 10.11, read after the packaged files. The buffer pool is small, because the nodes have little memory.
- */
+/** Returns an option file for MariaDB 10.11, read after the packaged ones. The buffer pool is small to save memory. */
 export function mysqlConf({ isolation, bindAddress }: MysqlOptions): string {
   return [
     '[mysqld]',

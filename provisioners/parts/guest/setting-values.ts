@@ -4,7 +4,7 @@ import type { Setting } from '../../../lab/stack.ts';
 
 /** Schemas for the values of settings, from `--set` or from YAML. Every error message states the rule. */
 
-/** The same default in both editions. */
+/** Uses `value` as the default in both editions, `period` and `current`. */
 export const both = (value: SettingValue): Setting['defaults'] => ({ period: value, current: value });
 
 /** Seconds, e.g. 10 or 0.5; a string may end in "s" or "ms". */
@@ -49,7 +49,7 @@ export const scoreAbove0 = schemaOf('INFINITY or a whole number from 1 to 100000
 
 /** A size, kept as a whole number of MiB: 512, 512M and 0.5G are the same value. */
 export function mebibytesBetween(min: number, max: number): z.ZodType<number> {
-  const rule = `a whole number of MiB from ${min} to ${max}, as 512M or 1G`;
+  const rule = `a whole number of MiB from ${min} to ${max}, e.g. 512M or 1G`;
   return quantity(rule, min, max, { '': 1, M: 1, MiB: 1, G: 1024, GiB: 1024 }).refine(Number.isInteger, rule);
 }
 
@@ -77,7 +77,7 @@ export function optionWords(rule: string): z.ZodType<string> {
     .regex(/^(?:[a-z0-9_]+(?:=[A-Za-z0-9_.:-]+)?(?:,[a-z0-9_]+(?:=[A-Za-z0-9_.:-]+)?)*)?$/, rule);
 }
 
-/** Options of mount(8). In haresources, two colons separate arguments. */
+/** Accepts mount(8) options. Rejects `::`, which separates arguments in haresources. */
 export const fileSystemOptions: z.ZodType<string> = optionWords(
   'must be mount options of mount(8), separated by commas, e.g. sync,noatime',
 ).refine((text) => !text.includes('::'), 'must not contain ::, which separates arguments in haresources');

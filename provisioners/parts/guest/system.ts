@@ -4,18 +4,18 @@ import { impliedSettings } from '../../../lab/results/implied-settings.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { both, oneOf } from './setting-values.ts';
 
-const standard = String(impliedSettings['system']);
+const defaultSystem = String(impliedSettings['system']);
 
 export const systemSetting: Setting = {
   name: 'system',
   description:
     'Operating system of the machines. The period edition ignores it and uses that of the article.',
-  defaults: both(standard),
+  defaults: both(defaultSystem),
   schema: oneOf(...currentSystems.map(({ name }) => name)),
 };
 
 export function systemOf(settings: Settings = {}): Platform {
-  const name = settings['system'] ?? standard;
+  const name = settings['system'] ?? defaultSystem;
   const system = currentSystems.find((each) => each.name === name);
   if (system === undefined) throw new TypeError(`unknown system ${String(name)}`);
   return system;

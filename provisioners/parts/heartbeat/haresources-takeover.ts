@@ -19,7 +19,7 @@ export interface TakeoverOptions {
  * up to 30 s with five scripts; hardware takes a few seconds.
  */
 const scriptsSeconds = { emulated: 25, accelerated: 8 };
-const furtherScriptSeconds = { emulated: 7.5, accelerated: 2 };
+const extraScriptSeconds = { emulated: 7.5, accelerated: 2 };
 /**
  * How long releasing the service may take once the servers agree on it: stopping the server, unmounting, demoting, removing the address
  * and notifying the peer. Emulated machines took 4 to 18 s, with five scripts up to 36 s.
@@ -29,7 +29,7 @@ const releaseSeconds = { emulated: 20, accelerated: 5 };
  * How long a write may already have waited when the release begins. heartbeat begins the release while the returning server still resyncs,
  * and DRBD blocks writes to the area that is being resynced. Emulated machines took 5 to 8 s.
  */
-const heldUpSeconds = { emulated: 10, accelerated: 3 };
+const alreadyBlockedSeconds = { emulated: 10, accelerated: 3 };
 
 /** Returns the first phases of a takeover: the other server is declared dead, or releases its resources. */
 export function takeoverBegins({ cause, from, to, restarts }: Takeover, settings: Settings): PhaseMarker[] {
@@ -43,8 +43,8 @@ export function takeoverBegins({ cause, from, to, restarts }: Takeover, settings
 }
 
 /**
- * When a partition ends, both servers release all resources. heartbeat then sleeps for deadtime plus a second and restarts itself: "make
- * sure they notice we're dead" (restart_heartbeat in heartbeat.c of 3.0.6).
+ * Returns the phases after a partition ends. Both servers release all resources, then heartbeat sleeps for deadtime plus a second
+ * and restarts itself: "make sure they notice we're dead" (restart_heartbeat in heartbeat.c of 3.0.6).
  */
 function restartPhases(node: string, deadtime: number): PhaseMarker[] {
   return [
@@ -69,7 +69,7 @@ export function storagePhases(on: string, next: string): PhaseMarker[] {
 }
 
 /**
- * Returns the delays of a takeover. A planned one has no timers, only scripts.
+ * Returns the delays that make up the stall budget of a takeover. A planned takeover waits for scripts, but for no timer.
  * @param starts the phases in which scripts start resources
  */
 export function takeoverDelays(
@@ -79,10 +79,10 @@ export function takeoverDelays(
   starts: readonly string[],
 ): Delay[] {
   const host = emulated ? 'emulated' : 'accelerated';
-  const furtherSeconds = extraResourceCount * furtherScriptSeconds[host];
+  const extraSeconds = extraResourceCount * extraScriptSeconds[host];
   const start = {
     name: 'takeover',
-    seconds: scriptsSeconds[host] + furtherSeconds,
+    seconds: scriptsSeconds[host] + extraSeconds,
     from: `allowance for the scripts that start resources, on ${host} machines`,
     phases: fences && cause === 'node-lost' ? ['fence', ...starts] : [...starts],
   };
@@ -90,13 +90,13 @@ export function takeoverDelays(
   return [
     {
       name: 'a write that is held up before',
-      seconds: heldUpSeconds[host],
+      seconds: alreadyBlockedSeconds[host],
       from: `allowance for a write that is already waiting, e.g. for a resync, on ${host} machines`,
       phases: ['held-up'],
     },
     {
       name: 'release',
-      seconds: releaseSeconds[host] + furtherSeconds,
+      seconds: releaseSeconds[host] + extraSeconds,
       from: `allowance for the scripts that stop resources, on ${host} machines`,
       phases: ['release'],
     },

@@ -8,7 +8,7 @@ import { both, oneOf } from '../guest/setting-values.ts';
 /** The second serial port; the first one is the console. */
 export const serialPort = '/dev/ttyS1';
 
-/** The default of heartbeat. */
+/** heartbeat's default speed for a serial line. */
 export const defaultBaud = 19_200;
 
 /** A signed heartbeat has about 200 bytes, and each byte takes ten bits on the serial line. */
@@ -50,7 +50,7 @@ function transitSeconds(baud: number): number {
 }
 
 /** Checks that the serial line is fast enough for the heartbeats. */
-export function brokenMedia(settings: Settings, baud: number): string[] {
+export function serialLineProblems(settings: Settings, baud: number): string[] {
   if (!hasSerialLine(settings) || numberSetting(settings, 'keepalive') > transitSeconds(baud)) return [];
   return [
     contradiction(settings, 'heartbeat.media', 'keepalive') +

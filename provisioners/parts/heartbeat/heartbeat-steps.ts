@@ -7,7 +7,7 @@ import { file, run, wait } from '../guest/steps.ts';
 import { defaultBaud, hasSerialLine, serialPort } from './heartbeat-media.ts';
 import { safeguardLines } from './safeguards.ts';
 
-/** Returns the line of ha.cf for one of its times, in plain seconds or in milliseconds. warntime=0 stands for half of deadtime. */
+/** Returns the ha.cf line for a timer, e.g. `deadtime 10` or `keepalive 500ms`. warntime=0 stands for half of deadtime. */
 export function timeLine(settings: Settings, name: string): string {
   const given = numberSetting(settings, name);
   const seconds = name === 'warntime' && given === 0 ? numberSetting(settings, 'deadtime') / 2 : given;
@@ -31,7 +31,7 @@ export function haCfOf(machines: Topology, settings: Settings, medium: string, b
   ].join('\n');
 }
 
-/** Writes haresources. @param resources in the order of their start, each with its arguments */
+/** Writes haresources. @param resources in start order, each with its arguments */
 export function haResourcesStep(resources: readonly (readonly string[])[], why: string): PlanStep {
   const line = [first, ...resources.map((words) => words.join('::'))].join(' ');
   return file(servers, '/etc/ha.d/haresources', `${line}\n`, { why });
@@ -103,5 +103,4 @@ export function seeEachOther(): PlanStep[] {
   );
 }
 
-/** Starts heartbeat, and waits until the servers see each other. */
 export const formCluster = (): PlanStep[] => [...startClusterSteps(servers), ...seeEachOther()];

@@ -14,20 +14,20 @@ export interface HeartbeatOptions extends TakeoverOptions {
   /** The media that must be up, as `cl_status hblinkstatus` calls them. */
   links: readonly string[];
   log: string;
-  /** How long DRBD waits for its peer at boot, and why. */
+  /** How long DRBD waits for its peer at boot. `from` names the settings behind that time, for reports. */
   drbdWait?: { seconds: number; from: string };
   /** Returns heartbeat's name for a server. */
   memberOf?: (server: string) => string;
 }
 
-const usualDrbdWait = {
+const defaultDrbdWait = {
   seconds: Math.min(degradedWaitSeconds, peerWaitSeconds),
   from: `wfc-timeout=${peerWaitSeconds} of DRBD, which caps degr-wfc-timeout=${degradedWaitSeconds}`,
 };
 
 /** Describes Heartbeat 3.0.6 in haresources mode, which supports exactly two servers. */
 export function heartbeat(settings: Settings, options: HeartbeatOptions): Manager {
-  const { networks, log, fences = false, drbdWait = usualDrbdWait } = options;
+  const { networks, log, fences = false, drbdWait = defaultDrbdWait } = options;
   const initdead = numberSetting(settings, 'initdead');
   const bootAlone = {
     waitMs: 1000 * (drbdWait.seconds + initdead),
@@ -46,7 +46,7 @@ export function heartbeat(settings: Settings, options: HeartbeatOptions): Manage
     heartbeatIntervalMs: 1000 * numberSetting(settings, 'keepalive'),
     failsBack: flagSetting(settings, 'autoFailback'),
     joinSeconds: initdead + (options.drbdWait?.seconds ?? 0),
-    // heartbeat neither monitors resources nor retries. Before it restarts itself, it sleeps for deadtime plus a second.
+    // No monitors or retries to wait for. `quietMs` covers heartbeat's sleep of deadtime plus 1 s before it restarts itself.
     waits: {
       quietMs: detectionMs + 1000,
       faultyMs: 0,

@@ -98,7 +98,7 @@ export function drbdSection(
   articleSection: string,
   machines: Topology,
   settings: Settings,
-  lower: Pick<DrbdOptions, 'disk'> = {},
+  backing: Pick<DrbdOptions, 'disk'> = {},
 ): PlanSection {
   return {
     title: 'DRBD',
@@ -107,9 +107,9 @@ export function drbdSection(
     steps: [
       packages(servers, ['drbd-utils']),
       drbdResourceStep(machines, settings, howtoLayout, {
-        ...lower,
+        ...backing,
         metaDisk: '/dev/loop1',
-        // Without -n, as in the article, halt syncs the disks, which hangs, because DRBD holds writes until the command returns.
+        // The article omits -n, so halt syncs the disks and hangs: DRBD blocks writes until this handler returns.
         init: { inconsistentCommand: settings['recommended'] === true ? 'halt -f -f -n' : 'halt -f -f' },
         activityLogExtents: 257,
         ...dopdFencing(settings),
@@ -123,12 +123,12 @@ export const nfsStateText =
 
 /**
  * Creates the export on the replicated device, and moves /var/lib/nfs there.
- * @param further what else to do while the device is mounted on the first server
+ * @param extra what else to do while the device is mounted on the first server
  */
 export function nfsStateSteps(
-  further: { title?: string; commands?: readonly string[]; timeoutMs?: number } = {},
+  extra: { title?: string; commands?: readonly string[]; timeoutMs?: number } = {},
 ): PlanStep[] {
-  const { title = 'Create the export and move /var/lib/nfs', commands = [], ...limit } = further;
+  const { title = 'Create the export and move /var/lib/nfs', commands = [], ...limit } = extra;
   const link = ['rm -rf /var/lib/nfs', `ln -s ${mountPoint}/nfs /var/lib/nfs`];
   return [
     run(servers, `Create ${mountPoint}`, [`mkdir -p ${mountPoint}`]),
@@ -149,14 +149,14 @@ export function nfsStateSteps(
 
 /**
  * Installs, configures and starts heartbeat.
- * @param further resources that start after the NFS server
+ * @param extra resources that start after the NFS server
  */
 export function heartbeatSteps(
   machines: Topology,
   nic: string,
   settings: Settings,
   secrets: Secrets,
-  further: readonly string[] = [],
+  extra: readonly string[] = [],
 ): PlanStep[] {
   return [
     packages(servers, ['heartbeat']),
@@ -167,7 +167,7 @@ export function heartbeatSteps(
         ['drbddisk', resource],
         ['Filesystem', device, mountPoint, 'ext4'],
         ['nfs-kernel-server'],
-        ...further.map((name) => [name]),
+        ...extra.map((name) => [name]),
       ],
       'The order is that of the article. ext4 replaces ext3, which the kernel no longer has.',
     ),
@@ -186,18 +186,18 @@ export function heartbeatSteps(
   ];
 }
 
-/** Waits until the first server runs the service, including the `further` resources, and the second server holds no resources. */
+/** Waits until the first server runs the service, including the `extra` resources, and the second server holds no resources. */
 export function checkSection(
   articleSection: string,
   nic: string,
-  further: readonly string[] = [],
+  extra: readonly string[] = [],
 ): PlanSection {
   const addresses = `ip -4 -o addr show dev ${nic}`;
   const hasAddress = `${addresses} | grep -q ' ${service}/'`;
   const serves = [
     hasAddress,
     `grep -q '^${device} ${mountPoint} ' /proc/mounts`,
-    ...['nfs-kernel-server', ...further].map((name) => `/etc/ha.d/resource.d/${name} status`),
+    ...['nfs-kernel-server', ...extra].map((name) => `/etc/ha.d/resource.d/${name} status`),
   ].join(' && ');
   const isIdle = `! ${hasAddress} && ! grep -q '^${device} ' /proc/mounts`;
   return {

@@ -24,7 +24,7 @@ export const safeguardSettings: readonly Setting[] = [
   ),
 ];
 
-/** These settings guard against a split brain, stale data, an active server that clients cannot reach, and a second outage at failback. */
+/** Guards against split brain, stale data, an unreachable active server, and a second outage at failback. */
 export const safeSettings: Settings = {
   'heartbeat.media': 'eth+serial',
   'heartbeat.dopd': true,
@@ -48,7 +48,7 @@ export function safeguardProblems(settings: Settings): string[] {
     );
 }
 
-/** Lines of ha.cf. ipfail pings the first client on `cluster`, the network that clients and servers share. */
+/** Returns the ha.cf lines that enable ipfail and dopd. ipfail pings the first client on the network `cluster`. */
 export function safeguardLines(settings: Settings, machines: Topology): string[] {
   const pinged = addressOn(machines, clientsOf(machines)[0]?.name ?? '', 'cluster');
   return [
@@ -80,7 +80,7 @@ export function dopdSteps(servers: readonly string[], settings: Settings): PlanS
   return [run(servers, 'Let heartbeat mark a replica as outdated', commands)];
 }
 
-/** DRBD on the crossover cable, started by its init script. */
+/** Returns the options for DRBD that replicates over the crossover cable and is started by its init script. */
 export function drbdOverCable(settings: Settings): DrbdOptions {
   return { network: 'crossover', init: {}, ...dopdFencing(settings) };
 }

@@ -2,7 +2,7 @@ import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
 import { both, onOffSetting, secondsBetween } from '../guest/setting-values.ts';
-import { brokenMedia, defaultBaud } from './heartbeat-media.ts';
+import { serialLineProblems, defaultBaud } from './heartbeat-media.ts';
 import { safeguardProblems } from './safeguards.ts';
 
 const times = {
@@ -23,7 +23,7 @@ const times = {
 };
 type Time = keyof typeof times;
 
-/** Returns settings for times of heartbeat, in the order of `defaults`. @param note an addition to their descriptions */
+/** Returns a setting for each heartbeat timer in `defaults`. `note` is appended to the descriptions. */
 export function timeSettings(defaults: Partial<Record<Time, number>>, note = ''): Setting[] {
   return Object.entries(defaults).map(([name, seconds]) => {
     const { description, schema } = times[name as Time];
@@ -40,24 +40,24 @@ export function autoFailbackSetting(value: boolean, note = ''): Setting {
 }
 
 export function heartbeatProblems(values: Settings, baud = defaultBaud): string[] {
-  return [...timerProblems(values), ...brokenMedia(values, baud), ...safeguardProblems(values)];
+  return [...timerProblems(values), ...serialLineProblems(values, baud), ...safeguardProblems(values)];
 }
 
 export function timerProblems(values: Settings): string[] {
   const value = (name: string): number => numberSetting(values, name);
-  const broken: string[] = [];
-  // Otherwise heartbeat does not start: "Dead time [3000] is too small compared to keeplive [2000]".
+  const problems: string[] = [];
+  // heartbeat refuses to start with such values: "Dead time [3000] is too small compared to keeplive [2000]".
   if (value('deadtime') <= 2 * value('keepalive'))
-    broken.push(
+    problems.push(
       contradiction(values, 'deadtime', 'keepalive') + 'deadtime must be longer than twice keepalive',
     );
   const warntime = value('warntime');
   if (warntime > 0 && warntime >= value('deadtime'))
-    broken.push(contradiction(values, 'warntime', 'deadtime') + 'warntime must be shorter than deadtime');
+    problems.push(contradiction(values, 'warntime', 'deadtime') + 'warntime must be shorter than deadtime');
   if (warntime > 0 && warntime <= value('keepalive'))
-    broken.push(contradiction(values, 'warntime', 'keepalive') + 'warntime must be longer than keepalive');
-  // heartbeat 3.0.6 warns of anything less: "It should be >= deadtime and >= 10 seconds".
+    problems.push(contradiction(values, 'warntime', 'keepalive') + 'warntime must be longer than keepalive');
+  // heartbeat 3.0.6 warns about a shorter initdead: "It should be >= deadtime and >= 10 seconds".
   if (value('initdead') < value('deadtime'))
-    broken.push(contradiction(values, 'initdead', 'deadtime') + 'initdead must be at least deadtime');
-  return broken;
+    problems.push(contradiction(values, 'initdead', 'deadtime') + 'initdead must be at least deadtime');
+  return problems;
 }

@@ -9,9 +9,9 @@ import { clientKernelLog } from '../cluster/clients.ts';
 import { followLogs } from '../guest/logging.ts';
 import { both, wholeSeconds } from '../guest/setting-values.ts';
 
-/** Times of open-iscsi, in seconds, as its documentation names them (iscsid.conf). */
+/** The timeouts in open-iscsi's iscsid.conf, in seconds. */
 export interface InitiatorTimes {
-  /** How long commands wait for a session that was lost before they fail. */
+  /** How long SCSI commands wait for a lost session to recover before they fail. */
   replacementTimeout: number;
   /** The silence after which the target is pinged, and how long the answer may take. If both are 0, there are no pings. */
   noopInterval: number;
@@ -49,7 +49,7 @@ export function initiatorTimes(values: Settings): InitiatorTimes {
   };
 }
 
-/** iscsid.conf of open-iscsi 2.1; what is left out has its default. */
+/** Returns iscsid.conf for open-iscsi 2.1. Omitted options keep their defaults. */
 export function iscsidConf(times: InitiatorTimes): string {
   return [
     'iscsid.startup = /bin/systemctl start iscsid.socket',
@@ -62,7 +62,6 @@ export function iscsidConf(times: InitiatorTimes): string {
   ].join('\n');
 }
 
-/** A target and where it is reached. */
 export interface Portal {
   iqn: string;
   address: string;
@@ -70,7 +69,7 @@ export interface Portal {
 
 export const iscsiPort = 3260;
 
-/** Name under which udev shows a LUN. */
+/** Returns the device path that udev creates for a LUN. */
 export function diskPath({ iqn, address }: Portal, lun: number): string {
   return `/dev/disk/by-path/ip-${address}:${iscsiPort}-iscsi-${iqn}-lun-${lun}`;
 }
@@ -79,7 +78,7 @@ export function loginCommand({ iqn, address }: Portal): string {
   return `iscsiadm -m node -T ${iqn} -p ${address} -l`;
 }
 
-/** Waits up to 30 s for a disk to appear after a login. */
+/** Returns a command that waits up to 30 s for a disk to appear after a login. */
 export function awaitDisk(disk: string): string {
   return `looks=0; until [ -b ${disk} ]; do looks=$((looks + 1)); [ "$looks" -le 300 ] || exit 1; sleep 0.1; done`;
 }
@@ -89,9 +88,9 @@ const reopenSeconds = 3;
 /** The time allowed for logging in and restarting the disk's I/O queue. */
 const resumeSeconds = { emulated: 10, accelerated: 3 };
 
-/** Returns the longest time that initiators add to a stall after the target was unavailable for `awaySeconds`. */
+/** Returns the longest time that initiators add to a stall after the target was unavailable for `downtimeSeconds`. */
 export function initiatorTerms(
-  awaySeconds: number,
+  downtimeSeconds: number,
   { noopInterval, noopTimeout, loginTimeout }: InitiatorTimes,
   emulated: boolean,
 ): Budget['terms'] {
@@ -101,12 +100,12 @@ export function initiatorTerms(
     noopInterval === 0
       ? {
           name: 'back-off of the clients',
-          seconds: Math.min(awaySeconds, 120),
+          seconds: Math.min(downtimeSeconds, 120),
           from: 'without pings, a client notices the failover only at the next TCP retry: after at most another outage, and at most 120 s (TCP_RTO_MAX)',
         }
       : {
           name: 'pings of the clients',
-          seconds: Math.max(0, detectionSeconds - awaySeconds),
+          seconds: Math.max(0, detectionSeconds - downtimeSeconds),
           from: `noopInterval=${noopInterval} and noopTimeout=${noopTimeout}, less the outage: only then does a client notice that its connection is dead`,
         },
     {
@@ -123,7 +122,7 @@ export function initiatorTerms(
   return terms.map((term) => ({ ...term, phases: ['reconnect'] }));
 }
 
-/** Returns what all clients with open-iscsi have in common. `shorten` is the advice on how to reconnect sooner. */
+/** Describes how open-iscsi clients behave in a takeover. `shorten` is the report's advice on reconnecting sooner. */
 export function initiatorBehaviour(
   times: InitiatorTimes,
   shorten = fasterReconnect(times),
@@ -132,7 +131,7 @@ export function initiatorBehaviour(
   const governedBy = `iscsi.noopInterval=${noopInterval}, iscsi.noopTimeout=${noopTimeout}, iscsi.loginTimeout=${loginTimeout}`;
   return {
     phases: () => [phase('reconnect', { governedBy, shorten })],
-    terms: (awaySeconds, { emulated }) => initiatorTerms(awaySeconds, times, emulated),
+    terms: (downtimeSeconds, { emulated }) => initiatorTerms(downtimeSeconds, times, emulated),
     // With pings, the time to reconnect does not depend on the length of the outage.
     timing: () => ({
       grows: noopInterval === 0,
@@ -167,7 +166,7 @@ function fasterReconnect({ noopInterval }: InitiatorTimes): Advice[] {
   ];
 }
 
-/** A line of iscsid in /var/log/syslog (open-iscsi 2.1.8). */
+/** Parses a line of iscsid in /var/log/syslog (open-iscsi 2.1.8). */
 export function parseInitiatorLine(line: string): MonitorEvent<EventKind> | undefined {
   const parsed = syslogLine(line);
   if (parsed?.tag !== 'iscsid') return undefined;

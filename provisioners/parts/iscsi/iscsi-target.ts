@@ -7,7 +7,6 @@ export interface FileTarget {
   writeCache: boolean;
 }
 
-/** Number of the first LUN that tgt gives to a disk. */
 export const firstLun = 1;
 
 /**

@@ -26,10 +26,7 @@ const refusedSeconds = 3;
 const maxRtoSeconds = 120;
 /** TCP's initial retransmission timeout: 0.2 s (TCP_RTO_MIN) plus the round-trip time. No run has shown more than 0.23 s. */
 const initialRtoSeconds = { least: 0.2, most: 0.235 };
-/**
- * Time allowed for reconnecting after a server releases the service and closes its connections. Clients retry every 3 s, and took up to 6
- * s.
- */
+/** Time allowed for reconnecting after a planned stop closes the connections. Clients retry every 3 s; runs took up to 6 s. */
 const afterCloseSeconds = 10;
 /** Longest time between two attempts of a client during a grace period (fs/nfs/nfs4proc.c, NFS4_POLL_RETRY_MAX). */
 export const graceRetrySeconds = 15;
@@ -40,7 +37,6 @@ export interface ClientState {
   graceSeconds: number;
 }
 
-/** The defaults of the kernel. */
 export const kernelTimes: ClientState = { leaseSeconds: 90, graceSeconds: 90 };
 
 export function nfsTimes(settings: Settings): ClientState {
@@ -65,30 +61,30 @@ export interface NfsMount {
   graceEndsEarly?: boolean;
 }
 
-/** Returns the longest time that NFS clients add to a stall after the service was unavailable for `awaySeconds`. */
+/** Returns the longest time that NFS clients add to a stall after the service was unavailable for `downtimeSeconds`. */
 export function nfsClientTerms(
-  awaySeconds: number,
+  downtimeSeconds: number,
   mount: NfsMount,
   cause: Takeover['cause'],
 ): Budget['terms'] {
-  // A grace period begins with nfsd, so it runs while the clients come back.
+  // The grace period starts with nfsd and overlaps with reconnecting, so for NFSv4 each budget term covers all three phases.
   const phases = mount.state === undefined ? ['reconnect'] : ['reconnect', 'grace', 'resume'];
-  const reconnect = [cause === 'planned' ? afterClose : retransmission(awaySeconds, mount), refused];
+  const reconnect = [cause === 'planned' ? afterClose : retransmission(downtimeSeconds, mount), refused];
   return [...reconnect, ...(mount.state === undefined ? [] : graceTerms(mount.state, sum(reconnect)))].map(
     (term) => ({ ...term, phases }),
   );
 }
 
-/** Returns what the clients add in a prediction. The minimum is 0, because a retry may come just as the service returns. */
+/** Predicts the time that clients add to a stall. The minimum is 0, because a retry may come just as the service returns. */
 export function nfsClientTiming(mount: NfsMount, cause: Takeover['cause']): ReturnType<Clients['timing']> {
   const grace =
     mount.state === undefined
       ? ''
       : `; it includes the grace period of NFSv4, at most nfs.graceTime=${mount.state.graceSeconds}`;
   return {
-    expectedSeconds: (awaySeconds) => {
+    expectedSeconds: (downtimeSeconds) => {
       const { isReset = false, graceEndsEarly = false, state } = mount;
-      const terms = nfsClientTerms(awaySeconds, mount, cause);
+      const terms = nfsClientTerms(downtimeSeconds, mount, cause);
       if (state !== undefined && !graceEndsEarly) return sum(terms);
       return isReset ? refusedSeconds : sum(terms.filter(({ name }) => name !== 'grace'));
     },
@@ -113,20 +109,20 @@ const refused = {
 };
 
 /** Returns the longer of two waits: for the answer to a lost request, and for the next retransmission of TCP. */
-function retransmission(awaySeconds: number, { options, state }: NfsMount): Budget['terms'][number] {
+function retransmission(downtimeSeconds: number, { options, state }: NfsMount): Budget['terms'][number] {
   const { timeoSeconds, retrans, givesUpSeconds } = nfsTimeouts(options);
   const renewalSeconds = state === undefined ? Infinity : (2 / 3) * state.leaseSeconds;
-  const silentSeconds = Math.min(timeoSeconds, renewalSeconds);
-  const reconnects = givesUpSeconds < awaySeconds;
+  const replyTimeoutSeconds = Math.min(timeoSeconds, renewalSeconds);
+  const reconnects = givesUpSeconds < downtimeSeconds;
   const backoffSeconds = Math.min(
-    reconnects ? awaySeconds - givesUpSeconds : awaySeconds,
+    reconnects ? downtimeSeconds - givesUpSeconds : downtimeSeconds,
     maxRtoSeconds,
-    latestRetrySeconds(awaySeconds) - awaySeconds,
+    latestRetrySeconds(downtimeSeconds) - downtimeSeconds,
   );
-  if (silentSeconds - awaySeconds > backoffSeconds)
+  if (replyTimeoutSeconds - downtimeSeconds > backoffSeconds)
     return {
       name: 'timeout of the clients',
-      seconds: silentSeconds - awaySeconds,
+      seconds: replyTimeoutSeconds - downtimeSeconds,
       from:
         state === undefined
           ? `timeo: the client repeats a request that the failed server had received only after ${timeoSeconds} s`
@@ -144,9 +140,9 @@ function retransmission(awaySeconds: number, { options, state }: NfsMount): Budg
 }
 
 /** Returns the latest time of a client's next TCP retransmission, counted from the start of the outage. The timeout doubles each time. */
-function latestRetrySeconds(awaySeconds: number): number {
+function latestRetrySeconds(downtimeSeconds: number): number {
   let rtoMultiple = 1;
-  while (rtoMultiple * initialRtoSeconds.least < awaySeconds) rtoMultiple = 2 * rtoMultiple + 1;
+  while (rtoMultiple * initialRtoSeconds.least < downtimeSeconds) rtoMultiple = 2 * rtoMultiple + 1;
   return rtoMultiple * initialRtoSeconds.most;
 }
 

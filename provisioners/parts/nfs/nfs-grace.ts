@@ -20,7 +20,7 @@ export function graceWatch(node: string): Monitor {
 /**
  * Returns the phases in which an NFSv4 client returns to a server that has just started. The grace period starts with the server, but
  * only delays clients that are connected. So the time until the server accepts the connection counts as reconnecting.
- * @param to the server
+ * @param to the server that takes over
  * @param reconnecting the reconnect phase, as it would be without a grace period
  */
 export function gracePhases(
@@ -54,7 +54,6 @@ export function gracePhases(
   ];
 }
 
-/** Parses a line of nfs-grace.pl. */
 export function parseGraceLine(line: string): MonitorEvent<EventKind> | undefined {
   const stamped = stampOf(line);
   const state = /^grace (over|runs|none)$/.exec(stamped?.rest ?? '')?.[1];

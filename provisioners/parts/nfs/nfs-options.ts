@@ -1,4 +1,4 @@
-/** What the options of an NFS mount say about a server that does not answer (nfs(5)). */
+/** The mount options that decide how long an NFS client waits for an unresponsive server (nfs(5)). */
 export interface NfsTimeouts {
   /** How long the client waits for an answer before it retries. */
   timeoSeconds: number;
@@ -16,12 +16,12 @@ const maxTimeo = 6000;
 /** Debian 12 sets CONFIG_NFS_DISABLE_UDP_SUPPORT, which exists since Linux 5.6. */
 const noUdp = 'the kernel of Debian 12 has no NFS over UDP, and the budget of a takeover is that of TCP';
 /** Options of the separate mount and lock protocols, which NFSv4 does not have. */
-const beforeVersion4 = ['mountport', 'mountproto', 'mounthost', 'mountvers', 'lock', 'nolock', 'local_lock'];
-const sinceVersion4 = ['clientaddr', 'migration', 'nomigration'];
+const v3OnlyOptions = ['mountport', 'mountproto', 'mounthost', 'mountvers', 'lock', 'nolock', 'local_lock'];
+const v4OnlyOptions = ['clientaddr', 'migration', 'nomigration'];
 
 /** If an option is given twice, the last one counts, as in mount(8). */
 export function nfsTimeouts(mountOptions: string): NfsTimeouts {
-  const options = words(mountOptions);
+  const options = parseOptions(mountOptions);
   const timeoSeconds = Number(options.get('timeo') ?? tcpDefaults.timeo) / 10;
   const retrans = Number(options.get('retrans') ?? tcpDefaults.retrans);
   return {
@@ -34,28 +34,28 @@ export function nfsTimeouts(mountOptions: string): NfsTimeouts {
 
 /** Returns a message for each mount option that conflicts with another one, with the NFS version (3, 4.1 ...), or with the writers. */
 export function mountOptionProblems(mountOptions: string, version: string): string[] {
-  const options = words(mountOptions);
+  const options = parseOptions(mountOptions);
   const names = [...options.keys()];
-  const broken = (rule: string): string =>
+  const versionConflict = (rule: string): string =>
     `nfs.mountOptions=${mountOptions} and NFS ${version} contradict each other: ${rule}`;
   const givenAmong = (list: readonly string[]): string[] => names.filter((name) => list.includes(name));
   const hardness = ['hard', 'soft', 'softerr'].filter((name) => options.has(name));
   const udp = options.has('udp') || options.get('proto') === 'udp';
   return [
     ...(version === '3'
-      ? givenAmong(sinceVersion4).map((name) => broken(`${name} is an option of NFSv4`))
-      : givenAmong(beforeVersion4).map((name) => broken(`${name} is an option of NFSv3`))),
-    ...(version !== '3' && udp ? [broken('NFSv4 runs over TCP (RFC 7530, 3.1)')] : []),
+      ? givenAmong(v4OnlyOptions).map((name) => versionConflict(`${name} is an option of NFSv4`))
+      : givenAmong(v3OnlyOptions).map((name) => versionConflict(`${name} is an option of NFSv3`))),
+    ...(version !== '3' && udp ? [versionConflict('NFSv4 runs over TCP (RFC 7530, 3.1)')] : []),
     ...[
       ...(version === '3' && udp ? [noUdp] : []),
-      ...wrongNumbers(options),
+      ...numberProblems(options),
       ...(hardness.length > 1 ? [`${hardness.join(' and ')} contradict each other`] : []),
-      ...(options.has('ro') ? ['ro contradicts the writers, whose writes are what is measured'] : []),
+      ...(options.has('ro') ? ['ro would block the writers, whose writes are what is measured'] : []),
     ].map((rule) => `nfs.mountOptions=${mountOptions}: ${rule}`),
   ];
 }
 
-function wrongNumbers(options: ReadonlyMap<string, string>): string[] {
+function numberProblems(options: ReadonlyMap<string, string>): string[] {
   const atLeast = { timeo: 1, retrans: 0 };
   const wrong = Object.entries(atLeast).flatMap(([name, least]) => {
     const given = options.get(name);
@@ -67,7 +67,7 @@ function wrongNumbers(options: ReadonlyMap<string, string>): string[] {
 }
 
 /** Returns the value of each option by name; '' for an option without one. */
-function words(mountOptions: string): Map<string, string> {
+function parseOptions(mountOptions: string): Map<string, string> {
   const pairs = mountOptions.split(',').map((word) => word.split('='));
   return new Map(pairs.map(([name = '', value = '']) => [name, value]));
 }

@@ -31,8 +31,8 @@ export const nfsUnits = [
 ] as const;
 
 /**
- * Returns the units that nfs-server.service starts although only an export of another NFS mount needs them. fsidd(8), new in
- * Debian 13, keeps a file of /var/lib/nfs open.
+ * Returns the units to disable: nfs-server.service starts them, but they are needed only to re-export NFS mounts. fsidd(8), new
+ * in Debian 13, would keep a file in /var/lib/nfs open.
  */
 export function unusedNfsUnits(settings: Settings): string[] {
   return systemOf(settings).name === 'debian-12' ? [] : ['fsidd.service'];
@@ -47,14 +47,14 @@ export function unusedNfsUnits(settings: Settings): string[] {
  */
 export function nfsResourceScript(keepsClients = false): string {
   const stop = `systemctl stop ${nfsUnits.join(' ')} || exit 1`;
-  const keeping = [
+  const stopKeepingClients = [
     'rm -rf /run/nfs-clients',
     'cp -a /var/lib/nfs/sm /run/nfs-clients 2>/dev/null',
     stop,
     '[ ! -d /run/nfs-clients ] || cp -a /run/nfs-clients/. /var/lib/nfs/sm',
   ];
   return guestProgram(new URL('nfs-resource.sh', import.meta.url), {
-    stop: keepsClients ? keeping.join('\n\t') : stop,
+    stop: keepsClients ? stopKeepingClients.join('\n\t') : stop,
   });
 }
 
@@ -76,18 +76,18 @@ grace-time=${state.graceSeconds}
 [nfsdcld]
 storagedir=${clientsDirectory}
 `;
-  const unwanted = 'rpc-statd.service rpc-statd-notify.service rpcbind.service rpcbind.socket';
-  const idle = [
+  const maskedUnits = 'rpc-statd.service rpc-statd-notify.service rpcbind.service rpcbind.socket';
+  const disabledUnits = [
     'nfs-server.service nfs-client.target nfs-blkmap.service nfsdcld.service',
     ...unusedNfsUnits(settings),
   ].join(' ');
   const initScript = '/etc/init.d/nfs-kernel-server';
   return [
     run(servers, 'Stop NFS, and do not start it at boot', [
-      `systemctl disable --no-reload ${idle}`,
-      `systemctl mask --no-reload ${unwanted}`,
+      `systemctl disable --no-reload ${disabledUnits}`,
+      `systemctl mask --no-reload ${maskedUnits}`,
       `systemctl daemon-reload`,
-      `systemctl stop ${idle} ${unwanted}`,
+      `systemctl stop ${disabledUnits} ${maskedUnits}`,
     ]),
     file(servers, '/etc/nfs.conf.d/lab.conf', conf, {
       why: 'nfsdcld records which clients may reclaim their locks. The next server needs this record.',

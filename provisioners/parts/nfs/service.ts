@@ -23,7 +23,7 @@ export const nfsdPart: Part = {
   },
 };
 
-/** Returns a part that is present if one of these directories is exported. It is `shared`, because a standby may still list the export. */
+/** Checks whether a server exports one of `paths`. `shared` means that a standby may list the export too. */
 export function exportPart(paths: readonly string[]): Part {
   const isListed = (table: string): boolean => paths.some((path) => `\n${table}`.includes(`\n${path}\t`));
   return {
@@ -47,8 +47,8 @@ interface NfsLayout extends Replica {
   recordsFolder: string;
 }
 
-/** An export of a replicated file system. Stacks add the phases in which it starts. */
-export function nfsService(layout: NfsLayout, use: NfsUse): Omit<ServiceModel, 'starts'> {
+/** Describes an NFS export of a replicated file system. The caller adds `starts`, the phases of the service's startup. */
+export function nfsService(layout: NfsLayout, setup: NfsUse): Omit<ServiceModel, 'starts'> {
   const { mountPoint, exported, clientMountPoint, recordsFolder } = layout;
   return {
     ...commonService,
@@ -57,44 +57,44 @@ export function nfsService(layout: NfsLayout, use: NfsUse): Omit<ServiceModel, '
     path: exported,
     mountPoint,
     parts: [addressPart(common.service), mountPart(mountPoint, common.device), nfsdPart],
-    monitors: use.state && ((server) => [graceWatch(server)]),
+    monitors: setup.state && ((server) => [graceWatch(server)]),
     packages: ['nfs-kernel-server', 'nfs-common'],
     daemons: [mountDaemon],
-    clients: nfsClients(clientMountPoint, recordsFolder, use),
+    clients: nfsClients(clientMountPoint, recordsFolder, setup),
     stored: filesOn(layout, (path) => `${exported}${path.slice(clientMountPoint.length)}`),
   };
 }
 
-export function nfsClients(mountPoint: string, recordsFolder: string, use: NfsUse): Clients {
+export function nfsClients(mountPoint: string, recordsFolder: string, setup: NfsUse): Clients {
   const directory = `${mountPoint}/${recordsFolder}`;
-  const wanted = describeMount(use.version, use.options);
-  const wrongMount = (mounts: string): string[] => {
+  const wanted = describeMount(setup.version, setup.options);
+  const mountProblems = (mounts: string): string[] => {
     const options = mountedOptions(mounts, mountPoint);
-    if (options === undefined) return [`nothing of NFS at ${mountPoint}`];
+    if (options === undefined) return [`no NFS mount at ${mountPoint}`];
     const found = describeMount(/(?:^|,)vers=([\d.]+)/.exec(options)?.[1] ?? 'of no version', options);
     return found === wanted ? [] : [found];
   };
   return {
-    workload: { kind: 'nfs-append', directory, intervalMs: use.intervalMs },
+    workload: { kind: 'nfs-append', directory, intervalMs: setup.intervalMs },
     phases: (server) => {
-      const timeo = `timeo=${nfsTimeouts(use.options).timeoSeconds * 10} of the mount, and the back-off of TCP`;
+      const timeo = `timeo=${nfsTimeouts(setup.options).timeoSeconds * 10} of the mount, and the back-off of TCP`;
       const reconnect = phase('reconnect', {
-        governedBy: use.isReset === true ? resetByServer : timeo,
-        timer: use.isReset === true ? 'reset' : 'timeo',
+        governedBy: setup.isReset === true ? resetByServer : timeo,
+        timer: setup.isReset === true ? 'reset' : 'timeo',
       });
-      return use.state === undefined ? [reconnect] : gracePhases(server, use.state, reconnect);
+      return setup.state === undefined ? [reconnect] : gracePhases(server, setup.state, reconnect);
     },
-    terms: (awaySeconds, { cause }) => nfsClientTerms(awaySeconds, use, cause),
-    timing: ({ cause }) => nfsClientTiming(use, cause),
+    terms: (downtimeSeconds, { cause }) => nfsClientTerms(downtimeSeconds, setup, cause),
+    timing: ({ cause }) => nfsClientTiming(setup, cause),
     monitors: clientKernelLog,
     health: async (lab, { thorough, signal }) => {
       if (!thorough) return [];
       // Check the mount, because the budgets are computed from its NFS version and options.
       const words = [`has mounted ${wanted}`, 'lacks the mount that the settings ask for'] as const;
-      const mounts = await onEachClient(lab, words, () => 'cat /proc/mounts', signal, wrongMount);
+      const mounts = await onEachClient(lab, words, () => 'cat /proc/mounts', signal, mountProblems);
       return [...mounts, ...(await clientsReadEachOther(lab, filesIn(directory), signal))];
     },
-    attach: use.attach,
+    attach: setup.attach,
     read: (writers) =>
       `sync; echo 3 > /proc/sys/vm/drop_caches; ${printEncoded(writers.map(({ path }) => path))}`,
   };
@@ -113,7 +113,7 @@ function describeMount(version: string, options: string): string {
   return `NFS ${version}, ${soft ? 'soft' : 'hard'}, timeo=${timeoSeconds * 10}, retrans=${retrans}`;
 }
 
-/** NFSv4 clients can reclaim from the next server only if the list of clients is on the replicated device (nfsdcld(8)). */
+/** Checks the lease and grace times, and that nfsdcld's client list is replicated, which clients need to reclaim locks. */
 export function allowsReclaim(
   mountPoint: string,
   { leaseSeconds, graceSeconds }: ClientState,

@@ -19,15 +19,15 @@ export function fenceAgent(): string {
 }
 
 export function fenceAgentSteps(servers: readonly string[]): PlanStep[] {
-  const proof = [`test -c ${fenceDevice}`, `${fenceAgentPath} -o list`];
+  const testCommands = [`test -c ${fenceDevice}`, `${fenceAgentPath} -o list`];
   return [
     file(servers, fenceAgentPath, fenceAgent(), {
       mode: 0o755,
       why: 'Pacemaker finds its agents by their names, fence_*, in this folder.',
     }),
-    run(servers, 'Ask the host for the servers that it can power off', proof, {
+    run(servers, 'Ask the host for the servers that it can power off', testCommands, {
       // On a replacement server, Pacemaker has already failed to run the missing agent, so clear those failures.
-      onReplacement: [...proof, 'crm_resource --cleanup'],
+      onReplacement: [...testCommands, 'crm_resource --cleanup'],
     }),
   ];
 }
@@ -52,7 +52,7 @@ export function fenceResource(server: string): Element {
   });
 }
 
-/** Returns the constraint that keeps a device off the server that it fences. */
+/** Returns the constraint that keeps a fence device off the server that it fences. */
 export function fenceBan(server: string): Element {
   const rsc = fenceDeviceOf(server);
   return element('rsc_location', { id: `${rsc}-not-on-${server}`, rsc, node: server, score: '-INFINITY' });

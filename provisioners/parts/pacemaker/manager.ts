@@ -18,7 +18,7 @@ export interface PacemakerOptions extends TakeoverOptions {
   files: readonly string[];
   /** The id of the promotable clone of DRBD. */
   promotable: string;
-  /** With a shared disk, `promotable` is the service itself, which may run on any of these servers. */
+  /** Set if there is no DRBD: the servers that may run the service. `promotable` is then the id of the service itself. */
   anyOf?: readonly string[];
   failsBack?: boolean;
   /** The longest interval and the longest timeout of any monitor operation. */
@@ -92,11 +92,11 @@ function waitsOf(settings: Settings, options: PacemakerOptions): Waits {
   const seconds = (name: string, otherwise: number): number =>
     secondsOf(String(settings[`property.${name}`] ?? otherwise));
   const deadtime = seconds('dc-deadtime', dcDeadtimeSeconds);
-  const delays = Math.max(
+  const fenceDelaySeconds = Math.max(
     ...servers.map((server) => fenceDelays(server).reduce((total, delay) => total + delay.seconds, 0)),
   );
   const quietMs = Math.max(
-    detectionMs(settings, options) + voteMs + 1000 * delays,
+    detectionMs(settings, options) + voteMs + 1000 * fenceDelaySeconds,
     1000 * monitors.intervalSeconds,
   );
   return {
@@ -133,9 +133,9 @@ function movesOf(
       takeover: (to, from) => moveTo(to, [clear, ban(from)]),
       forget,
     };
-  const only = (to: string): OperatorCommand =>
+  const pinTo = (to: string): OperatorCommand =>
     moveTo(to, [`${clear} --node ${memberOf(to)}`, ...othersThan(to, anyOf).map(ban)]);
-  return { standby: (from) => only(othersThan(from, anyOf)[0] ?? from), takeover: only, forget };
+  return { standby: (from) => pinTo(othersThan(from, anyOf)[0] ?? from), takeover: pinTo, forget };
 }
 
 function statusConditions(
@@ -144,26 +144,24 @@ function statusConditions(
   others: readonly string[],
   memberOf: (server: string) => string,
 ): Health {
-  const [sees, runs] = [
-    `${server} sees ${others.join(', ')} online, with quorum`,
-    `${server}: no resource has failed`,
-  ];
+  const allOnline = `${server} sees ${others.join(', ')} online, with quorum`;
+  const noFailures = `${server}: no resource has failed`;
   const status = parseStatus(xml);
   if (status === undefined)
-    return [sees, runs].map((what) =>
+    return [allOnline, noFailures].map((what) =>
       condition(what, 'Pacemaker does not respond', `Pacemaker on ${server} does not respond`),
     );
   const { online, quorate, ill } = status;
   const absent = [server, ...others].filter((each) => !online.includes(memberOf(each))).sort();
   return [
     condition(
-      sees,
+      allOnline,
       `online: ${online.join(', ') || 'nobody'}; ${quorate ? 'with' : 'without'} quorum`,
       [
         ...absent.map((each) => `${each} is not online`),
         ...(quorate ? [] : [`${server} has no quorum`]),
       ].join('; '),
     ),
-    condition(runs, ill.join('; ') || 'none', ill.length > 0 && `Pacemaker reports ${ill.join('; ')}`),
+    condition(noFailures, ill.join('; ') || 'none', ill.length > 0 && `Pacemaker reports ${ill.join('; ')}`),
   ];
 }

@@ -20,16 +20,16 @@ export const pacemakerLayout = {
   resource: 'nfs',
   serviceName: 'nfsvip',
   clientMountPoint: '/mnt',
-  /** Folder of the writers, below the export. */
+  /** The folder below the export to which the clients write. */
   recordsFolder: 'lab',
   /** The syslog messages of Corosync, Pacemaker and its agents, with timestamps in microseconds. */
   clusterLog: '/var/log/ha-log',
-  /** Where the plan leaves the configuration of Pacemaker. */
+  /** The file to which the CIB is written before it is loaded. */
   cib: '/root/lab-cib.xml',
 } as const;
 
 /** The id of the temporary constraint that makes the service start on the first server. */
-const firstPlace = 'first-place';
+const initialLocationId = 'first-place';
 
 export function tokenSetting(ms: number): Setting {
   return {
@@ -49,7 +49,7 @@ interface CorosyncStart {
   logFile: string;
   atBoot: boolean;
   bootDelaySeconds: number;
-  /** The remark on corosync.conf in the plan. */
+  /** The explanation that `lab plan` prints with corosync.conf. */
   why?: string;
 }
 
@@ -87,7 +87,7 @@ export function nfsCib(
 ): string {
   const fenced = fences(settings);
   const victims = fenced ? servers : [];
-  const isFirst = { id: `${firstPlace}-node`, attribute: '#uname', operation: 'eq', value: first };
+  const isFirst = { id: `${initialLocationId}-node`, attribute: '#uname', operation: 'eq', value: first };
   return cibXml({
     properties: {
       'stonith-enabled': String(fenced),
@@ -101,12 +101,11 @@ export function nfsCib(
       ...follows('group-nfs', 'drbd-master', 'promote'),
       ...own.constraints,
       ...victims.map(fenceBan),
-      locationRule(firstPlace, 'drbd-master', { role: 'Promoted', score }, isFirst),
+      locationRule(initialLocationId, 'drbd-master', { role: 'Promoted', score }, isFirst),
     ],
   });
 }
 
-/** Replaces the configuration of the cluster with the one in the CIB file. */
 export function loadConfigurationStep(settings: Settings): PlanStep {
   const { cib } = pacemakerLayout;
   const push = `cibadmin --replace --scope configuration --xml-file ${cib}`;
@@ -123,17 +122,17 @@ export function removeFirstPlaceStep(afterwards: string): PlanStep {
   return run(
     [first],
     'Remove the constraint that chose the first server',
-    [`cibadmin --delete --xml-text '<rsc_location id="${firstPlace}"/>'`],
+    [`cibadmin --delete --xml-text '<rsc_location id="${initialLocationId}"/>'`],
     { why: `It made the service start on ${first}. ${afterwards}` },
   );
 }
 
 const hasAddress = `ip -4 -o addr show dev ${common.nic} | grep -q ' ${common.service}/'`;
 
-/** Waits until the first server exports a folder. @param further commands that must also succeed */
-export function serviceRunsStep(exported: string, ...further: string[]): PlanStep {
+/** Waits until the first server exports a folder. @param extraChecks commands that must also succeed */
+export function serviceRunsStep(exported: string, ...extraChecks: string[]): PlanStep {
   const isExported = `grep -q '^${exported}[[:space:]]' /var/lib/nfs/etab`;
-  const conditions = [isExported, hasAddress, ...further, '[ "$(cat /proc/fs/nfsd/threads)" -gt 0 ]'];
+  const conditions = [isExported, hasAddress, ...extraChecks, '[ "$(cat /proc/fs/nfsd/threads)" -gt 0 ]'];
   return wait([first], 'the service to run', `crm_mon -1; ${conditions.join(' && ')}`, {
     timeoutMs: 300_000,
   });

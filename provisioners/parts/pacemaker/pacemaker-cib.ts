@@ -1,7 +1,5 @@
 import { attribute, element, xmlOf, type Element } from '../../../lab/own-cluster/tools/element.ts';
 
-/** Functions that build the configuration of Pacemaker as the XML that cibadmin(8) takes. */
-
 type Values = Readonly<Record<string, string>>;
 
 /** All times are in seconds. */
@@ -84,7 +82,7 @@ export function clone(id: string, resource: Element, meta: Values = {}): Element
   return element('clone', { id }, resource, ...nvset('meta_attributes', `${id}-meta`, meta));
 }
 
-/** Returns the constraints that start a resource where another one has been started or promoted. */
+/** Returns the colocation and order constraints that start `resource` where `leader` has been started or promoted. */
 export function follows(
   resource: string,
   leader: string,

@@ -41,7 +41,7 @@ export function parsePacemakerLine(line: string): MonitorEvent<EventKind> | unde
   const parsed = syslogLine(line);
   if (parsed === undefined) return undefined;
   const { guestMs, tag } = parsed;
-  // Every daemon of Pacemaker logs the state of a node, but only the controller acts on it.
+  // Skip duplicates: every Pacemaker daemon logs a node's change of state, but only the controller acts on it.
   if (/^pacemaker-(?:attrd|based|fenced)$/.test(tag) && / state is now /.test(parsed.text)) return undefined;
   const text = parsed.text.trim();
   const event = eventIn({ text, guestMs }, 'cluster', meanings);

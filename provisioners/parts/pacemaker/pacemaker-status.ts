@@ -4,7 +4,7 @@ import { z } from 'zod';
 
 /** The status of the cluster, as crm_mon reports it on one node. */
 export interface ClusterStatus {
-  /** Names of the nodes that are online and take part. */
+  /** Names of the nodes that are online, and neither pending nor in standby. */
   online: string[];
   /** Whether the partition has quorum, and a designated controller. */
   quorate: boolean;
@@ -63,12 +63,12 @@ export function parseStatus(xml: string): ClusterStatus | undefined {
       .map((node) => node['@name']),
     quorate: summary.current_dc['@present'] && summary.current_dc['@with_quorum'] === true,
     ill: all.flatMap((resource) => {
-      const wrong = [
+      const problems = [
         ...(resource['@failed'] ? ['failed'] : []),
         ...(resource['@blocked'] ? ['blocked'] : []),
         ...(resource['@managed'] ? [] : ['unmanaged']),
       ];
-      return wrong.length === 0 ? [] : [`${resource['@id']} ${wrong.join(', ')}`];
+      return problems.length === 0 ? [] : [`${resource['@id']} ${problems.join(', ')}`];
     }),
   };
 }

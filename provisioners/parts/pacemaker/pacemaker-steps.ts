@@ -2,7 +2,6 @@ import type { RunStep, WaitStep } from '../../../lab/stack/plans/plan.ts';
 import { run, wait } from '../guest/steps.ts';
 import { statusCommand } from './pacemaker-status.ts';
 
-/** Waits until all servers are members of the cluster. */
 export function membersStep(servers: readonly string[]): WaitStep {
   return wait(
     servers,

@@ -26,7 +26,7 @@ export interface TakeoverOptions {
   fenceDelays: (victim: string) => readonly FenceDelay[];
   /** The id of the resource that starts first, which is DRBD unless the disk is shared. */
   drbd: string;
-  /** What Corosync adds to the token for more than two nodes. */
+  /** The time that Corosync adds to the token timeout in clusters of more than two nodes (token_coefficient). */
   furtherTokenMs?: number;
   /** How long a quorum device may take to vote after a change. */
   voteMs?: number;
@@ -75,22 +75,22 @@ export function takeoverBegins(
   if (cause === 'planned') return [phase('release', { on, ends })];
   const delays = fenceDelaysOf(takeover, options);
   const [delay] = delays;
-  const governed = delay && {
+  const delayDetails = delay && {
     setting: delay.setting,
     governedBy: `${delay.setting}=${String(settings[delay.setting] ?? delay.seconds)}`,
-    shorten: shorterDelay(delay),
+    shorten: adviceToShorten(delay),
   };
-  const confirmed =
+  const endsOnConfirmation =
     delays.some(({ ofDevice }) => ofDevice !== undefined) && ({ on, ends: [['fence-confirmed']] } as const);
   return [
     phase('detect', { on, about, settings, shorten: fasterDetection(settings) }),
     // The fence phase is not tied to a node by default, because any server may run the fence device.
-    ...(options.fences ? [phase('fence', { about, settings, ...governed, ...confirmed })] : []),
+    ...(options.fences ? [phase('fence', { about, settings, ...delayDetails, ...endsOnConfirmation })] : []),
     phase('decide', { on, ends }),
   ];
 }
 
-function shorterDelay({ setting, ofDevice }: FenceDelay): Advice[] {
+function adviceToShorten({ setting, ofDevice }: FenceDelay): Advice[] {
   const change = `a smaller ${setting}: the standby takes over sooner`;
   if (ofDevice !== undefined)
     return ofDevice.risk === undefined ? [] : [{ change, risk: ofDevice.risk, source: 'sbd(8)' }];

@@ -4,7 +4,7 @@ import { run, wait } from '../guest/steps.ts';
 
 const agents = '/usr/lib/ocf/resource.d';
 
-interface Blocked {
+interface PortblockLayout {
   /** The service address. */
   service: string;
   connectionsDirectory: string;
@@ -39,7 +39,7 @@ export function portblockStep(servers: readonly string[]): PlanStep {
 export function portblockParams({
   service,
   connectionsDirectory,
-}: Blocked): Record<'block' | 'unblock', Record<string, string>> {
+}: PortblockLayout): Record<'block' | 'unblock', Record<string, string>> {
   const port = { protocol: 'tcp', portno: '2049', ip: service };
   return {
     block: { ...port, action: 'block' },
@@ -53,7 +53,7 @@ export function portblockParams({
 }
 
 /** Waits until portblock has saved the clients' connections, which only its monitor does. Before that, a failover would reset none. */
-export function connectionsListedStep({ service, connectionsDirectory }: Blocked): PlanStep {
+export function connectionsListedStep({ service, connectionsDirectory }: PortblockLayout): PlanStep {
   const list = `${connectionsDirectory}/${service}`;
   return wait(
     [first],

@@ -21,7 +21,7 @@ export function printFromDisk(image: string, paths: readonly string[]): string {
   );
 }
 
-/** Prints what `diskProblem` reads: the status and the output of a check that changes nothing. */
+/** Returns a command that prints the exit status and output of a read-only e2fsck, for `diskProblem` to parse. */
 export function fsckCommand(image: string): string {
   return onCopy(image, [
     'status=0; said=$(e2fsck -f -n "$copy" 2>&1) || status=$?',
@@ -31,9 +31,9 @@ export function fsckCommand(image: string): string {
 
 /** Returns undefined if e2fsck would change nothing. */
 export function diskProblem(printed: string): string | undefined {
-  const [status = '', ...said] = printed.trim().split('\n');
+  const [status = '', ...output] = printed.trim().split('\n');
   if (status === '0') return undefined;
   return status === ''
     ? 'e2fsck did not run'
-    : `e2fsck ended with status ${status}: ${said.at(-1)?.trim() ?? ''}`;
+    : `e2fsck ended with status ${status}: ${output.at(-1)?.trim() ?? ''}`;
 }

@@ -13,7 +13,7 @@ export interface Guest {
   uploads: string;
 }
 
-/** Where the pages are, inside the virtual machine. */
+/** The document root inside the virtual machine. */
 export const guestWebRoot = '/srv/www';
 /** The page with the result of the file system check of the last boot. */
 export const fsckReportPage = '/boot';
@@ -36,12 +36,12 @@ export function guestShutdown(): string {
 }
 
 /**
- * A web server of one process, in Perl because the node that makes the disk has it. Arguments: port, folder of the pages, path
- * below it that takes uploads, program that brings up the network. The server runs that program once it listens, because requests
+ * Returns a single-process web server, in Perl because the node that builds the disk has Perl. Arguments: port, document root,
+ * upload path, and the program that brings up the network. The server runs that program once it listens, because requests
  * that arrive while the machine boots would only slow down the boot.
  *
- * PUT stores a whole file, or with Content-Range (RFC 9110, 14.5) the bytes of that range. It answers when the file is synced, and
- * for a new one its folder too. One sync serves all requests that came in meanwhile. A file that takes ranges grows by 64 KiB of
+ * PUT stores a whole file, or with Content-Range (RFC 9110, 14.5) the bytes of that range. It answers after syncing the file
+ * and, if the file is new, its folder. Pending requests share one sync. A file that is written in ranges grows by 64 KiB of
  * zeroes at a time: fdatasync (system call 75 of x86-64) then writes the changed blocks and leaves the journal alone. GET takes a
  * range as well (206). The server prints `vm: serving` when the network is up.
  */

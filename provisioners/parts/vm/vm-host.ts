@@ -10,10 +10,10 @@ export interface VmHost {
   name: string;
   image: string;
   memoryMib: number;
-  /** Its address, without prefix. */
+  /** The IP address of the virtual machine, without prefix length. */
   address: string;
   port: number;
-  /** NIC of the node towards the clients, and the interface that leads to the virtual machine. */
+  /** `nic` connects the node to the clients; `tap` connects it to the virtual machine. */
   nic: string;
   tap: string;
   /** The time limits for the shutdown, after which the virtual machine is killed, and for the start, after which the resource fails. */
@@ -21,7 +21,7 @@ export interface VmHost {
   startSeconds: number;
 }
 
-/** Tag of the console's lines in syslog, and where they are kept. */
+/** The syslog tag and the log file for the virtual machine's console output. */
 const consoleTag = 'vm-console';
 export const consoleLog = '/var/log/vm-console.log';
 
@@ -74,7 +74,7 @@ export function vmResourceScript({ address, port, nic, tap, startSeconds }: VmHo
   return guestProgram(new URL('vm-resource.sh', import.meta.url), values);
 }
 
-/** What lines of a virtual machine's console mean: those of its kernel (Linux 6.1), and the `vm: ` lines of its scripts. */
+/** Maps console lines to events: kernel messages (Linux 6.1), and the `vm: ` lines that the guest's scripts print. */
 const meanings: Meanings = [
   // User-Mode Linux prints this line first. The kernel's messages follow once it has a console.
   { pattern: /^Core dump limits/, kind: 'vm-started' },

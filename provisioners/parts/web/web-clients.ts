@@ -7,12 +7,12 @@ import { clientsReadEachOther, type SharedFiles } from '../cluster/clients.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
 import { both, secondsBetween } from '../guest/setting-values.ts';
 
-/** A web server that takes uploads, as the clients reach it. */
+/** Where clients reach a web server that accepts uploads. */
 export interface WebService {
   /** All addresses serve the same pages. */
   addresses: readonly [string, ...string[]];
   port: number;
-  /** Path that takes uploads. */
+  /** The URL path that accepts uploads. */
   uploads: string;
 }
 
@@ -29,7 +29,7 @@ export const httpTimeoutSetting: Setting = {
 const maxOpenRequests = 500;
 
 /** Checks that a client can keep all its requests open until they time out. */
-export function brokenHttpTimeout(values: Settings): string[] {
+export function httpTimeoutProblems(values: Settings): string[] {
   const openRequests =
     (1000 * numberSetting(values, 'http.timeoutSeconds')) / numberSetting(values, 'probe.intervalMs');
   if (openRequests <= maxOpenRequests) return [];
@@ -50,8 +50,8 @@ export function httpRequest(
   return perlCommand(program, method, address, port, path, body);
 }
 
-/** Clients that give up a request after the time in a setting, and send the next one. */
-export function impatientClients(
+/** Describes clients that abandon a request after a timeout and send the next one. `setting` names that timeout. */
+export function clientsWithTimeout(
   settings: Settings,
   setting: string,
 ): Pick<Clients, 'phases' | 'terms' | 'timing'> {
@@ -75,15 +75,15 @@ export function webClients(
   settings: Settings,
   timeout = 'http.timeoutSeconds',
 ): Clients {
-  const get = (path: string, turn: number): string =>
-    httpRequest({ address: addresses.at(turn % addresses.length) ?? addresses[0], port }, 'GET', path);
+  const get = (path: string, index: number): string =>
+    httpRequest({ address: addresses.at(index % addresses.length) ?? addresses[0], port }, 'GET', path);
   // Uploads go to the first address, and are read from the last one.
   const files: SharedFiles = {
     write: (name, text) => httpRequest({ address: addresses[0], port }, 'PUT', `${uploads}/${name}`, text),
     read: (names) => names.map((name) => get(`${uploads}/${name}`, -1)).join(' && '),
   };
   return {
-    ...impatientClients(settings, timeout),
+    ...clientsWithTimeout(settings, timeout),
     workload: {
       kind: 'http-put',
       addresses,

@@ -23,9 +23,9 @@ export function givenUp({ group }: Pick<Layout, 'group'>, node: string): Hopeles
       "grep -E 'Acquiring resource group|Giving up resources|wants to go standby' /var/log/syslog",
     );
     const lines = parseLog(node, log ?? '');
-    const isOver = lines.at(-1)?.text.endsWith('standby [foreign]') === true;
-    const [first, last] = [lines.find(({ text }) => text.includes('Giving up')), lines.at(isOver ? -2 : -1)];
-    if (last?.text.includes('Giving up') !== true || (!isOver && last.atMs - (first?.atMs ?? 0) < 30_000))
+    const isFinal = lines.at(-1)?.text.endsWith('standby [foreign]') === true;
+    const [first, last] = [lines.find(({ text }) => text.includes('Giving up')), lines.at(isFinal ? -2 : -1)];
+    if (last?.text.includes('Giving up') !== true || (!isFinal && last.atMs - (first?.atMs ?? 0) < 30_000))
       return undefined;
     const failed = group.find(({ id }) => last.text.endsWith(` ${id}`));
     const what = failed === undefined ? 'the resources' : `${failed.type} (${placeText(failed.at)})`;
@@ -73,7 +73,7 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
         Number(settings[`drbd.${name}`] ?? valueOf(storage.resources[0]?.options, name) ?? 0);
       const name = 'degr-wfc-timeout';
       const seconds = secondsOf(name);
-      const usual = heartbeat(settings, {
+      const base = heartbeat(settings, {
         networks: layout.networks.heartbeat.map((each) => each.name),
         links: [],
         log: clusterLog,
@@ -85,10 +85,10 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
         },
         memberOf: (node) => serverNamed(servers, node)?.host.toLowerCase() ?? node,
       });
-      // A server that was not degraded waits for wfc-timeout instead.
+      // Also allow for wfc-timeout, which applies at boot if the server was not degraded when it went down.
       return {
-        ...usual,
-        waits: { ...usual.waits, startMs: usual.waits.startMs + 1000 * secondsOf('wfc-timeout') },
+        ...base,
+        waits: { ...base.waits, startMs: base.waits.startMs + 1000 * secondsOf('wfc-timeout') },
       };
     },
     // heartbeat logs only when a script begins, so a resource counts as started when the next script begins.

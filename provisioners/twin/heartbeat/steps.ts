@@ -18,7 +18,7 @@ import { nfsResourceScript } from '../../parts/nfs/nfs-server.ts';
 import { fenceAgentSteps } from '../../parts/pacemaker/fencing.ts';
 import { correctsAgents } from '../corrections.ts';
 import type { Layout } from '../layout.ts';
-import { staysAsItIs, unitOf } from '../own-scripts.ts';
+import { runsUnchanged, unitOf } from '../own-scripts.ts';
 import type { Server } from '../servers.ts';
 import { changedTunables, tunedText } from '../tuned-files.ts';
 
@@ -138,7 +138,7 @@ function scriptSteps(layout: Layout, settings: Settings): PlanStep[] {
     const unit = unitOf(layout, resource);
     const script = (text: string): PlanStep =>
       file(layout.nodes, `/etc/ha.d/resource.d/${type}`, text, { mode: 0o755 });
-    if (staysAsItIs(layout, resource)) return [];
+    if (runsUnchanged(layout, resource)) return [];
     if (
       !correctsAgents(settings) &&
       ['nfs-kernel-server', 'apache2', 'nginx', 'mariadb', 'tgt'].includes(type)

@@ -14,15 +14,12 @@ import { drbdSilenceMs } from '../../parts/cluster/drbd.ts';
 import { condition } from '../../parts/guest/conditions.ts';
 import { run, wait } from '../../parts/guest/steps.ts';
 import { startUnit } from '../boot-script.ts';
-import { foldersOf, type Layout } from '../layout.ts';
+import { mountPointsOf, type Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
-import { keepalivedSteps, masterOf, returnsWithLead } from './steps.ts';
+import { keepalivedSteps, masterOf, outranksPeerOnReturn } from './steps.ts';
 
-/**
- * The events that show that a resource has started. They come from the kernel and the network, as keepalived does not log its scripts'
- * work.
- */
-const endings: Partial<Record<ResourceKind, Ending[]>> = {
+/** Kernel and network events that show that a resource has started. keepalived does not log what its scripts do. */
+const startEvents: Partial<Record<ResourceKind, Ending[]>> = {
   address: [['address-added']],
   drbd: [['promoted']],
   filesystem: [['mounted']],
@@ -46,21 +43,21 @@ export function keepalivedManager(layout: Layout): ManagerDesign {
         run(layout.nodes, 'Start it on the other server', [startUnit('keepalived.service')]),
       ],
     }),
-    started: (resource) => endings[kindOf(resource)] ?? [['connection-accepted'], ['service-holder']],
+    started: (resource) => startEvents[kindOf(resource)] ?? [['connection-accepted'], ['service-holder']],
     model: (settings) => modelOf(layout, settings),
   };
 }
 
 /**
- * Detects that the scripts of keepalived have ended without starting the service. keepalived runs them only once, but the units and
- * programs that they have started may need more time.
+ * Detects that keepalived's scripts, which run only once, have ended without starting the service. Units and programs that they
+ * started may need more time, so this reports nothing while any of those is still busy.
  */
 export function givenUp(layout: Layout, node: string): Hopeless {
   const command = [
     `[ -n "$(ip -o address show to ${layout.networks.service})" ]`,
     '! ps -e -o unit=,comm= | grep -v " keepalived$" | grep -q "^keepalived.service"',
     '[ -z "$(systemctl list-jobs --no-legend; systemctl list-units --no-legend --state=activating)" ]',
-    `{ ${['systemctl is-failed -q "*.service"', ...foldersOf(layout).map((folder) => `! grep -q ' ${folder} ' /proc/mounts`)].join(' || ')}; }`,
+    `{ ${['systemctl is-failed -q "*.service"', ...mountPointsOf(layout).map((folder) => `! grep -q ' ${folder} ' /proc/mounts`)].join(' || ')}; }`,
   ].join(' && ');
   return async ({ sameForMs, ask }) =>
     sameForMs >= 20_000 && (await ask(command)) !== undefined
@@ -74,13 +71,13 @@ function modelOf(layout: Layout, settings: Settings): Manager {
   const options = masterOf(layout).configuration.keepalived?.instances[0]?.options;
   const interval = Number(settings['advert_int'] ?? 1);
   // The backup takes over after three intervals plus a skew of less than one interval (RFC 5798, 6.1).
-  const most = 4 * interval;
+  const deadSeconds = 4 * interval;
   const advertisements: Timer = {
     name: 'advertisements',
     phase: 'detect',
     leastSeconds: 2 * interval,
     likelySeconds: 3 * interval,
-    mostSeconds: most,
+    mostSeconds: deadSeconds,
     from: `advert_int=${interval}: the standby takes over after three missing advertisements, and a skew by its priority`,
   };
   const replication = {
@@ -91,6 +88,7 @@ function modelOf(layout: Layout, settings: Settings): Manager {
   };
   const preemptSeconds = Number(settings['preempt_delay'] ?? valueOf(options, 'preempt_delay') ?? 0);
   const [start, stop] = ['systemctl start keepalived', 'systemctl stop keepalived'];
+  const stopBriefly = `${stop}; sleep ${2 * deadSeconds}; ${start}`;
   const peerOf = (node: string): string => layout.nodes.find((each) => each !== node) ?? node;
   const revive = (node: string): OperatorCommand =>
     commandOn(node, `${node} is a part of the cluster again`, start);
@@ -115,29 +113,29 @@ function modelOf(layout: Layout, settings: Settings): Manager {
       revive,
       daemons: [{ process: 'keepalived', service: 'keepalived' }],
       fences: false,
-      bootAlone: { waitMs: 1000 * most, from: `advert_int=${interval}` },
+      bootAlone: { waitMs: 1000 * deadSeconds, from: `advert_int=${interval}` },
       // VRRP has no command for a move, so keepalived is stopped until the peer has taken over.
       moves: {
         standby: (node) => commandOn(node, `${node} leaves the service to ${peerOf(node)}`, stop),
         takeover: (to, node) => ({
-          ...commandOn(node, `${node} leaves the service to ${to}`, `${stop}; sleep ${2 * most}; ${start}`),
+          ...commandOn(node, `${node} leaves the service to ${to}`, stopBriefly),
           before: revive(to),
         }),
         forget: revive,
       },
     },
-    detectionMs: 1000 * most,
+    detectionMs: 1000 * deadSeconds,
     heartbeatIntervalMs: 1000 * interval,
     failsBack:
-      returnsWithLead(layout) &&
+      outranksPeerOnReturn(layout) &&
       (optionOf(options, 'nopreempt') === undefined
         ? !isOn(String(settings['nopreempt']))
         : valueOf(options, 'state') === 'MASTER'),
-    joinSeconds: most + preemptSeconds,
+    joinSeconds: deadSeconds + preemptSeconds,
     waits: {
-      quietMs: 1000 * most + drbdSilenceMs,
+      quietMs: 1000 * deadSeconds + drbdSilenceMs,
       faultyMs: 60_000,
-      startMs: 1000 * (most + preemptSeconds),
+      startMs: 1000 * (deadSeconds + preemptSeconds),
       retryMs: { resource: [], fencing: [] },
       governedBy: {},
     },
@@ -145,7 +143,7 @@ function modelOf(layout: Layout, settings: Settings): Manager {
       phase(cause === 'planned' ? 'release' : 'detect', { on: to, ends: [['became-master']], settings }),
     ],
     delays: ({ cause, emulated }, starts) => [
-      // A planned takeover has no timers, but the same budget.
+      // A planned takeover does not wait for missed advertisements, but its budget allows the same time for the release.
       ...(cause === 'planned' ? termsOf([{ ...advertisements, phase: 'release' }]) : [advertisements]),
       ...(layout.storage.resources.length === 0 ? [] : [replication]),
       {

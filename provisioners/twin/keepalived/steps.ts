@@ -7,14 +7,14 @@ import { joinKeepalived } from '../../../lab/own-cluster/formats/keepalived-incl
 import { file, run } from '../../parts/guest/steps.ts';
 import { keepsNoData } from '../helpers.ts';
 import { NoTwinError, plainWord } from '../input.ts';
-import { foldersOf, type Layout } from '../layout.ts';
+import { mountPointsOf, type Layout } from '../layout.ts';
 import { vrrpOwner } from '../network-hints.ts';
-import { staysAsItIs, unitOf } from '../own-scripts.ts';
+import { runsUnchanged, unitOf } from '../own-scripts.ts';
 import type { Server } from '../servers.ts';
 import { tunedText } from '../tuned-files.ts';
 
 /** How much lower the second server's priority is set if the user gave only one keepalived.conf. */
-const backupGap = 10;
+const priorityGap = 10;
 
 /** Returns the server with the higher priority. If only one file was given, returns the server to which the file belongs. */
 export function masterOf({ servers, configuration }: Layout): Server {
@@ -30,21 +30,21 @@ function priorityOf({ configuration: { keepalived } }: Server): number {
  * Returns whether the master still has the higher priority when it returns. Checks for resources that only the active server has fail at
  * that time, and their weights lower its priority.
  */
-export function returnsWithLead(layout: Layout): boolean {
+export function outranksPeerOnReturn(layout: Layout): boolean {
   const master = masterOf(layout);
   const { keepalived } = master.configuration;
   const started = resourcesOf(layout.configuration).filter((each) => kindOf(each) !== 'address');
   const activeOnlyWords = [
-    ...foldersOf(layout),
+    ...mountPointsOf(layout),
     ...started.map((each) => (kindOf(each) === 'drbd' ? 'Primary' : each.type)),
   ];
-  const lost = weightedChecks(keepalived, keepalived?.instances[0]?.options)
+  const failingWeights = weightedChecks(keepalived, keepalived?.instances[0]?.options)
     .filter(({ text }) => activeOnlyWords.some((word) => text.includes(word)))
     .map(({ weight }) => Math.abs(weight));
   const lead = hasOneFile(layout.servers)
-    ? backupGap
+    ? priorityGap
     : Math.abs(priorityOf(layout.servers[0]) - priorityOf(layout.servers[1]));
-  return lost.length === 0 || lead > lost.reduce((a, b) => a + b);
+  return failingWeights.length === 0 || lead > failingWeights.reduce((a, b) => a + b);
 }
 
 function hasOneFile([one, other]: Layout['servers']): boolean {
@@ -79,9 +79,9 @@ export function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] 
   ];
 }
 
-/** Returns the checks of a service that the twin does not run. They would always fail, so they are changed to check lab's record server. */
-function replacedChecks({ configuration, offer }: Layout, server: Server): Option[] {
-  if (offer.use !== 'records' || !keepsNoData(configuration)) return [];
+/** Returns the vrrp_script checks that would always fail, as the twin lacks the service. `confOf` points them at lab's server. */
+function replacedChecks({ configuration, serviceType }: Layout, server: Server): Option[] {
+  if (serviceType.protocol !== 'records' || !keepsNoData(configuration)) return [];
   return (server.configuration.keepalived?.checks ?? []).flatMap(
     ({ options }) => optionOf(options, 'script') ?? [],
   );
@@ -98,7 +98,7 @@ function confOf(layout: Layout, server: Server, settings: Settings): string {
   const copied = configuration.sources.filter(({ kind }) => kind === 'copied');
   const checks = replacedChecks(layout, server);
   for (const { at } of checks)
-    layout.standIn(at, `This check asks for the lab's server instead (${placeText(at)}).`);
+    layout.standIn(at, `This check tests the lab's stand-in server instead (${placeText(at)}).`);
   const lines = joinKeepalived(tuned(source), copied.map(tuned)).map((line) =>
     checks.some(({ at }) => placeText(at) === placeText(line.at))
       ? line.text.replace(/\bscript\s+(?:"[^"]*"|[^{}\n]*)/, `script "/usr/bin/pgrep -f [r]ecord-server" `)
@@ -120,7 +120,7 @@ function confOf(layout: Layout, server: Server, settings: Settings): string {
       : text;
   return withPriority
     .replace(/(\bstate[ \t]+)MASTER/g, '$1BACKUP')
-    .replace(/(?<=\bpriority[ \t]+)\d+/g, (priority) => String(Math.max(1, Number(priority) - backupGap)))
+    .replace(/(?<=\bpriority[ \t]+)\d+/g, (priority) => String(Math.max(1, Number(priority) - priorityGap)))
     .replace(
       /\b\d+(?:\.\d+){3}\b/g,
       (address) => (address === own ? peer : address === peer ? mastersAddress : undefined) ?? address,
@@ -132,7 +132,7 @@ function unitSteps(layout: Layout): PlanStep[] {
   return resourcesOf(layout.configuration).flatMap((resource) => {
     const { type, at } = resource;
     const unit = unitOf(layout, resource);
-    if (staysAsItIs(layout, resource) || unit === type) return [];
+    if (runsUnchanged(layout, resource) || unit === type) return [];
     if (unit === undefined && kindOf(resource) !== 'other') return [];
     layout.standIn(
       at,

@@ -5,7 +5,7 @@ import type { Element } from '../../../lab/own-cluster/tools/element.ts';
 import { isSbdDevice } from '../../../lab/own-cluster/fencing.ts';
 import { setAgent } from '../../parts/pacemaker/pacemaker-cib.ts';
 import type { Layout } from '../layout.ts';
-import { staysAsItIs, unitOf } from '../own-scripts.ts';
+import { runsUnchanged, unitOf } from '../own-scripts.ts';
 import { dataFolderOf, postgresPrograms } from '../services/database-servers.ts';
 import { sbdDisks } from '../shared-disks.ts';
 import { kdumpSeconds, powerSwitchParams } from './fence-devices.ts';
@@ -29,7 +29,7 @@ const standardAgents: Partial<Record<ResourceKind, string>> = {
   mariadb: 'ocf:heartbeat:mysql',
 };
 
-/** Changes a primitive as far as the twin needs it, and reports each change. */
+/** Adapts a primitive's agent and parameters so that it can run in the twin, and reports the differences as stand-ins. */
 export function adaptAgent(layout: Layout, resource: Resource, primitive: Element): void {
   const { id, agent, type, at, params } = resource;
   const kind = kindOf(resource);
@@ -43,15 +43,15 @@ export function adaptAgent(layout: Layout, resource: Resource, primitive: Elemen
     report(`${other} runs instead of ${agent}.`);
   };
   const unit = unitOf(layout, resource);
-  if (staysAsItIs(layout, resource) || type === 'fence_watchdog') return;
+  if (runsUnchanged(layout, resource) || type === 'fence_watchdog') return;
   if (isSbdDevice(resource)) {
-    const isOlder = layout.system.release === 12;
+    const isDebian12 = layout.system.release === 12;
     removePairs(primitive, (name) => !/^pcmk_/.test(name));
-    replace(isOlder ? 'stonith:external/sbd' : 'stonith:fence_sbd');
+    replace(isDebian12 ? 'stonith:external/sbd' : 'stonith:fence_sbd');
     const paths = sbdDisks(layout).map(({ path }) => path);
     setPairs(
       primitive,
-      isOlder ? { sbd_device: paths.join(';') } : { devices: paths.join(','), power_timeout: '3600' },
+      isDebian12 ? { sbd_device: paths.join(';') } : { devices: paths.join(','), power_timeout: '3600' },
     );
   } else if (kind === 'fence') {
     removePairs(primitive, (name) => !/^(?:delay|pcmk_delay_\w+|pcmk_(?:reboot|off)_\w+)$/.test(name));
@@ -87,9 +87,9 @@ export function adaptAgent(layout: Layout, resource: Resource, primitive: Elemen
     if (removed.length > 0) report(`the twin does not use your ${removed.join(', ')}.`);
     if (kind === 'mariadb') setPairs(primitive, { datadir: dataFolderOf(layout, resource) });
     const options = valueOf(params, 'additional_parameters') ?? '';
-    const open = options.replace(/--(?:bind[-_]address=(?:localhost|127\S+)|skip[-_]networking\S*)/g, '');
-    if (open !== options) {
-      setPairs(primitive, { additional_parameters: open });
+    const kept = options.replace(/--(?:bind[-_]address=(?:localhost|127\S+)|skip[-_]networking\S*)/g, '');
+    if (kept !== options) {
+      setPairs(primitive, { additional_parameters: kept });
       report(
         "your database takes no connections from other machines; the twin's does, so that its clients can write.",
       );

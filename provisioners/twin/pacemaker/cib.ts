@@ -28,12 +28,12 @@ import { fences, powerSwitchParams } from './fence-devices.ts';
 import { removePairs, setPairs } from './pairs.ts';
 
 /** The constraint that chooses the first active server. It is deleted once the service runs. */
-export const firstPlace = 'lab-first-place';
+export const initialLocationId = 'lab-first-place';
 
 interface Ids {
   primitive: string;
   /** The id of the outermost group or clone that contains the primitive, or else the id of the primitive. */
-  whole: string;
+  outermost: string;
   /** Set if the twin adds this resource because the user's files lack it. */
   isAdded: boolean;
 }
@@ -42,7 +42,7 @@ function drbdIds({ configuration }: Layout, name: string): Ids {
   const own = resourcesOf(configuration, 'drbd').find((each) => drbdNames([each]).includes(name));
   return {
     primitive: own?.id ?? `lab-drbd-${name}`,
-    whole: own?.parents.at(-1)?.id ?? `lab-clone-${name}`,
+    outermost: own?.parents.at(-1)?.id ?? `lab-clone-${name}`,
     isAdded: own === undefined,
   };
 }
@@ -52,7 +52,7 @@ export function leaderOf(layout: Layout): Ids & { isPromoted: boolean } {
   const [replicated] = layout.storage.resources;
   if (replicated !== undefined) return { ...drbdIds(layout, replicated.name), isPromoted: true };
   const [{ id, parents } = layout.address] = layout.group;
-  return { primitive: id, whole: parents.at(-1)?.id ?? id, isPromoted: false, isAdded: false };
+  return { primitive: id, outermost: parents.at(-1)?.id ?? id, isPromoted: false, isAdded: false };
 }
 
 /** Returns the user's configuration of Pacemaker, with the changed settings and the stand-ins. */
@@ -63,11 +63,11 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
     if (!configuration.children.includes(found)) configuration.children.push(found);
     return found;
   };
-  tune(
+  applyChangedSettings(
     section,
     new Map(changedTunables(layout.configuration, settings).map(({ setting, text }) => [setting.name, text])),
   );
-  for (const [name, value] of addedOptions(layout.configuration, settings)) add(section, name, value);
+  for (const [name, value] of addedOptions(layout.configuration, settings)) addOption(section, name, value);
   for (const primitive of descendantsOf(configuration, 'primitive')) {
     const resource = cib.resources.find(({ id }) => id === attribute(primitive, 'id'));
     if (resource !== undefined) adaptAgent(layout, resource, primitive);
@@ -84,8 +84,8 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
     );
   });
   useOlderNames(cib, section('crm_config'));
-  leaveOut(layout, cib, section);
-  // Emulated machines always exceed the default, and Pacemaker would then run fewer actions at once.
+  removeAlertsAndTemporaryState(layout, cib, section);
+  // Disable load-threshold: emulated machines always exceed it, and Pacemaker would then run fewer actions at once.
   setPairs(section('crm_config'), { 'load-threshold': '0%' }, 'cluster_property_set');
   const hasSbd = sbdOf(layout.configuration) !== undefined;
   // Pacemaker sets have-watchdog itself, but replacing the configuration would remove it.
@@ -101,15 +101,15 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
   }
   addDrbd(layout, section);
   keepDrbdOnItsServers(layout, section);
-  const { whole, isPromoted } = leaderOf(layout);
+  const { outermost, isPromoted } = leaderOf(layout);
   const rule = { score: '-INFINITY', ...(isPromoted && { role: 'Promoted' }) };
   const elsewhere = {
-    id: `${firstPlace}-node`,
+    id: `${initialLocationId}-node`,
     attribute: '#uname',
     operation: 'ne',
     value: preferred.member,
   };
-  section('constraints').children.push(locationRule(firstPlace, whole, rule, elsewhere));
+  section('constraints').children.push(locationRule(initialLocationId, outermost, rule, elsewhere));
   return xmlOf(configuration);
 }
 
@@ -127,7 +127,7 @@ function ownersOf(section: Section): (readonly [string, Element])[] {
 }
 
 /** Adds a property, a meta attribute, a parameter, or an option of an operation. */
-function add(section: Section, setting: string, value: string): void {
+function addOption(section: Section, setting: string, value: string): void {
   const [id, owner] = ownersOf(section).findLast(([each]) => setting.startsWith(`${each}.`)) ?? [];
   if (id === undefined || owner === undefined) return;
   const [name = '', key] = setting.slice(id.length + 1).split('.');
@@ -150,7 +150,7 @@ function add(section: Section, setting: string, value: string): void {
   );
 }
 
-function tune(section: Section, changed: ReadonlyMap<string, string>): void {
+function applyChangedSettings(section: Section, changed: ReadonlyMap<string, string>): void {
   const pending = new Map(changed);
   for (const [id, owner] of ownersOf(section)) {
     const set = (of: Element, key: string, name: string): void => {
@@ -184,7 +184,7 @@ function useOlderNames({ properties }: Cib, config: Element): void {
 }
 
 /** Removes alerts, and the temporary state that a crm_report may contain: standby, maintenance and DRBD's fencing constraints. */
-function leaveOut({ standIn, start }: Layout, cib: Cib, section: Section): void {
+function removeAlertsAndTemporaryState({ standIn, start }: Layout, cib: Cib, section: Section): void {
   const constraints = section('constraints');
   const fenceConstraints = constraints.children.filter((each) =>
     attribute(each, 'id').startsWith('drbd-fence-by-handler'),
@@ -202,10 +202,10 @@ function leaveOut({ standIn, start }: Layout, cib: Cib, section: Section): void 
 
 /** Bans DRBD from servers without a replica. Real clusters often need no such constraint, because DRBD is not installed there. */
 function keepDrbdOnItsServers(layout: Layout, section: Section): void {
-  for (const { member, node } of layout.servers.slice(layout.storage.holders.length))
+  for (const { member, node } of layout.servers.slice(layout.storage.dataServers.length))
     for (const { name, at } of layout.storage.resources) {
       layout.standIn(at, `${node} has no replica, and a constraint of the twin keeps DRBD off it.`);
-      const rsc = drbdIds(layout, name).whole;
+      const rsc = drbdIds(layout, name).outermost;
       section('constraints').children.push(
         element('rsc_location', {
           id: `lab-${name}-not-on-${node}`,
@@ -221,7 +221,7 @@ function keepDrbdOnItsServers(layout: Layout, section: Section): void {
 /** Adds the resource that promotes DRBD if the files lack it. With DRBD 9 a cluster may have none, because DRBD promotes itself. */
 function addDrbd(layout: Layout, section: Section): void {
   for (const resource of layout.storage.resources) {
-    const { primitive, whole: clone, isAdded } = drbdIds(layout, resource.name);
+    const { primitive, outermost: clone, isAdded } = drbdIds(layout, resource.name);
     if (!isAdded) continue;
     const { configuration } = layout;
     if (

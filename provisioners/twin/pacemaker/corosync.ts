@@ -11,7 +11,7 @@ import { defaultTokenMs, quorumDeviceDefaults, serverSettings } from '../tunable
 import { tunedText } from '../tuned-files.ts';
 
 /** Returns why Corosync 3 cannot use the user's file in a twin; undefined if it can. */
-function obstacleOf({ configuration: { corosync, haCf }, servers, start }: Layout): Line | undefined {
+function whyUnusable({ configuration: { corosync, haCf }, servers, start }: Layout): Line | undefined {
   if (corosync === undefined)
     return {
       text: haCf === undefined ? 'there is none' : 'Pacemaker 2 does not run on heartbeat',
@@ -49,7 +49,7 @@ export function nodeIdOf({ servers }: Layout, server: Server): number {
 export function corosyncConfOf(layout: Layout, { configuration }: Server, given: Settings): string {
   const settings = serverSettings(configuration, given);
   const source = configuration.sources.find(({ kind }) => kind === 'corosync');
-  const obstacle = obstacleOf(layout);
+  const obstacle = whyUnusable(layout);
   const lines = (names: readonly string[]): string =>
     names.flatMap((name) => (name in settings ? `\n    ${name}: ${String(settings[name])}` : [])).join('');
   const hasToken = optionOf(configuration.corosync?.options, 'totem.token') !== undefined;
@@ -71,7 +71,7 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, given:
     own !== undefined ? 'your quorum' : usual === undefined ? 'two_node' : 'one vote for each server';
   layout.standIn(
     obstacle?.at ?? layout.start,
-    `corosync.conf is a new one with ${votes}${source === undefined ? '' : ' and your timers'}: ${obstacle?.text ?? ''}.`,
+    `The twin generates a new corosync.conf with ${votes}${source === undefined ? '' : ' and your timers'}: ${obstacle?.text ?? ''}.`,
   );
   const paths = layout.networks.heartbeat;
   const nodes = layout.servers.map((server, s) => {

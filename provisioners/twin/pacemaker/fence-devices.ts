@@ -25,7 +25,7 @@ function targetsOf({ servers, configuration }: Layout, device: Resource | undefi
         .flatMap((each) => serverNamed(servers, each.replace(/[:=].*/, '')) ?? []),
     )
     .find((found) => found.length > 0);
-  // Keep a mistake in the list of hosts, if it leaves a server without any device.
+  // If the user's host list omits or misspells a server so that no device can fence it, reproduce that mistake in the twin.
   const listed = valueOf(device?.params, 'pcmk_host_list', 'pcmk_host_map')
     ?.toLowerCase()
     .split(/[\s,;:=]+/);
@@ -77,7 +77,7 @@ interface Level {
 function levelsOf(layout: Layout, victim: string, settings: Settings): Level[] {
   const { configuration, servers } = layout;
   const server = serverNamed(servers, victim) ?? servers[0];
-  const able = resourcesOf(configuration, 'fence').filter(
+  const candidates = resourcesOf(configuration, 'fence').filter(
     (each) => each.type !== 'fence_watchdog' && targetsOf(layout, each).includes(server),
   );
   const topology = descendantsOf(configuration.cib?.configuration, 'fencing-level')
@@ -87,9 +87,9 @@ function levelsOf(layout: Layout, victim: string, settings: Settings): Level[] {
         matchesPattern(attribute(each, 'target-pattern'), server.member),
     )
     .toSorted((a, b) => Number(attribute(a, 'index')) - Number(attribute(b, 'index')))
-    .map((each) => able.filter(({ id }) => attribute(each, 'devices').split(',').includes(id)))
+    .map((each) => candidates.filter(({ id }) => attribute(each, 'devices').split(',').includes(id)))
     .filter((devices) => devices.length > 0);
-  const levels = (topology.length > 0 ? topology : able.map((each) => [each])).map((devices) => ({
+  const levels = (topology.length > 0 ? topology : candidates.map((each) => [each])).map((devices) => ({
     devices,
     delays: devices.flatMap((device) => delaysOf(device, server, settings)),
     works: devices.every(
@@ -100,7 +100,7 @@ function levelsOf(layout: Layout, victim: string, settings: Settings): Level[] {
   }));
   const wait = sbdOf(configuration) && watchdogWaitOf(configuration);
   if (wait === undefined)
-    return levels.length > 0 ? levels : [{ devices: [], delays: switchDelays(settings), works: true }];
+    return levels.length > 0 ? levels : [{ devices: [], delays: powerSwitchDelays(settings), works: true }];
   const setting = `property.${wait.name}`;
   // `secondsOf` returns NaN for a negative value, which Pacemaker takes as twice the timeout of the watchdog.
   const seconds =
@@ -124,7 +124,7 @@ const watchdogExplanation = {
   risk: 'below twice the timeout of the watchdog, the lost server may still write when the other one takes over',
 };
 
-function switchDelays(settings: Settings): FenceDelay[] {
+function powerSwitchDelays(settings: Settings): FenceDelay[] {
   return ['fence.actSeconds', 'fence.answerSeconds'].map((setting) => ({
     setting,
     seconds: Number(settings[setting] ?? 0),
@@ -151,7 +151,7 @@ function delaysOf(device: Resource, server: Server, settings: Settings): FenceDe
     return waitingFor('sbd.msgwait', Number(settings['sbd.msgwait'] ?? 0), watchdogExplanation);
   if (kdump !== undefined)
     return waitingFor(`${device.id}.timeout`, kdump, { why: 'fence_kdump waits this long for a crash dump' });
-  return [delayOf('delay'), pacemakerDelay, ...switchDelays(settings)];
+  return [delayOf('delay'), pacemakerDelay, ...powerSwitchDelays(settings)];
 }
 
 /** Returns what delays the fencing of a server, the longest delay first. */
@@ -165,7 +165,7 @@ export function fenceDelays(layout: Layout, victim: string, settings: Settings):
   ].sort((a, b) => b.seconds - a.seconds);
 }
 
-/** Returns the levels that work. If the files have neither a device nor SBD, `*` stands for the lab's power switch. */
+/** Returns the fencing levels that can fence `victim`. Without a device or SBD, `*` stands for the lab's power switch. */
 export function fenceLevels(layout: Layout, victim: string, settings: Settings): FenceLevel[] {
   const hasSbd = sbdOf(layout.configuration) !== undefined;
   return levelsOf(layout, victim, settings)

@@ -6,9 +6,7 @@ import { sbdDisks } from '../shared-disks.ts';
 
 export const hasVoteCommand = "corosync-qdevice-tool -s | grep -q '^State:.*Connected'";
 
-/**
- * Checks what Pacemaker does not report, although the next failure may depend on it: the quorum device, SBD and redundant Corosync links.
- */
+/** Checks the quorum device, SBD and redundant Corosync links. A failover may need them, but Pacemaker does not report them. */
 export function supportHealth(layout: Layout): HealthCheck | undefined {
   const { configuration, nodes, networks } = layout;
   const all: [applies: boolean, what: string, failure: string, command: string][] = [

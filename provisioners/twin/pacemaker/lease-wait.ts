@@ -20,7 +20,7 @@ const stopOf = ({ id }: Resource): Ending[] => [
   ['resource-failed', id],
 ];
 
-/** The agent sleeps this much longer than the lease (ocf_heartbeat_exportfs). */
+/** On stop, the exportfs agent sleeps for the lease time plus this margin (ocf_heartbeat_exportfs). */
 const beyondLeaseSeconds = 2;
 
 /** Returns the name of the setting with the resource's stop timeout, if the wait for the lease exceeds that timeout. */
@@ -32,8 +32,8 @@ function exceededTimeout({ id }: Resource, settings: Settings): string | undefin
 }
 
 /**
- * Separates the wait for the NFSv4 lease from what follows it: the unmount, which can take longer, or fencing if the stop times out.
- * The last resource of a group stops first.
+ * Returns the phases of an export with wait_for_leasetime_on_stop: the wait for the NFSv4 lease, then the unmount (which can take
+ * longer), or fencing if the stop times out. A group stops in reverse order, so the last export that times out is blamed.
  */
 export function leasePhases(layout: Layout, { from, to }: Takeover, settings: Settings): PhaseMarker[] {
   const all = waitingExports(layout, settings);

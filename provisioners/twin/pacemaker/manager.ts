@@ -16,7 +16,7 @@ import { startUnit } from '../boot-script.ts';
 import { plainWord } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
-import { cibOf, firstPlace, leaderOf } from './cib.ts';
+import { cibOf, initialLocationId, leaderOf } from './cib.ts';
 import { corosyncConfOf } from './corosync.ts';
 import { behaviourFile, fenceDelays, fenceLevels, fences } from './fence-devices.ts';
 import { hasVoteCommand, supportHealth } from './health.ts';
@@ -25,7 +25,7 @@ import { preferenceOf, stickinessOf } from './preference.ts';
 import { refusedBySbd, sbdSteps, sbdTargets } from './sbd.ts';
 
 const cibFile = '/root/lab-cib.xml';
-const startSeconds = 180;
+const startTimeoutSeconds = 180;
 
 /** Commands that upgrade the CIB. It was read with Pacemaker 2.1, and has elements that 3.0 accepts only after an upgrade. */
 const upgrade = [
@@ -34,8 +34,8 @@ const upgrade = [
   `CIB_file=${cibFile}.old cibadmin --query --scope configuration >${cibFile}`,
 ];
 
-/** What each node beyond two adds to the token (corosync.conf(5)). */
-const usualTokenCoefficientMs = 650;
+/** Each node after the second adds this to the token timeout (corosync.conf(5)). */
+const defaultTokenCoefficientMs = 650;
 
 export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
   const { server: preferred, score } = preferenceOf(layout, cib);
@@ -57,16 +57,16 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
           `cibadmin --replace --scope configuration --xml-file ${cibFile}`,
         ]),
         wait(first, 'the service to run', `${serves} || { sleep 2; crm_mon -1r; ss -ltn; false; }`, {
-          timeoutMs: 1000 * startSeconds,
+          timeoutMs: 1000 * startTimeoutSeconds,
           hopeless: givenUp(
             layout,
-            timesOf(settings, /\.failure-timeout$/).some((each) => each > 0 && each < startSeconds),
+            timesOf(settings, /\.failure-timeout$/).some((each) => each > 0 && each < startTimeoutSeconds),
           ),
         }),
         wait(first, 'Pacemaker to be idle', idleCommand),
         run(first, 'Check that every resource could start', [noFailedStartCommand]),
         run(first, 'Remove the constraint that chose the first server', [
-          `cibadmin --delete --xml-text '<rsc_location id="${firstPlace}"/>'`,
+          `cibadmin --delete --xml-text '<rsc_location id="${initialLocationId}"/>'`,
         ]),
         wait(first, 'Pacemaker to be idle', idleCommand),
       ],
@@ -75,15 +75,15 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
     started: ({ id }) => [['resource-started', id]],
     model: (settings) => {
       const longest = (names: RegExp): number => Math.max(0, ...timesOf(settings, names));
-      const usual = pacemaker(settings, {
+      const base = pacemaker(settings, {
         networks: layout.networks.heartbeat.map(({ name }) => name),
         log: clusterLog,
         files: [],
         drbd: leader.primitive,
-        promotable: plainWord(leader.whole, 'the id', layout.start),
+        promotable: plainWord(leader.outermost, 'the id', layout.start),
         ...(!leader.isPromoted && { anyOf: layout.nodes }),
         furtherTokenMs:
-          (layout.servers.length - 2) * Number(settings['token_coefficient'] ?? usualTokenCoefficientMs),
+          (layout.servers.length - 2) * Number(settings['token_coefficient'] ?? defaultTokenCoefficientMs),
         ...(quorumHelper && { voteMs: numberSetting(settings, 'qdevice.sync_timeout') }),
         fences: fences(settings),
         fenceDelays: (victim) => fenceDelays(layout, victim, settings),
@@ -99,21 +99,21 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
         memberOf,
       });
       return {
-        ...usual,
-        networks: { ...usual.networks, ...(quorumHelper && { quorum: quorumHelper.network }) },
+        ...base,
+        networks: { ...base.networks, ...(quorumHelper && { quorum: quorumHelper.network }) },
         targets: {
-          ...usual.targets,
+          ...base.targets,
           ...sbdTargets(layout, settings),
           ...(quorumHelper && { quorumDevice: quorumHelper.name }),
           fenceLevels: (victim) => fenceLevels(layout, victim, settings),
         },
         phases: (takeover) => [
           ...(takeover.cause === 'planned' ? leasePhases(layout, takeover, settings) : []),
-          ...usual.phases(takeover),
+          ...base.phases(takeover),
           ...(leader.isAdded ? [phase('promote', { on: takeover.to })] : []),
         ],
         delays: (takeover, starts) => [
-          ...usual.delays(takeover, [...new Set(['promote', ...starts])]),
+          ...base.delays(takeover, [...new Set(['promote', ...starts])]),
           ...(takeover.cause === 'planned' ? leaseTerms(layout, settings) : []),
         ],
       };
@@ -131,7 +131,7 @@ function timesOf(settings: Settings, names: RegExp): number[] {
 function corosyncSteps(layout: Layout, settings: Settings, secrets: Secrets): PlanStep[] {
   const { nodes, servers, configuration, storage, networks } = layout;
   const quorumHelpers = networks.helpers.filter(({ job }) => job === 'quorum').map(({ name }) => name);
-  const holders = storage.holders.map(({ node }) => node);
+  const dataServers = storage.dataServers.map(({ node }) => node);
   const options = configuration.corosync?.options;
   const units = `${quorumHelpers.length === 0 ? '' : 'corosync-qdevice.service '}pacemaker.service`;
   return [
@@ -156,7 +156,7 @@ function corosyncSteps(layout: Layout, settings: Settings, secrets: Secrets): Pl
     ),
     ...(storage.resources.length === 0
       ? []
-      : [run(holders, 'Leave DRBD to Pacemaker', ['drbdadm down all'])]),
+      : [run(dataServers, 'Leave DRBD to Pacemaker', ['drbdadm down all'])]),
     run(nodes, 'Start Pacemaker, now and at every boot', [
       `mkdir -p ${shellQuote(dirname(valueOf(options, 'logging.logfile') ?? '/var/log/corosync/log'))}`,
       `systemctl enable ${units}`,

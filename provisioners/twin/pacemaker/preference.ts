@@ -27,7 +27,7 @@ export function preferenceOf(
         score: scoreOf(attribute(each, 'score')),
       };
     });
-  const [best, next] = storage.holders
+  const [best, next] = storage.dataServers
     .map((server) => ({
       server,
       total: scores.reduce((sum, each) => sum + (each.server === server ? each.score : 0), 0),
@@ -39,7 +39,7 @@ export function preferenceOf(
   };
 }
 
-/** Returns the stickiness of all resources of the service together. */
+/** Returns the sum of resource-stickiness over the service's resources. */
 export function stickinessOf({ group }: Layout, settings: Settings): number {
   return group
     .map((resource) =>

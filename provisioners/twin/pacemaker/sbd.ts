@@ -12,7 +12,7 @@ import { sbdDisks, storageHelper } from '../shared-disks.ts';
 import { serverSettings } from '../tunables.ts';
 
 /** The variables that the twin takes from the user's file, with the defaults of Debian. */
-const kept = { SBD_PACEMAKER: 'yes', SBD_STARTMODE: 'always', SBD_DELAY_START: 'no' };
+const copiedVariables = { SBD_PACEMAKER: 'yes', SBD_STARTMODE: 'always', SBD_DELAY_START: 'no' };
 
 /** Sets up SBD, which then starts with Corosync. */
 export function sbdSteps(layout: Layout, settings: Settings): PlanStep[] {
@@ -31,7 +31,7 @@ export function sbdSteps(layout: Layout, settings: Settings): PlanStep[] {
       `The files do not show the timeouts of SBD, so they have their defaults. Add ${paths.length > 0 ? "the output of 'sbd -d <disk> dump' as sbd.txt" : '/etc/sysconfig/sbd'}.`,
     );
   const variables = (server: Configuration): string[] => [
-    ...Object.entries(kept).map(([name, otherwise]) => {
+    ...Object.entries(copiedVariables).map(([name, otherwise]) => {
       const own = optionOf(server.sbd, name);
       return `${name}=${own === undefined ? otherwise : plainWord(own.value, name, own.at)}`;
     }),

@@ -16,9 +16,10 @@ import type { Client } from '../machines.ts';
 import { lunsOf, partMib } from './iscsi-targets.ts';
 import { clientsCanUse, printEach, type ClientSetup } from './service.ts';
 
+/** Each client maps its own region of the shared LUN to this device. */
 const part = '/dev/mapper/lab-part';
 
-export function iscsiUsage(layout: Layout, clients: Client[]): ClientSetup {
+export function iscsiClientSetup(layout: Layout, clients: Client[]): ClientSetup {
   const lun = lunsOf(layout).find(({ user }) => layout.group.includes(user));
   if (lun === undefined)
     throw new NoTwinError(

@@ -20,7 +20,7 @@ function tgtFiles({ configuration }: Input): Source[] {
   return configuration.sources.filter((source) => source.file.includes('etc/tgt/'));
 }
 
-/** Returns the LUNs of the agent iSCSILogicalUnit, and those of tgt's own files. */
+/** Returns the LUNs that iSCSILogicalUnit resources and the files in /etc/tgt define. */
 export function lunsOf(input: Input): Lun[] {
   const luns = resourcesOf(input.configuration, 'lun').map((user) => {
     const word = (name: string): string => plainWord(valueOf(user.params, name), `the ${name}`, user.at);

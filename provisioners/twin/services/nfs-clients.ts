@@ -21,7 +21,7 @@ import { clientsCanUse, printEach, recordsFolder, recordsIn, type ClientSetup } 
 
 const directory = `/mnt/${recordsFolder}`;
 
-export function nfsUsage(layout: Layout, plainClients: readonly Client[]): ClientSetup {
+export function nfsClientSetup(layout: Layout, plainClients: readonly Client[]): ClientSetup {
   const { configuration, storage, group, networks } = layout;
   const all = exportsOf(configuration);
   const mounts = storage.mounts.filter(({ resource }) => group.includes(resource));
@@ -39,13 +39,13 @@ export function nfsUsage(layout: Layout, plainClients: readonly Client[]): Clien
     all.find((each) => each.options.some((option) => /^fsid=(?:0|root)$/.test(option)))?.directory ?? '/';
   const hasVersion4 =
     isOn(valueOf(configuration.nfsConf, 'nfsd.vers4') ?? 'y') && isBelow(chosen.directory, root);
-  const clients = admitted(layout, plainClients, chosen, writable);
+  const clients = withExportAccess(layout, plainClients, chosen, writable);
   const attach = (settings: Settings): string => {
     const version = textSetting(settings, 'nfs.version');
     const path = version === '3' ? chosen.directory : `/${posix.relative(root, chosen.directory)}`;
     return `mountpoint -q /mnt || mount -t nfs ${shellQuote(`${networks.service}:${path}`)} /mnt -o ${nfsMountOptions(version, textSetting(settings, 'nfs.mountOptions'))}`;
   };
-  const probe = (client: string): string =>
+  const testWrite = (client: string): string =>
     `date >${directory}/.health-${client} && sync ${directory}/.health-${client}`;
   layout.standIn(
     chosen.at,
@@ -88,7 +88,7 @@ export function nfsUsage(layout: Layout, plainClients: readonly Client[]): Clien
         intervalMs: numberSetting(settings, 'probe.intervalMs'),
         attach: () => attach(settings),
       }),
-      health: clientsCanUse(probe),
+      health: clientsCanUse(testWrite),
       read: (writers) =>
         printEach(
           writers,
@@ -102,7 +102,7 @@ export function nfsUsage(layout: Layout, plainClients: readonly Client[]): Clien
 }
 
 /** Gives each client an address or a name that the export allows. */
-function admitted(
+function withExportAccess(
   { networks }: Layout,
   clients: readonly Client[],
   chosen: Export,
@@ -132,7 +132,7 @@ function admitted(
     if (alias === undefined)
       throw new NoTwinError(
         chosen.at,
-        `${chosen.directory} is exported to ${allowed.join(', ')}, and a twin has two clients`,
+        `${chosen.directory} is exported to ${allowed.join(', ')}, which does not cover all of the twin's clients`,
         'export it to a network in a copy of the files',
       );
     taken.add(alias);

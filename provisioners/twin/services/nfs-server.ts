@@ -17,7 +17,7 @@ export function prepareNfs(
   if (first === undefined) return { steps: [], fill: [] };
   const isManaged = resourcesOf(configuration, 'nfs').length > 0;
   if (!isManaged) standIn(first.at, 'No resource starts the NFS server, so all servers start it at boot.');
-  const state = configuration.sources
+  const stateFolders = configuration.sources
     .filter(({ kind }) => kind === 'nfs-state')
     .map(({ text }) => shellQuote(text));
   const exported = [...new Set(exportsOf(configuration).map(({ directory }) => shellQuote(directory)))];
@@ -60,14 +60,14 @@ export function prepareNfs(
         ...folders,
         // fsidd would keep a file of /var/lib/nfs open.
         ...(system.release === 12 ? [] : ['systemctl disable fsidd.service']),
-        ...state.map((folder) => `mv /var/lib/nfs /var/lib/nfs.new; ln -s ${folder} /var/lib/nfs`),
+        ...stateFolders.map((folder) => `mv /var/lib/nfs /var/lib/nfs.new; ln -s ${folder} /var/lib/nfs`),
         `systemctl enable --no-reload --now rpcbind.socket${isManaged ? '' : ' nfs-server.service'}`,
       ]),
     ],
     fill: [
       ...folders,
       ...exported.map((folder) => `mkdir -p -m 777 ${folder}/${recordsFolder}`),
-      ...state.map((folder) => `mkdir -p ${folder}; cp -a /var/lib/nfs.new/. ${folder}`),
+      ...stateFolders.map((folder) => `mkdir -p ${folder}; cp -a /var/lib/nfs.new/. ${folder}`),
     ],
   };
 }

@@ -7,7 +7,7 @@ import { webClients } from '../../parts/web/web-clients.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../machines.ts';
 import { recordUnit } from '../own-scripts.ts';
-import { connectionUsage, timeoutSetting } from './request-clients.ts';
+import { connectionClientSetup, timeoutSetting } from './request-clients.ts';
 import { recordsFolder, recordsIn, type ClientSetup } from './service.ts';
 
 const firstPort = 7070;
@@ -18,27 +18,27 @@ const program = '/usr/local/lib/lab/record-server.pl';
  * behind the user's web server.
  */
 export function recordClientSetup(layout: Layout, clients: Client[], mountPoint: string): ClientSetup {
-  const { offer, networks, address, standIn } = layout;
-  const { use, resource, number } = offer;
+  const { serviceType, networks, address, standIn } = layout;
+  const { protocol, resource, number } = serviceType;
   const [port, uploads] = [firstPort + number, `/lab${number}`];
   const folder = posix.join(mountPoint, recordsFolder);
-  const isManaged = use === 'records' && resource !== undefined;
+  const isManaged = protocol === 'records' && resource !== undefined;
   standIn(
     (resource ?? address).at,
-    use === 'http'
+    protocol === 'http'
       ? `The web server passes the clients' uploads to a small server of the lab, which stores them in ${folder}.`
       : `A small server of the lab ${isManaged ? `takes the place of ${resource.id}` : 'runs on all servers'}, and stores the clients' records in ${folder}. Your service may take longer to start.`,
   );
-  const service = { addresses: [networks.service] as const, port: use === 'http' ? 80 : port, uploads };
+  const service = { addresses: [networks.service] as const, port: protocol === 'http' ? 80 : port, uploads };
   return {
-    title: use === 'http' ? 'HTTP' : (resource?.id ?? 'records'),
+    title: protocol === 'http' ? 'HTTP' : (resource?.id ?? 'records'),
     port: service.port,
     clients,
     settings: [timeoutSetting],
     preparation: {
       steps: [
         ...serverSteps(layout, port, folder),
-        ...(use === 'http' ? proxySteps(layout, `${uploads}/`, `http://127.0.0.1:${port}/`) : []),
+        ...(protocol === 'http' ? proxySteps(layout, `${uploads}/`, `http://127.0.0.1:${port}/`) : []),
       ],
       fill: [`mkdir -p ${folder}`],
     },
@@ -50,24 +50,27 @@ export function recordClientSetup(layout: Layout, clients: Client[], mountPoint:
 
 /** Replaces a service that keeps no data with lab's own server. The clients only connect, and write nothing. */
 export function standInClientSetup(layout: Layout, clients: Client[]): ClientSetup {
-  const { resource } = layout.offer;
+  const { resource } = layout.serviceType;
   layout.standIn(
     (resource ?? layout.address).at,
     `A small server of the lab ${resource === undefined ? 'runs on all servers' : `takes the place of ${resource.id}`}. Your service may take longer to start.`,
   );
   return {
-    ...connectionUsage({ ...layout, options: { port: firstPort } }, clients, false),
+    ...connectionClientSetup({ ...layout, options: { port: firstPort } }, clients, false),
     preparation: { steps: serverSteps(layout, firstPort, '/nowhere'), fill: [] },
   };
 }
 
 /** Installs lab's record server. If it replaces a resource, the cluster starts it; otherwise it always runs. */
 function serverSteps(
-  { nodes, offer: { use, resource, number } }: Layout,
+  { nodes, serviceType: { protocol, resource, number } }: Layout,
   port: number,
   folder: string,
 ): PlanStep[] {
-  const [isManaged, unit] = [use === 'records' && resource !== undefined, `${recordUnit(number)}.service`];
+  const [isManaged, unit] = [
+    protocol === 'records' && resource !== undefined,
+    `${recordUnit(number)}.service`,
+  ];
   return [
     file(nodes, program, guestProgram(new URL('record-server.pl', import.meta.url))),
     file(
@@ -80,7 +83,7 @@ function serverSteps(
 }
 
 function proxySteps(
-  { nodes, offer: { resource, number } }: Layout,
+  { nodes, serviceType: { resource, number } }: Layout,
   path: string,
   target: string,
 ): PlanStep[] {
@@ -89,7 +92,7 @@ function proxySteps(
       run(nodes, 'Let nginx pass uploads on', [
         `sed -i 's|^\\s*server_name _;|&\\n\\tlocation ${path} { proxy_pass ${target}; }|' /etc/nginx/sites-available/default`,
       ]),
-      // Reports quote the system log.
+      // Send nginx's errors to syslog, so that reports can quote them.
       file(nodes, '/etc/nginx/conf.d/lab-log.conf', 'error_log syslog:server=unix:/dev/log,nohostname;\n'),
     ];
   return [

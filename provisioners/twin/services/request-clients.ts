@@ -4,7 +4,7 @@ import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { both, wholeSecondsBetween } from '../../parts/guest/setting-values.ts';
 import { wait } from '../../parts/guest/steps.ts';
-import { impatientClients } from '../../parts/web/web-clients.ts';
+import { clientsWithTimeout } from '../../parts/web/web-clients.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../machines.ts';
 import { databasePort, dataFolderOf, postgresPrograms } from './database-servers.ts';
@@ -36,7 +36,7 @@ const dump = {
     `rm -f ${folder}/postmaster.pid; echo "COPY records (record) TO '${file}'" | setpriv --reuid=postgres --regid=postgres --init-groups ${programs}/postgres --single -D ${folder} postgres`,
 };
 
-export function databaseUsage(layout: Layout, clients: Client[], resource: Resource): ClientSetup {
+export function databaseClientSetup(layout: Layout, clients: Client[], resource: Resource): ClientSetup {
   const address = layout.networks.service;
   const engine = kindOf(resource) === 'mariadb' ? 'mariadb' : 'postgresql';
   const port = databasePort(resource);
@@ -57,7 +57,7 @@ export function databaseUsage(layout: Layout, clients: Client[], resource: Resou
       ),
     ],
     model: (settings) => ({
-      ...impatientClients(settings, timeout),
+      ...clientsWithTimeout(settings, timeout),
       workload: { kind: 'sql-insert', engine, address, port, ...workloadTiming(settings) },
       health: clientsCanUse((client) => query(`INSERT INTO records VALUES ('health', '${client}')`)),
       read: (writers) =>
@@ -75,7 +75,7 @@ export function databaseUsage(layout: Layout, clients: Client[], resource: Resou
   };
 }
 
-export function connectionUsage(
+export function connectionClientSetup(
   { networks: { service: address }, options, start, standIn }: Layout,
   clients: Client[],
   http: boolean,
@@ -92,7 +92,7 @@ export function connectionUsage(
     clients,
     steps: () => [],
     model: (settings) => ({
-      ...impatientClients(settings, timeout),
+      ...clientsWithTimeout(settings, timeout),
       workload: { kind: 'connect', http, address, port, ...workloadTiming(settings) },
       health: clientsCanUse(() => `socat -u /dev/null TCP:${address}:${port},connect-timeout=10`),
     }),

@@ -27,15 +27,15 @@ const settings: Setting[] = [
 ];
 
 /** Linux clients write to a share on the file system at `mountPoint`. */
-export function sambaUsage(
-  { nodes, networks, offer, address, standIn }: Layout,
+export function sambaClientSetup(
+  { nodes, networks, serviceType, address, standIn }: Layout,
   clients: Client[],
   mountPoint: string,
 ): ClientSetup {
   const folder = posix.join(mountPoint, recordsFolder);
-  const share = `lab${offer.number}`;
+  const share = `lab${serviceType.number}`;
   standIn(
-    (offer.resource ?? address).at,
+    (serviceType.resource ?? address).at,
     `Samba does not get your smb.conf. Linux clients write to a share at ${folder} with SMB 3; Windows reconnects differently.`,
   );
   const attach = (values: Settings): string =>
@@ -78,17 +78,17 @@ export function sambaUsage(
   };
 }
 
-/** A client notices the new server at its next TCP retransmission, or with its next SMB echo (fs/smb/client/connect.c). */
+/** Describes how SMB clients reconnect: at their next TCP retransmission or SMB echo (fs/smb/client/connect.c). */
 function reconnecting(echoSeconds: number): Pick<Clients, 'phases' | 'terms' | 'timing'> {
   const governedBy = `smb.echoInterval=${echoSeconds}`;
   return {
     phases: () => [
       phase('reconnect', { governedBy: `${governedBy}, and the back-off of TCP`, timer: 'retry' }),
     ],
-    terms: (awaySeconds) => [
+    terms: (downtimeSeconds) => [
       {
         name: 'back-off of the clients',
-        seconds: Math.max(Math.min(awaySeconds, 120), 2 * echoSeconds - awaySeconds),
+        seconds: Math.max(Math.min(downtimeSeconds, 120), 2 * echoSeconds - downtimeSeconds),
         from: `TCP doubles the time between retries; a client whose request had arrived only sends again with an echo, within twice ${governedBy}`,
         phases: ['reconnect'],
       },

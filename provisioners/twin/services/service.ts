@@ -13,11 +13,11 @@ export const recordsFolder = 'lab';
 /** What the servers need before a kind of service can start. */
 export interface Preparation {
   steps: PlanStep[];
-  /** Commands for the first server, while it has the file systems mounted. */
+  /** Commands that create the service's initial data. They run on the first server while its file systems are mounted. */
   fill: string[];
 }
 
-/** Where the servers keep the records of the writers. */
+/** Where the servers store the data that the clients write. A record is the data of one write. */
 export interface Records {
   /** A folder, a file or a device. */
   path: string;
@@ -28,7 +28,7 @@ export interface Records {
   fromReplica(place: string, writers: readonly WriterData[]): string;
 }
 
-/** Each writer has a file in a folder. */
+/** Describes records that are stored in `folder`, in one file per writer. */
 export function recordsIn(folder: string): Records {
   return {
     path: folder,

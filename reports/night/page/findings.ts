@@ -9,7 +9,6 @@ import { phaseChanges, phaseMedians, type PhaseChange } from '../phases.ts';
 import { distributionOf, type Distribution } from '../../../lab/util/statistics.ts';
 import { badge, chartHeight, chartWidth, valueAxis, verdictBadge } from '../../shared/page.ts';
 
-/** Each regression with its plots, phases and runs. */
 export function regressionSection({ regressed: cells }: NightView): Html {
   return h`<section aria-labelledby="regressions"><h2 id="regressions">Regressions</h2>
 ${cells.length === 0 ? h`<p>No regressions.</p>` : cells.map(article)}</section>`;
@@ -40,7 +39,7 @@ ${
 <h4>Runs</h4>${runList(cell)}</article>`;
 }
 
-/** Median before and tonight, and the probability that the difference is due to chance. */
+/** Renders the median stall before and tonight, with the p-value of the difference. */
 function figures({ judged, medianSeconds, beforeSeconds }: CellView): Html {
   if (medianSeconds === null) return h``;
   if (beforeSeconds === null)
@@ -48,22 +47,21 @@ function figures({ judged, medianSeconds, beforeSeconds }: CellView): Html {
   const { shift } = judged;
   return h`<p class="stall"><b>${shortSeconds(medianSeconds)}</b> median stall, before ${shortSeconds(beforeSeconds)}${
     shift !== null &&
-    h`: ${signedSeconds(shift.seconds)}, ${signedPercent(shift.share)}${shift.pValue !== null && h` <span class="note">p ${chance(shift.pValue)}</span>`}`
+    h`: ${signedSeconds(shift.seconds)}, ${signedPercent(shift.share)}${shift.pValue !== null && h` <span class="note">p ${pValueText(shift.pValue)}</span>`}`
   }</p>`;
 }
 
-function chance(pValue: number): string {
+function pValueText(pValue: number): string {
   return pValue < 0.0001 ? '< 0.0001' : `= ${pValue.toFixed(4)}`;
 }
 
 function runLinks(runs: readonly string[], cell: CellView): Content {
   return runs.map((id, i) => {
-    const own = cell.runs.find(({ attempt }) => attempt.run === id);
-    return h`${i > 0 && ', '}${own === undefined ? h`<code>${id}</code>` : runLink(own)}`;
+    const run = cell.runs.find(({ attempt }) => attempt.run === id);
+    return h`${i > 0 && ', '}${run === undefined ? h`<code>${id}</code>` : runLink(run)}`;
   });
 }
 
-/** Each run with its stall and verdict, linked to its own page. */
 export function runList(cell: CellView): Html {
   if (cell.runs.length === 0) return h`<p class="note">None.</p>`;
   return h`<ul class="runs">${cell.runs.map((run) => {
@@ -148,7 +146,7 @@ function sumOf(changes: readonly PhaseChange[], side: Side): number {
 }
 
 /** Dots that would be closer than this, in units of `chartWidth`, are stacked vertically in up to `lanes` rows. */
-const leastDistance = 16;
+const minDotDistance = 16;
 const lanes = 5;
 
 /** Plots the stalls before and tonight, with a dot for each run and a line for the median. */
@@ -199,14 +197,14 @@ function scaleOf(values: readonly number[]): Scale {
 }
 
 function dots(values: readonly number[], scale: Scale): string {
-  const taken = Array.from({ length: lanes }, () => -Infinity);
+  const lastXByLane = Array.from({ length: lanes }, () => -Infinity);
   return [...values]
     .sort((a, b) => a - b)
     .map((seconds) => {
       const x = Number(scale.x(seconds));
-      const free = taken.findIndex((last) => x - last >= leastDistance);
-      const lane = free >= 0 ? free : taken.indexOf(Math.min(...taken));
-      taken[lane] = x;
+      const free = lastXByLane.findIndex((last) => x - last >= minDotDistance);
+      const lane = free >= 0 ? free : lastXByLane.indexOf(Math.min(...lastXByLane));
+      lastXByLane[lane] = x;
       // From the middle outwards: 0, 1 above, 1 below, 2 above, 2 below.
       const offset = Math.ceil(lane / 2) * (lane % 2 === 1 ? -1 : 1);
       return `M${x.toFixed(1)} ${chartHeight / 2 + offset * 16}h0`;

@@ -7,11 +7,11 @@ import { listed, percent, roundSeconds, shortSeconds } from '../../shared/figure
 export function budgetSentences(window: Window): string[] {
   const { stallSeconds, budget } = window;
   if (stallSeconds === null) return [];
-  const rest = budget.seconds - stallSeconds;
+  const spareSeconds = budget.seconds - stallSeconds;
   const used =
-    rest >= 0
+    spareSeconds >= 0
       ? `used ${percent(stallSeconds / budget.seconds)} of that`
-      : `was ${shortSeconds(-rest)} longer`;
+      : `was ${shortSeconds(-spareSeconds)} longer`;
   const overall = `The settings allow a stall of up to ${roundSeconds(budget.seconds)}; this one ${used}.`;
   return [overall, ...groupsOf(window).map((group) => groupSentence(group, window))];
 }
@@ -25,11 +25,11 @@ interface Group {
 function groupsOf(window: Window): Group[] {
   let groups: Group[] = [];
   for (const term of window.budget.terms) {
-    const own = term.phases ?? [];
-    if (own.length === 0) continue;
-    const shared = groups.filter((group) => group.phases.some((phase) => own.includes(phase)));
+    const termPhases = term.phases ?? [];
+    if (termPhases.length === 0) continue;
+    const shared = groups.filter((group) => group.phases.some((phase) => termPhases.includes(phase)));
     const merged: Group = {
-      phases: [...new Set([...shared.flatMap((group) => group.phases), ...own])],
+      phases: [...new Set([...shared.flatMap((group) => group.phases), ...termPhases])],
       terms: [...shared.flatMap((group) => group.terms), term],
     };
     groups = [...groups.filter((group) => !shared.includes(group)), merged];
@@ -42,10 +42,10 @@ function groupsOf(window: Window): Group[] {
 }
 
 function groupSentence({ phases, terms }: Group, window: Window): string {
-  const own = window.phases.filter((phase) => phases.includes(phase.name));
-  const took = sum(own.map((phase) => phase.seconds ?? 0));
+  const measured = window.phases.filter((phase) => phases.includes(phase.name));
+  const took = sum(measured.map((phase) => phase.seconds ?? 0));
   const allowed = sum(terms.map((term) => term.seconds));
-  const countedElsewhere = own.flatMap(({ name, seconds }) => {
+  const countedElsewhere = measured.flatMap(({ name, seconds }) => {
     const holder = window.phases.find((each) => each.includes.includes(name));
     if (seconds !== null || holder === undefined || phases.includes(holder.name)) return [];
     return `${phaseLabel(name)} is part of ${phaseLabel(holder.name)}`;

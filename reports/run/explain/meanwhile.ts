@@ -35,7 +35,6 @@ export function networkSentences(window: Window, { events }: RunRecord): string[
   });
 }
 
-/** The events of one kind. */
 interface Occurrences {
   all: readonly TimelineEvent[];
   first: TimelineEvent;
@@ -58,11 +57,11 @@ export function clientSentences(window: Window, clients: readonly ClientResult[]
     const lessMs = (worst.seconds - stall.seconds) * 1000;
     const { intervalMs } = client.samples;
     if (lessMs <= intervalMs) return `${length}, as long as ${worst.client}.`;
-    return `${length}, ${shortSeconds(lessMs / 1000)} less than ${worst.client}: its stall began ${apart(stall.startMs - worst.startMs)} and ended ${apart(stall.endMs - worst.endMs)}.`;
+    return `${length}, ${shortSeconds(lessMs / 1000)} less than ${worst.client}: its stall began ${earlierOrLater(stall.startMs - worst.startMs)} and ended ${earlierOrLater(stall.endMs - worst.endMs)}.`;
   });
 }
 
-function apart(ms: number): string {
+function earlierOrLater(ms: number): string {
   if (Math.round(ms) === 0) return 'at the same time';
   return `${shortSeconds(Math.abs(ms) / 1000)} ${ms < 0 ? 'earlier' : 'later'}`;
 }
@@ -96,16 +95,16 @@ export function hostSentences(window: Window, { load }: RunRecord): string[] {
     const longest = own.reduce((most, wake) => Math.max(most, wake.lateMs), 0);
     return `${of} got no CPU time ${times(own.length)}, for up to ${shortSeconds(longest / 1000)}.`;
   });
-  const most = (stretches: readonly { fromMs: number; toMs: number; share: number }[]): number =>
+  const peakShare = (stretches: readonly { fromMs: number; toMs: number; share: number }[]): number =>
     stretches
       .filter((stretch) => stretch.toMs > startMs && stretch.fromMs < endMs)
       .reduce((worst, stretch) => Math.max(worst, stretch.share), 0);
-  const steal = most(load.steal);
+  const steal = peakShare(load.steal);
   if (steal > notableShare)
     sentences.push(
       `The hypervisor withheld up to ${percent(steal)} of this host's CPU time for some seconds.`,
     );
-  const others = most((load.others ?? []).filter(({ idle }) => idle < notableShare));
+  const others = peakShare((load.others ?? []).filter(({ idle }) => idle < notableShare));
   if (others > notableShare)
     sentences.push(
       `Other programs used up to ${percent(others)} of this host's CPU time for some seconds, and the CPUs were hardly ever idle.`,

@@ -30,10 +30,10 @@ export function partsOf(window: Window, { faults, events }: RunRecord): Explaine
   if (window.stallSeconds === null || window.stallSeconds === 0) return [];
   const parts = phaseParts(window);
   return parts.map((part, i) => {
-    const ended = events.find(({ kind, atMs }) => kind !== 'log' && atMs === window.phases[i]?.endMs);
-    const event = eventOf(part, part === parts.at(-1), window.worst ?? 'the client', ended);
+    const endEvent = events.find(({ kind, atMs }) => kind !== 'log' && atMs === window.phases[i]?.endMs);
+    const event = eventOf(part, part === parts.at(-1), window.worst ?? 'the client', endEvent);
     const words = inWords(part, event);
-    if (isUndivided(window))
+    if (expectsNoTakeover(window))
       return { ...words, sentence: `The service did not have to move${causeOf(window, faults)}.` };
     if (part.name !== 'reconnect') return words;
     const notes = [attemptNote(window, events), words.note];
@@ -41,14 +41,14 @@ export function partsOf(window: Window, { faults, events }: RunRecord): Explaine
   });
 }
 
-/** The time without new locks, part by part. */
+/** Explains each part of the time in which no client could lock a file. */
 export function lockPartsOf({ client, phases, seconds }: LockWait): ExplainedPart[] {
   return phaseParts({ phases, stallSeconds: seconds }).map((part) =>
     inWords(part, eventOf(part, false, client)),
   );
 }
 
-/** Says when the client made its last failed attempt. It only notices that the service is back when it retries. */
+/** Says how long the client paused before its final retry. During that pause, it could not notice that the service was back. */
 function attemptNote(window: Window, events: RunRecord['events']): string {
   const retries = retriesIn(window, events);
   const last = retries.at(-1) ?? 0;
@@ -76,11 +76,11 @@ function noteOf({ name, governedBy }: PhasePart): string {
 }
 
 /** True if the service was not expected to move. The whole stall is then a single phase: `write`, or `reconnect` in older records. */
-export function isUndivided({ phases }: Pick<Window, 'phases'>): boolean {
+export function expectsNoTakeover({ phases }: Pick<Window, 'phases'>): boolean {
   return phases.length === 1 && ['write', 'reconnect'].includes(phases[0]?.name ?? '');
 }
 
-/** A write this quick needs no explanation. */
+/** A stall shorter than this is treated as normal write latency, and is not explained. */
 export const ordinaryWriteSeconds = 0.1;
 
 /** Returns a clause that names the faults that were in effect during the whole stall. */
@@ -102,17 +102,17 @@ function eventOf(
   { name, label }: PhasePart,
   isLast: boolean,
   client: string,
-  ended?: RunRecord['events'][number],
+  endEvent?: RunRecord['events'][number],
 ): string {
   if (name === unattributed) return 'no event explains this time';
   if (isLast && name !== 'open') return `${client} writes again`;
-  const { happens } = phaseFacts(name) ?? {};
-  // A fault, or the end of the window, may cut a phase short.
-  if (ended !== undefined && /^(?:fault-injected|node-lost|window-closed)$/.test(ended.kind))
-    return ended.kind === 'window-closed' ? 'the window ends' : ended.text;
-  const lacksSubject = happens?.includes('{subject}') === true && ended?.subject === undefined;
-  if (happens !== undefined && ended?.node !== undefined && !lacksSubject)
-    return happens.replace('{node}', ended.node).replace('{subject}', ended.subject ?? '');
+  const { happens: template } = phaseFacts(name) ?? {};
+  // If a fault or the end of the window cut the phase short, name that instead of the event that normally ends the phase.
+  if (endEvent !== undefined && /^(?:fault-injected|node-lost|window-closed)$/.test(endEvent.kind))
+    return endEvent.kind === 'window-closed' ? 'the window ends' : endEvent.text;
+  const lacksSubject = template?.includes('{subject}') === true && endEvent?.subject === undefined;
+  if (template !== undefined && endEvent?.node !== undefined && !lacksSubject)
+    return template.replace('{node}', endEvent.node).replace('{subject}', endEvent.subject ?? '');
   return phaseFacts(name)?.endsWhen.replace('the client', client) ?? `${label} ends`;
 }
 

@@ -7,7 +7,7 @@ import { ordinaryWriteSeconds } from './parts.ts';
 export type Standing =
   'not predicted' | 'below the floor' | 'below the band' | 'within the band' | 'above the band' | 'open';
 
-/** For a stall that has not ended, only a minimum length is known, so it can be above the band but never below or within it. */
+/** Compares a stall with its prediction. A stall that has not ended is `open`, unless it is already above the band. */
 export function standingOf({ prediction, stallSeconds, stalls, worst: worstClient }: Window): Standing {
   if (prediction === null || stallSeconds === null || stallSeconds < ordinaryWriteSeconds)
     return 'not predicted';

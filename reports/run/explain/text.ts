@@ -68,7 +68,7 @@ function indented(sentences: readonly string[], width: number): string[] {
   return sentences.flatMap((sentence) => hanging('  ', sentence, width));
 }
 
-/** A stall that began later than this is not an immediate effect of the event that started its window. */
+/** If a stall began this late in its window or later, its timeline starts with "writes stop" instead of the window's title. */
 const immediateSeconds = 1;
 
 /**
@@ -81,11 +81,11 @@ function windowLines(window: ExplainedWindow, hasStory: boolean, screen: Explain
   const isOrdinary = (stallSeconds ?? Infinity) < ordinaryWriteSeconds && parts.at(-1)?.phase !== 'open';
   if ((hasStory || isOrdinary) && !evidence) return [];
   const heading = stallSeconds === null ? 'No write acknowledged' : `Stall of ${shortSeconds(stallSeconds)}`;
-  const late = beganAfterSeconds ?? 0;
+  const delaySeconds = beganAfterSeconds ?? 0;
   const first =
-    late < immediateSeconds
+    delaySeconds < immediateSeconds
       ? { at: 0, event: title, note: '' }
-      : { at: 0, event: 'writes stop', note: `${shortSeconds(late)} after the window began` };
+      : { at: 0, event: 'writes stop', note: `${shortSeconds(delaySeconds)} after the window began` };
   const others = evidence
     ? [lead, ...window.budget, ...prediction, ...window.clients, ...errors, ...window.network, ...host]
     : [...errors, ...host, ...(window.isUnexpected ? prediction.slice(-1) : [])];
@@ -112,21 +112,21 @@ function rowsOf(parts: readonly ExplainedPart[], withEvidence: boolean): StoryRo
 function changeLines(explanation: Explanation, width: number): string[] {
   const { changes, ineffective, prevention } = explanation;
   const stallChanges = changes.filter(({ savesSeconds }) => savesSeconds !== 0);
-  const named = [
+  const rows = [
     ...stallChanges.map((change) =>
       change.setting === null
         ? { name: change.phase, value: '', effect: `${change.change}. ${caveats(change)}` }
         : {
             name: change.setting,
             value: `${change.from ?? ''} -> ${change.to ?? ''}`,
-            effect: `${change.savesSeconds === null ? `${change.reason}.` : gainOf(change, change.savesSeconds)} ${caveats(change)}`,
+            effect: `${change.savesSeconds === null ? `${change.reason}.` : savingText(change, change.savesSeconds)} ${caveats(change)}`,
           },
     ),
     ...ineffective.map(({ setting, value, why }) => ({ name: setting, value, effect: `${why}.` })),
   ];
   const widest = (cells: readonly string[]): number => Math.max(0, ...cells.map(({ length }) => length));
-  const nameWidth = widest(named.map(({ name }) => printable(name)));
-  const valueWidth = widest(named.map(({ value }) => printable(value)));
+  const nameWidth = widest(rows.map(({ name }) => printable(name)));
+  const valueWidth = widest(rows.map(({ value }) => printable(value)));
   const lead = (name: string, value: string): string =>
     `  ${printable(name).padEnd(nameWidth)}  ${printable(value).padEnd(valueWidth)}  `;
   const edits = stallChanges.flatMap(({ lines = [] }) => lines.map((line) => `Change ${line}`));
@@ -135,7 +135,7 @@ function changeLines(explanation: Explanation, width: number): string[] {
     option === undefined ? [] : [`Try it: repeat the run with ${option} added, then run lab compare`];
   return [
     ...(prevention === '' ? [] : indented([prevention], width)),
-    ...named.flatMap(({ name, value, effect }) => hanging(lead(name, value), effect, width)),
+    ...rows.flatMap(({ name, value, effect }) => hanging(lead(name, value), effect, width)),
     ...indented([...edits, ...tryIt], width),
   ];
 }
@@ -144,8 +144,8 @@ function caveats({ risk, ...change }: Change): string {
   return `${capitalised(risk)}. ${trialSentence(change)}`;
 }
 
-/** `saves about 7 s, with keepalive=1.` */
-function gainOf({ change }: Change, seconds: number): string {
+/** Returns e.g. `saves about 7 s, with keepalive=1.` The caller prints the change's first setting; this adds the others. */
+function savingText({ change }: Change, seconds: number): string {
   const others = change.split(' ').slice(1);
   return `saves about ${aboutSeconds(seconds)}${others.length === 0 ? '' : `, with ${listed(others)}`}.`;
 }
@@ -162,7 +162,7 @@ function lockLines({ locking, changes }: Explanation, screen: ExplainScreen): st
     .filter(({ savesLockSeconds }) => savesLockSeconds > 0)
     .map((change) => {
       const risk = change.savesSeconds === 0 ? ` ${caveats(change)}` : '';
-      return `${change.setting ?? ''}=${change.to ?? ''} ${gainOf(change, change.savesLockSeconds)}${risk}`;
+      return `${change.setting ?? ''}=${change.to ?? ''} ${savingText(change, change.savesLockSeconds)}${risk}`;
     });
   const lines = evidence
     ? timelineLines(rowsOf(locking.parts, true), width, paint)

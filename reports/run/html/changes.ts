@@ -3,9 +3,9 @@ import { aboutSeconds, capitalised } from '../../shared/figures.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
 import { changesOf, trialSentence, type Change } from '../changes.ts';
 import { confirmedFindings, preventionSentence } from '../findings.ts';
-import { unbroken } from '../../shared/page.ts';
+import { nonBreaking } from '../../shared/page.ts';
 
-/** What could be changed: seconds saved, reason, risk and the option that does it. */
+/** Renders the confirmed audit findings and the suggested changes, each with its saving, reason and risk. */
 export function changeSection(record: RunRecord): Html {
   const changes = changesOf(record);
   const prevention = preventionSentence(record);
@@ -29,12 +29,11 @@ interface ChangeRow {
   tested: string;
 }
 
-/** A table of changes; on a narrow screen, a list. */
 export function changeTable(rows: readonly ChangeRow[]): Html {
   return h`<table class="changes"><thead><tr><th scope="col" class="num">Saves</th><th scope="col">Because</th><th scope="col">Risk</th><th scope="col">Change</th></tr></thead>
 <tbody>${rows.map(
     ({ saves, reason, risk, change, tested }) =>
-      h`<tr><td class="num">${saves}</td><th scope="row">${reason}</th><td>${risk}. ${unbroken(tested)}</td><td>${change}</td></tr>
+      h`<tr><td class="num">${saves}</td><th scope="row">${reason}</th><td>${risk}. ${nonBreaking(tested)}</td><td>${change}</td></tr>
 `,
   )}</tbody></table>`;
 }
@@ -43,11 +42,11 @@ function rowOf(change: Change): ChangeRow {
   const { reason, governedBy, setting, from, risk, option, savesSeconds, savesLockSeconds } = change;
   return {
     saves: [
-      savesSeconds !== null && savesSeconds > 0 && h`<b>${unbroken(aboutSeconds(savesSeconds))}</b>`,
-      savesLockSeconds > 0 && h`<span>${unbroken(`${aboutSeconds(savesLockSeconds)} for locks`)}</span>`,
+      savesSeconds !== null && savesSeconds > 0 && h`<b>${nonBreaking(aboutSeconds(savesSeconds))}</b>`,
+      savesLockSeconds > 0 && h`<span>${nonBreaking(`${aboutSeconds(savesLockSeconds)} for locks`)}</span>`,
     ],
     reason: h`${capitalised(reason)} <code>${setting === null ? governedBy : `${setting}=${from ?? ''}`}</code>`,
-    risk: unbroken(capitalised(risk)),
+    risk: nonBreaking(capitalised(risk)),
     change: [
       option === null ? change.change : h`<code>${option}</code>`,
       ...(change.lines ?? []).map((line) => h`<br><code>${line}</code>`),

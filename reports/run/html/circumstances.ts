@@ -1,12 +1,12 @@
 import type { RunRecord } from '../../../lab/results/record.ts';
 import { h, type Html } from '../../shared/html.ts';
-import { fold, relativeUrl, table, valueTable } from '../../shared/page.ts';
+import { collapsible, relativeUrl, table, valueTable } from '../../shared/page.ts';
 
 /**
  * Settings, host, clocks, versions and files of a run. The <details> are rendered open, for print and for pages without JavaScript;
  * the script closes them on a screen.
  */
-export function circumstances(record: RunRecord): Html {
+export function environmentSection(record: RunRecord): Html {
   const { provider, accelerator, host } = record;
   const clocks = record.clocks.map((each) => [
     each.node,
@@ -16,19 +16,19 @@ export function circumstances(record: RunRecord): Html {
   const clockTable = table('Clocks', ['Node', 'Readings', 'Uncertainty'], clocks, { numeric: [1, 2] });
   const files = record.files.map((file) => h`<li><a href="${relativeUrl(file)}">${file}</a></li>`);
   return h`<section aria-labelledby="circumstances"><h2 id="circumstances">Environment</h2>
-${fold('Settings', valueTable('Settings', 'Setting', record.settings))}
-${fold('Host', valueTable('Host', 'What', { provider, accelerator, ...host }))}
-${fold('Versions', versions(record))}
-${fold('Clocks', clocks.length === 0 ? h`<p class="note">No clock was read.</p>` : clockTable)}
-${record.load !== null && fold('CPU time', cpuTime(record.load))}
-${fold('Files', h`<ul class="files">${files}</ul>`)}
+${collapsible('Settings', valueTable('Settings', 'Setting', record.settings))}
+${collapsible('Host', valueTable('Host', 'What', { provider, accelerator, ...host }))}
+${collapsible('Versions', versions(record))}
+${collapsible('Clocks', clocks.length === 0 ? h`<p class="note">No clock was read.</p>` : clockTable)}
+${record.load !== null && collapsible('CPU time', cpuTime(record.load))}
+${collapsible('Files', h`<ul class="files">${files}</ul>`)}
 </section>`;
 }
 
 /** Which processes got CPU time late, and who else used this host. */
 function cpuTime({ watchdogs, late, steal, others }: NonNullable<RunRecord['load']>): Html {
-  const most = steal.reduce((worst, stretch) => Math.max(worst, stretch.share), 0);
-  const mostOfOthers = (others ?? []).reduce((worst, stretch) => Math.max(worst, stretch.share), 0);
+  const peakSteal = steal.reduce((worst, stretch) => Math.max(worst, stretch.share), 0);
+  const peakOfOthers = (others ?? []).reduce((worst, stretch) => Math.max(worst, stretch.share), 0);
   const rows = watchdogs.map((each) => [
     each.of,
     each.wakes,
@@ -39,8 +39,8 @@ function cpuTime({ watchdogs, late, steal, others }: NonNullable<RunRecord['load
     numeric: [1, 2, 3],
   });
   return h`${rows.length === 0 ? h`<p class="note">CPU time was not measured.</p>` : delays}
-${steal.length > 0 && h`<p>Withheld by the hypervisor: up to ${(most * 100).toFixed(1)} %.</p>`}
-${others !== null && others.length > 0 && h`<p>Used by other programs: up to ${(mostOfOthers * 100).toFixed(1)} %.</p>`}`;
+${steal.length > 0 && h`<p>Withheld by the hypervisor: up to ${(peakSteal * 100).toFixed(1)} %.</p>`}
+${others !== null && others.length > 0 && h`<p>Used by other programs: up to ${(peakOfOthers * 100).toFixed(1)} %.</p>`}`;
 }
 
 /** A row for each program and a column for each node. Programs whose versions differ are marked. */

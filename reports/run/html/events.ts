@@ -12,8 +12,8 @@ export function eventSection(record: RunRecord): Html {
   const nodes = [...new Set(events.flatMap((event) => event.node ?? []))].sort();
   return h`<section aria-labelledby="timeline"><h2 id="timeline">Events</h2>
 <form class="filter" id="event-filter" hidden>
-${choice('source', 'Source', 'all sources', sources)}
-${choice('node', 'Node', 'all nodes', nodes)}
+${dropdown('source', 'Source', 'all sources', sources)}
+${dropdown('node', 'Node', 'all nodes', nodes)}
 <label>Text <input type="search" name="text" placeholder="any text" autocomplete="off"></label>
 <label class="tick-box"><input type="checkbox" name="logs" checked> log lines</label>
 <output name="shown" aria-live="polite">${counted(events.length, 'event')}</output></form>
@@ -22,7 +22,7 @@ ${choice('node', 'Node', 'all nodes', nodes)}
 <tbody>${events.map(row)}</tbody></table></div></section>`;
 }
 
-function choice(name: string, label: string, all: string, values: readonly string[]): Html {
+function dropdown(name: string, label: string, all: string, values: readonly string[]): Html {
   return h`<label>${label} <select name="${name}"><option value="">${all}</option>${values.map(
     (value) => h`<option value="${value}">${value}</option>`,
   )}</select></label>`;

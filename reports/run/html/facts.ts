@@ -7,10 +7,9 @@ import { errorStretchesOf } from '../failing.ts';
 import { errorList } from '../verdict.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
 import { stallIn } from '../stall-sentences.ts';
-import { fold, table, verdictBadge } from '../../shared/page.ts';
+import { collapsible, table, verdictBadge } from '../../shared/page.ts';
 
-/** The table of failed writes shows at most this many rows, followed by the number of omitted rows. */
-const mostStretches = 40;
+const maxErrorRows = 40;
 
 /** Renders the checks that passed. The header of the page lists the other checks. */
 export function checkSection({ checks }: RunRecord): Html {
@@ -20,7 +19,7 @@ export function checkSection({ checks }: RunRecord): Html {
   const body =
     passed.length === 0
       ? h`<p class="note">No check was run.</p>`
-      : fold(
+      : collapsible(
           `${counted(passed.length, 'check')} passed`,
           table('Checks that passed', ['Check', 'Found'], rows),
         );
@@ -54,7 +53,7 @@ export function clientSection(record: RunRecord): Html {
   ]);
   return h`<section aria-labelledby="clients"><h2 id="clients">Clients</h2>
 ${table('Clients', ['Client', ...stallHeads, 'Writes', 'Acknowledged', 'Lost', 'Damaged', 'Errors'], rows, { numeric })}
-${failingTable(record)}
+${failedWritesTable(record)}
 <h3>Read back afterwards</h3>
 ${
   readBacks.length === 0
@@ -74,7 +73,7 @@ ${
 }</section>`;
 }
 
-function failingTable({ clients }: RunRecord): Html {
+function failedWritesTable({ clients }: RunRecord): Html {
   const rows = clients.flatMap((client) =>
     errorStretchesOf(client).map(({ error, fromMs, toMs, operations }) => [
       client.name,
@@ -87,8 +86,8 @@ function failingTable({ clients }: RunRecord): Html {
   );
   if (rows.length === 0) return h``;
   return h`<h3>Failed writes</h3>
-${table('Errors', ['Client', 'Error', 'Writes', 'First', 'Last', 'Duration'], rows.slice(0, mostStretches), { numeric: [2, 3, 4, 5] })}
-${rows.length > mostStretches && h`<p class="note">and ${count(rows.length - mostStretches)} more rows.</p>`}`;
+${table('Errors', ['Client', 'Error', 'Writes', 'First', 'Last', 'Duration'], rows.slice(0, maxErrorRows), { numeric: [2, 3, 4, 5] })}
+${rows.length > maxErrorRows && h`<p class="note">and ${count(rows.length - maxErrorRows)} more rows.</p>`}`;
 }
 
 function lossCount(records: number | null): Content {

@@ -7,7 +7,7 @@ import { defectOf, isActive, stateInWords } from '../../../lab/results/state/clu
 import { historyOf, periodsOf } from '../../../lab/results/state/history.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
 import { delaySentences, holdingKinds } from '../explain/throughout.ts';
-import { unbroken } from '../../shared/page.ts';
+import { nonBreaking } from '../../shared/page.ts';
 
 interface Span {
   fromMs: number;
@@ -57,7 +57,7 @@ export function serverLanes(record: RunRecord, endMs: number): Content {
   const rows = new Map<string, Span[]>();
   for (const { fromMs, toMs, state } of periods)
     for (const [name, server] of Object.entries(state.servers)) {
-      // Until its first event, the role of a server is not known.
+      // Draw nothing for a server before its first DRBD event, because its role is not known yet.
       if (Object.keys(server.replicas).length === 0) continue;
       const [text, row] = [stateInWords(server), rows.get(name) ?? []];
       const last = row.at(-1);
@@ -115,8 +115,7 @@ export function overlapLanes(periods: readonly HoldingPeriod[], endMs: number): 
   });
 }
 
-/** The axis of time below the rows of a chart. */
-export function axisLane(endMs: number): Html {
+export function timeAxisLane(endMs: number): Html {
   const ticks = timeTicks(endMs, 12);
   const marks = ticks.map(
     (ms, i) =>
@@ -132,7 +131,7 @@ export function writesEndMs({ clients, windows }: RunRecord): number {
   return windows.reduce((latest, window) => Math.max(latest, window.endMs), endMs);
 }
 
-/** Which server held the address, the service and the replica, and when. */
+/** Renders when each server held the address, answered clients and was DRBD primary. Records store these periods as `tenures`. */
 export function holderSection(record: RunRecord): Html {
   const endMs = Math.max(record.durationMs, writesEndMs(record));
   const sentences = delaySentences(record);
@@ -143,8 +142,8 @@ ${
   h`<div class="chart">
 ${runLanes(record, endMs)}
 ${holderLanes(record.tenures, endMs)}
-${axisLane(endMs)}
+${timeAxisLane(endMs)}
 </div>`
 }
-${sentences.map((sentence) => h`<p>${unbroken(sentence)}</p>`)}</section>`;
+${sentences.map((sentence) => h`<p>${nonBreaking(sentence)}</p>`)}</section>`;
 }

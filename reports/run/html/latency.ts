@@ -3,19 +3,19 @@ import { latency, moment, quantile, shortSeconds } from '../../shared/figures.ts
 import { count } from '../../../lab/util/counted.ts';
 import { decadeLabel, logAxis, timeTicks, type LogAxis } from '../../shared/chart-axis.ts';
 import { h, inlineJson, type Html } from '../../shared/html.ts';
-import { axisLane, failingLane, overlapLanes, runLanes, serverLanes, writesEndMs } from './lanes.ts';
+import { timeAxisLane, failingLane, overlapLanes, runLanes, serverLanes, writesEndMs } from './lanes.ts';
 import { pointsOf, thinned, type Point } from './points.ts';
 import { chartHeight, chartWidth } from '../../shared/page.ts';
 
 /** The most operations that are drawn for a client. If there are more, only the extremes are kept. */
-const mostPoints = 2400;
+const maxPoints = 2400;
 
 /** Renders a panel for each client with its write latency on a log axis, and the faults and server states on the same time axis. */
 export function latencySection(record: RunRecord): Html {
   const endMs = writesEndMs(record);
   const drawn = record.clients.map((client): Series => {
     const all = pointsOf(client.samples);
-    return { client, all, points: thinned(all, mostPoints) };
+    return { client, all, points: thinned(all, maxPoints) };
   });
   if (endMs <= 0 || drawn.every(({ all }) => all.length === 0)) return h``;
   const axis = logAxis(drawn.flatMap(({ all }) => all.map((point) => point.latencyMs)));
@@ -32,12 +32,12 @@ ${runLanes(record, endMs)}
 ${drawn.map((series) => [panel(record, series, axis, endMs), failingLane(series.client, endMs)])}
 ${serverLanes(record, endMs)}
 ${overlapLanes(record.tenures, endMs)}
-${axisLane(endMs)}
+${timeAxisLane(endMs)}
 <div class="cursor" hidden></div>
 </div>
 <output class="readout" id="readout" hidden></output>
 <figcaption>Each dot is a write: when it was due, and how long it took to be acknowledged.${
-    isThinned ? ' Of many writes at a time, the slowest and the fastest are drawn.' : ''
+    isThinned ? ' There are too many to draw, so each interval shows its slowest and fastest.' : ''
   }</figcaption>
 </figure>
 <script type="application/json" id="chart-data">${inlineJson({ endMs, clients: hover })}</script></section>`;
@@ -71,7 +71,7 @@ function panel(record: RunRecord, { client, all, points }: Series, axis: LogAxis
       (axis.decades.length - 1 - i) % 2 === 0 &&
       h`<span class="level" style="${`top:${y(ms)}%`}">${decadeLabel(ms)}</span>`,
   )}</div>
-<div class="plot"><svg role="img" aria-label="${summary(client, all)}" viewBox="0 0 ${chartWidth} ${chartHeight}" preserveAspectRatio="none">
+<div class="plot"><svg role="img" aria-label="${screenReaderText(client, all)}" viewBox="0 0 ${chartWidth} ${chartHeight}" preserveAspectRatio="none">
 ${record.faults.map((fault) => fault.injectedMs !== null && band('fault', fault.injectedMs, fault.healedMs ?? endMs))}
 ${stalls.map((stall) => band('stall', stall.startMs, stall.endMs))}
 <path class="grid" d="${ticks.map((ms) => `M${x(ms)} 0V${chartHeight}`).join('')}${axis.decades.map((ms) => `M0 ${y(ms)}H${chartWidth}`).join('')}"/>
@@ -86,8 +86,7 @@ ${stalls
   )}</div></div>`;
 }
 
-/** Describes a panel in words, for screen readers. */
-function summary(client: ClientResult, points: readonly Point[]): string {
+function screenReaderText(client: ClientResult, points: readonly Point[]): string {
   const good = points.filter((point) => point.error === null);
   const failed = points.length - good.length;
   const errors = failed === 0 ? '' : `; ${count(failed)} failed`;

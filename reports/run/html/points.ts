@@ -18,14 +18,14 @@ export function pointsOf(samples: Samples): Point[] {
 }
 
 /**
- * Reduces the points without changing the look of the chart. If there are more than `most`, the run is divided into intervals. Each
- * interval keeps its fastest and its slowest operation, and the slowest operation with each kind of error.
+ * Reduces the points without changing the look of the chart. If there are more than `maxPoints`, divides the run into intervals.
+ * Each keeps its fastest and its slowest operation, and the slowest operation with each kind of error.
  */
-export function thinned(points: readonly Point[], most: number): Point[] {
-  if (points.length <= most) return [...points];
-  const stretches = Math.max(1, Math.floor(most / 2));
-  const size = points.length / stretches;
-  return Array.from({ length: stretches }, (_, i) =>
+export function thinned(points: readonly Point[], maxPoints: number): Point[] {
+  if (points.length <= maxPoints) return [...points];
+  const intervals = Math.max(1, Math.floor(maxPoints / 2));
+  const size = points.length / intervals;
+  return Array.from({ length: intervals }, (_, i) =>
     extremes(points.slice(Math.round(i * size), Math.round((i + 1) * size))),
   ).flat();
 }

@@ -5,11 +5,11 @@ import { networkSentences, clientSentences, errorSentences, hostSentences } from
 import { isSurprising, predictionLine } from '../explain/prediction.ts';
 import { exactSeconds, percent, roundSeconds } from '../../shared/figures.ts';
 import { phaseParts, type PhasePart } from '../phase-parts.ts';
-import { blamelessSentence, stillOpen } from '../verdict.ts';
+import { unavoidableStallSentence, isStallUnfinished } from '../verdict.ts';
 import { timeTicks } from '../../shared/chart-axis.ts';
 import { h, type Html } from '../../shared/html.ts';
 import { storiesOf } from '../story.ts';
-import { table, unbroken } from '../../shared/page.ts';
+import { table, nonBreaking } from '../../shared/page.ts';
 
 /** Renders the stall of each window as a bar divided into phases, with the event that ended each phase and the setting behind it. */
 export function stallSections(record: RunRecord): Html {
@@ -36,15 +36,15 @@ function stallFigure(window: Window, id: string, record: RunRecord): Html {
   if (window.stallSeconds === null)
     return h`<article aria-labelledby="${id}">${title}<p class="note">No write was acknowledged in this window.</p></article>`;
   const parts = phaseParts(window);
-  const blameless = blamelessSentence(window, record);
+  const unavoidable = unavoidableStallSentence(window, record);
   const stall = exactSeconds(window.stallSeconds);
   return h`<article aria-labelledby="${id}">${title}
 <p class="stall"><b>${stall}</b>${window.worst !== null && h` on ${window.worst}`}${
-    stillOpen(window) && h`, <em>still open when the window ended</em>`
+    isStallUnfinished(window) && h`, <em>still open when the window ended</em>`
   }</p>
-${parts.length > 0 ? bar(parts, window.stallSeconds, id) : h`<p class="note">The record has no phases for it.</p>`}
+${parts.length > 0 ? bar(parts, window.stallSeconds, id) : h`<p class="note">No phases were recorded for this stall.</p>`}
 ${parts.length > 0 && legend(parts, stall)}
-${blameless !== '' && h`<p>${unbroken(blameless)}</p>`}${budget(window, window.stallSeconds)}
+${unavoidable !== '' && h`<p>${nonBreaking(unavoidable)}</p>`}${budget(window, window.stallSeconds)}
 ${predicted(window)}
 ${observations(window, record)}</article>`;
 }
@@ -120,7 +120,7 @@ function observations(window: Window, record: RunRecord): Html {
   ];
   if (sentences.length === 0) return h``;
   return h`<details open class="words"><summary>What clients, network and host did</summary><ul>${sentences.map(
-    (sentence) => h`<li>${unbroken(sentence)}</li>`,
+    (sentence) => h`<li>${nonBreaking(sentence)}</li>`,
   )}</ul></details>`;
 }
 

@@ -3,7 +3,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Baseline } from '../../../lab/results/baseline.ts';
 import { changeBaseline, readBaseline } from '../../../lab/results/store/baseline-file.ts';
-import { keepNight, nightDirectory } from '../../../lab/results/store/night-files.ts';
+import { saveNight, nightDirectory } from '../../../lab/results/store/night-files.ts';
 import { openStore } from '../../../lab/results/store/open-store.ts';
 import { summaryOf } from '../../../lab/results/summarise.ts';
 import { smallRecord } from '../../fixtures/runs.ts';
@@ -19,7 +19,7 @@ async function withNights(work: (folder: string, results: string) => Promise<voi
     for (const night of ['night-1', 'night-2']) {
       const records = [1, 2].map((i) => smallRecord({ id: `${night}-run-${i}` }));
       for (const record of records) await openStore(results).keep(record, { night });
-      await keepNight(results, { ...nightOf(records.map((record) => summaryOf(record, night))), id: night });
+      await saveNight(results, { ...nightOf(records.map((record) => summaryOf(record, night))), id: night });
     }
     await work(folder, results);
   });

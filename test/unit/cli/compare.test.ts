@@ -3,7 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Night } from '../../../lab/results/night.ts';
 import { cellKey } from '../../../lab/results/night.ts';
-import { keepNight, nightDirectory } from '../../../lab/results/store/night-files.ts';
+import { saveNight, nightDirectory } from '../../../lab/results/store/night-files.ts';
 import { openStore } from '../../../lab/results/store/open-store.ts';
 import { exampleRecord } from '../../fixtures/record.ts';
 import { inFolder, runLab } from './run-lab.ts';
@@ -19,7 +19,7 @@ async function withRuns(work: (folder: string) => Promise<void>): Promise<void> 
     for (const [i, night] of nights.entries()) {
       const versions = { nfs01: { 'drbd-utils': `9.${i}` } };
       await store.keep(exampleRecord({ id: `run-${i + 1}`, versions }), { night });
-      await keepNight(results, nightWith(night, `run-${i + 1}`));
+      await saveNight(results, nightWith(night, `run-${i + 1}`));
     }
     await store.keep(exampleRecord({ id: 'run-3', accelerator: 'kvm' }));
     await work(folder);
@@ -71,7 +71,9 @@ describe('lab compare', () => {
       expect((await runLab(folder, ['compare', '--out', other])).stderr).to.contain(
         'alone is the only run of hard-halt',
       );
-      expect((await runLab(folder, ['compare', 'run-1'])).stderr).to.contain('one run to compare is missing');
+      expect((await runLab(folder, ['compare', 'run-1'])).stderr).to.contain(
+        'a second run is needed for the comparison',
+      );
     }));
 
   it('puts two nights side by side, and names versions from their records', () =>

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { parse } from 'yaml';
 import { stacks } from '../../../lab/cli/registry.ts';
 import { Night } from '../../../lab/results/night.ts';
-import { keepNight } from '../../../lab/results/store/night-files.ts';
+import { saveNight } from '../../../lab/results/store/night-files.ts';
 import { openStore } from '../../../lab/results/store/open-store.ts';
 import { holdLock } from '../../../lab/util/file-lock.ts';
 import { exampleCell, exampleNight } from '../../fixtures/night-plans.ts';
@@ -261,15 +261,15 @@ describe('lab nightly --resume', () => {
         outcome: 'measured' as const,
       };
       const night = exampleNight(cells, { provider: 'libvirt', hostClass: 'x', attempts: [] });
-      await keepNight(results, { ...night, id: 'night-1', endedAt: '2026-11-22T02:00:00.000Z' });
-      await keepNight(results, { ...night, id: 'night-2' });
+      await saveNight(results, { ...night, id: 'night-1', endedAt: '2026-11-22T02:00:00.000Z' });
+      await saveNight(results, { ...night, id: 'night-2' });
       await openStore(results).keep(smallRecord({ id: 'r1', verdict: 'pass', broken: null }), {
         night: 'night-2',
       });
       const plan = await runLab(folder, ['nightly', '--resume', '--list', '--json']);
       expect(plan.stderr).to.equal('');
       expect((JSON.parse(plan.stdout) as Listed).runs.map(({ cell }) => cell)).to.have.length(2);
-      await keepNight(results, {
+      await saveNight(results, {
         ...night,
         id: 'night-2',
         attempts: [attempt],
@@ -298,7 +298,7 @@ describe('lab nightly --resume', () => {
       const { heartbeatSarge } = await import('../../../provisioners/heartbeat-sarge.ts');
       const settings = resolveSettings(heartbeatSarge, 'current', {});
       const blow = { seed: 7, run: 1, of: 1, heartbeatIntervalMs: 2000, waitMs: 5 };
-      await keepNight(results, exampleNight(cells, { provider: 'libvirt' }));
+      await saveNight(results, exampleNight(cells, { provider: 'libvirt' }));
       await openStore(results).keep(smallRecord({ id: 'r1', settings, blow }), {
         night: exampleNight([]).id,
       });
@@ -313,7 +313,7 @@ describe('lab nightly --resume', () => {
       const attempts = [
         { cell: 'heartbeat-sarge/hard-halt', repeat: 1, attempt: 1, run: 'r1', outcome: 'measured' as const },
       ];
-      await keepNight(
+      await saveNight(
         join(folder, 'lab-results'),
         exampleNight(cells, { provider: 'libvirt', hostClass: 'kvm / Another / 64 cores', attempts }),
       );
@@ -325,7 +325,7 @@ describe('lab nightly --resume', () => {
   it('tells a night that cannot be read, and goes on with another', () =>
     inFolder(async (folder) => {
       const results = join(folder, 'lab-results');
-      await keepNight(results, exampleNight(cells, { provider: 'libvirt' }));
+      await saveNight(results, exampleNight(cells, { provider: 'libvirt' }));
       await mkdir(join(results, 'nights', 'night-9'), { recursive: true });
       await writeFile(join(results, 'nights', 'night-9', 'night.json'), '{');
       const { code, stderr } = await runLab(folder, ['nightly', '--resume', '--list']);
@@ -352,7 +352,7 @@ describe('lab nightly --failed', () => {
         outcome: 'measured' as const,
       }));
       const night = exampleNight(cells, { id: 'night-1', provider: 'libvirt', seed: 11, attempts });
-      await keepNight(results, night);
+      await saveNight(results, night);
       const store = openStore(results);
       await store.keep(smallRecord({ id: 'r0', verdict: 'pass' }), { night: 'night-1' });
       await store.keep(smallRecord({ id: 'r1', verdict: 'fail' }), { night: 'night-1' });
@@ -360,7 +360,7 @@ describe('lab nightly --failed', () => {
       const listed = JSON.parse(stdout) as Listed & { seed: number };
       expect(listed.runs.map(({ cell }) => cell)).to.deep.equal(['heartbeat-sarge/link-flap']);
       expect(listed.seed).to.equal(11);
-      await keepNight(results, { ...night, cells: cells.slice(0, 1), attempts: attempts.slice(0, 1) });
+      await saveNight(results, { ...night, cells: cells.slice(0, 1), attempts: attempts.slice(0, 1) });
       const none = await runLab(folder, ['nightly', '--failed']);
       expect(none.stdout).to.equal('nothing to repeat: all runs of night-1 passed\n');
       expect(none.code).to.equal(0);

@@ -52,7 +52,7 @@ describe('lab replay refuses', () => {
       what: 'a moment that the run does not have',
       record: virtual,
       argv: ['--until', 'promotion'],
-      says: "is called 'promotion'",
+      says: "has no event 'promotion'",
       hints: /^promoted /m,
     },
     {

@@ -27,7 +27,7 @@ describe('how a fault ends that was injected by hand', () => {
     [
       portCut(7788),
       `${undo}; otherwise it ends after 15 minutes.`,
-      'If the cluster fences nfs01 meanwhile, its boot ends the fault.',
+      'If the cluster fences nfs01 meanwhile, the reboot ends the fault.',
     ],
   ];
   for (const [fault, alone, fenced] of cases)

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { healAllScript, healScript, injectScript } from '../../../lab/faults/parts/reversible-command.ts';
-import { waitFor, type Seen } from '../../../lab/util/wait.ts';
+import { waitFor, type PollResult } from '../../../lab/util/wait.ts';
 
 async function until(holds: () => boolean): Promise<void> {
-  const look = (): Promise<Seen<true>> =>
+  const look = (): Promise<PollResult<true>> =>
     Promise.resolve(holds() ? { done: true, value: true } : { done: false, state: 'not yet' });
   await waitFor('the condition of the test', look, { timeoutMs: 5000, everyMs: 50 });
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { InfrastructureError, TimeoutError } from '../../../lab/util/errors.ts';
-import { killNow, livingProcess, startQemu, strayProcesses } from '../../../lab/providers/qemu/process.ts';
+import { killNow, runningPid, startQemu, strayProcesses } from '../../../lab/providers/qemu/process.ts';
 import { connectQmp } from '../../../lab/machines/qmp.ts';
 import { failureOf } from '../../fakes/failure.ts';
 
@@ -69,14 +69,14 @@ describe('the monitor of a QEMU that emulates no machine', () => {
 
   it('ends every pending command when QEMU is killed', async () => {
     const qmp = await connectQmp(socket, 'nfs01');
-    const pid = await livingProcess(pidFile, socket);
+    const pid = await runningPid(pidFile, socket);
     if (pid === undefined) throw new Error('no QEMU');
     process.kill(pid, 'SIGSTOP');
     const pending = failureOf(qmp.command('query-status'));
     await killNow(pid);
     expect((await pending).message).to.equal('nfs01: QEMU closed its monitor');
     await qmp.ended;
-    expect(await livingProcess(pidFile, socket)).to.equal(undefined);
+    expect(await runningPid(pidFile, socket)).to.equal(undefined);
   });
 
   it('tells of an event once it comes, and ends the wait for one that does not', async () => {

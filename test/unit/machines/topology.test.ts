@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { complaints } from '../../../lab/util/strict-schema.ts';
+import { schemaProblems } from '../../../lab/util/strict-schema.ts';
 import {
   addressOn,
   addressesOf,
@@ -28,7 +28,7 @@ type Example = ReturnType<typeof example>;
 function complaintOf(json: unknown): string {
   const { error } = Topology.safeParse(json);
   if (error === undefined) throw new Error('it was expected to be refused');
-  return complaints(error).join('\n');
+  return schemaProblems(error).join('\n');
 }
 
 const bad: { what: string; change: (topology: Example) => unknown; says: string }[] = [

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { stacks } from '../../../lab/cli/registry.ts';
-import { noFailback, shorterDetections, shorterGrace, soonerRepeated } from '../../../lab/results/tuning.ts';
+import { noFailback, shorterDetections, shorterGrace, timeoTuning } from '../../../lab/results/tuning.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { PhaseMarker, Stack, Takeover } from '../../../lab/stack.ts';
 import { heartbeatEtchApache } from '../../../provisioners/heartbeat-etch-apache.ts';
@@ -188,7 +188,7 @@ describe('advice of a stack', () => {
   it('names values that the stack accepts', () => {
     for (const stack of stacks) {
       const own = settings(stack, {});
-      const tunings = [...shorterDetections(own), shorterGrace(own), soonerRepeated(own), noFailback(own)];
+      const tunings = [...shorterDetections(own), shorterGrace(own), timeoTuning(own), noFailback(own)];
       const sets = tunings.flatMap((tuning) => (tuning === undefined ? [] : [tuning.set]));
       expect(sets, stack.name).not.to.be.empty;
       for (const set of sets)

@@ -7,7 +7,7 @@ import { problemsOf } from '../../../lab/results/health.ts';
 import type { TimelineEvent } from '../../../lab/results/timeline.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 import { layout, topology } from '../../../provisioners/heartbeat-sarge/layout.ts';
-import { haveOneChecksum, judgeVerify } from '../../../provisioners/model/compare-replicas.ts';
+import { checksumsMatch, judgeVerify } from '../../../provisioners/model/compare-replicas.ts';
 import { parseEncoded, replicaReader } from '../../../provisioners/model/replicas.ts';
 import type { Reachable } from '../../../provisioners/model/cluster-model.ts';
 import { fakeLab } from '../../fakes/lab.ts';
@@ -441,7 +441,7 @@ describe('reading back', () => {
   it('spares the verify only if both replicas were read whole, have one checksum, and are in sync', () => {
     const read = (sum: string, state = {}) => `size 4096\n${sum}\n${procDrbd('Primary/Secondary', state)}`;
     const whole = read('7 4096');
-    expect(haveOneChecksum([whole, whole], 0)).to.equal(true);
+    expect(checksumsMatch([whole, whole], 0)).to.equal(true);
     for (const printed of [
       [whole, read('8 4096')],
       [read('7 0'), read('7 0')],
@@ -450,7 +450,7 @@ describe('reading back', () => {
       [whole, ''],
       [whole],
     ])
-      expect(haveOneChecksum(printed, 0), printed.join()).to.equal(false);
+      expect(checksumsMatch(printed, 0), printed.join()).to.equal(false);
   });
 
   it('calls replicas identical only when a finished verify found nothing', () => {

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { olderPhase } from '../../../lab/results/older-details.ts';
+import { migratePhase } from '../../../lab/results/older-details.ts';
 import { parseRecord, recordSchema } from '../../../lab/results/record.ts';
 import { recordOfSchema1, recordOfSchema2 } from '../../fixtures/old-record.ts';
 import { exampleRecord } from '../../fixtures/record.ts';
@@ -9,7 +9,7 @@ describe('a record that is read', () => {
   const events = example.events.map((each) =>
     each.kind.match(/^fault-(?:injected|healed)/) ? { ...each, subject: example.faults[0]?.name } : each,
   );
-  const windows = example.windows.map((window) => ({ ...window, phases: window.phases.map(olderPhase) }));
+  const windows = example.windows.map((window) => ({ ...window, phases: window.phases.map(migratePhase) }));
   const migrated = { ...example, events, windows, phases: windows[0]?.phases };
 
   it('comes back as it was written', () => {
@@ -86,7 +86,7 @@ describe('a record that is read', () => {
   it('of a newer schema is refused, and the versions are told', () => {
     const newer = { ...exampleRecord(), schema: recordSchema + 1 };
     expect(() => parseRecord(JSON.stringify(newer), 'here')).to.throw(
-      `schema ${recordSchema + 1} is newer than this lab reads (${recordSchema})`,
+      `schema ${recordSchema + 1} is newer than this version of lab supports (${recordSchema})`,
     );
   });
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { InterruptedError, TimeoutError } from '../../../lab/util/errors.ts';
 import type { RunningWriter } from '../../../lab/probe.ts';
-import { caughtUp, keepSchedule, tooSlow, writing } from '../../../lab/run/writers.ts';
+import { caughtUp, untilOnSchedule, tooSlow, untilAllWrite } from '../../../lab/run/writers.ts';
 import { failureOf } from '../../fakes/failure.ts';
 import { fakeLab } from '../../fakes/lab.ts';
 import { fakeWriters } from '../../fakes/stack.ts';
@@ -17,27 +17,27 @@ async function writer(changes: Partial<RunningWriter>): Promise<RunningWriter> {
 describe('waiting for the writers', () => {
   it('ends when each keeps its schedule', async () => {
     const onTime = [await writer({ behindMs: 40 }), await writer({ behindMs: 200 })];
-    expect(await keepSchedule(onTime, 100, signal, 30)).to.equal(undefined);
+    expect(await untilOnSchedule(onTime, 100, signal, 30)).to.equal(undefined);
     const oneAway = [await writer({ behindMs: 40 }), await writer({ behindMs: 9000, away: true })];
-    expect(await keepSchedule(oneAway, 100, signal, 30)).to.equal(undefined);
+    expect(await untilOnSchedule(oneAway, 100, signal, 30)).to.equal(undefined);
     await caughtUp([await writer({ behindMs: 500 })], bounds);
-    await writing([await writer({})], bounds);
+    await untilAllWrite([await writer({})], bounds);
   });
 
   it('does not take a first write in time for a schedule that is kept', async () => {
-    const late = await keepSchedule([await writer({ acknowledged: 4, behindMs: 40 })], 100, signal, 30);
+    const late = await untilOnSchedule([await writer({ acknowledged: 4, behindMs: 40 })], 100, signal, 30);
     expect(late).to.contain('last seen: sv01: 4 writes acknowledged');
   });
 
   it('names a writer that cannot keep its schedule, and does not wait for ever', async () => {
     const writers = [await writer({ behindMs: 40 }), await writer({ behindMs: 24_100 })];
-    expect(await keepSchedule(writers, 100, signal, 30)).to.contain(
+    expect(await untilOnSchedule(writers, 100, signal, 30)).to.contain(
       'the writers to be on schedule; last seen: sv01: 24.1 s behind',
     );
   });
 
   it('takes no client for one in time that is later than two intervals', async () => {
-    const late = await keepSchedule([await writer({ behindMs: 201 })], 100, signal, 30);
+    const late = await untilOnSchedule([await writer({ behindMs: 201 })], 100, signal, 30);
     expect(late).to.contain('sv01: 0.2 s behind');
   });
 
@@ -97,10 +97,14 @@ describe('waiting for the writers', () => {
   it('notices at once when a writer ended, and when it is interrupted', async () => {
     const gone = await writer({ acknowledged: 0, behindMs: 900, ended: true });
     const long = { timeoutMs: 60_000, signal };
-    for (const wait of [keepSchedule([gone], 100, signal), caughtUp([gone], long), writing([gone], long)])
+    for (const wait of [
+      untilOnSchedule([gone], 100, signal),
+      caughtUp([gone], long),
+      untilAllWrite([gone], long),
+    ])
       expect((await failureOf(wait)).message).to.equal('the writer on sv01 ended unexpectedly');
     const late = await writer({ behindMs: 900 });
-    expect(await failureOf(keepSchedule([late], 100, AbortSignal.abort()))).to.be.instanceOf(
+    expect(await failureOf(untilOnSchedule([late], 100, AbortSignal.abort()))).to.be.instanceOf(
       InterruptedError,
     );
   });

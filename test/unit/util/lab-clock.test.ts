@@ -1,12 +1,12 @@
 import { expect } from 'chai';
-import { patientClock } from '../../../lab/util/lab-clock.ts';
+import { suspendTolerantClock } from '../../../lab/util/lab-clock.ts';
 
 describe('a timer of the host', () => {
   /** A host whose clock moves on when a test says so. */
   const host = () => {
     let nowMs = 0;
     let timers: { dueMs: number; act: () => void }[] = [];
-    const clock = patientClock({
+    const clock = suspendTolerantClock({
       nowMs: () => nowMs,
       after: (ms, act) => {
         const timer = { dueMs: nowMs + ms, act };

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { InterruptedError, TimeoutError, UsageError } from '../../../lab/util/errors.ts';
 import { pause, waitFor, within } from '../../../lab/util/wait.ts';
 import type { LabClock } from '../../../lab/util/lab-clock.ts';
-import type { Seen } from '../../../lab/util/wait.ts';
+import type { PollResult } from '../../../lab/util/wait.ts';
 
 async function errorOf(work: Promise<unknown>): Promise<unknown> {
   try {
@@ -22,7 +22,7 @@ const never = (): Promise<never> => new Promise<never>(() => undefined);
 describe('waitFor', () => {
   it('returns the value as soon as the condition holds', async () => {
     let looks = 0;
-    const look = (): Promise<Seen<string>> => {
+    const look = (): Promise<PollResult<string>> => {
       looks += 1;
       return Promise.resolve(looks < 3 ? { done: false, state: 'not yet' } : { done: true, value: 'here' });
     };
@@ -33,7 +33,7 @@ describe('waitFor', () => {
   it('gives up at its bound and tells what it awaited and the last state', async () => {
     const states = ['Connecting', 'WFConnection'];
     let looks = 0;
-    const look = (): Promise<Seen<never>> =>
+    const look = (): Promise<PollResult<never>> =>
       Promise.resolve({ done: false, state: states[Math.min(looks++, 1)] ?? '' });
     const startMs = performance.now();
     const error = await errorOf(waitFor('DRBD to be Connected', look, { timeoutMs: 60, everyMs: 10 }));
@@ -44,7 +44,7 @@ describe('waitFor', () => {
 
   it('looks a last time when the time is up', async () => {
     const startMs = performance.now();
-    const look = (): Promise<Seen<string>> =>
+    const look = (): Promise<PollResult<string>> =>
       Promise.resolve(
         elapsedSince(startMs) > 40 ? { done: true, value: 'late' } : { done: false, state: 'no' },
       );
@@ -66,7 +66,7 @@ describe('waitFor', () => {
     const looksIn = async (lookMs: number): Promise<number> => {
       let looks = 0;
       nowMs = 0;
-      const look = (): Promise<Seen<number>> => {
+      const look = (): Promise<PollResult<number>> => {
         nowMs += lookMs;
         looks += 1;
         return Promise.resolve(nowMs > 60_000 ? { done: true, value: looks } : { done: false, state: '' });
@@ -94,7 +94,7 @@ describe('waitFor', () => {
 
   it('tells the state before a look that never answered', async () => {
     let looks = 0;
-    const look = (): Promise<Seen<never>> => {
+    const look = (): Promise<PollResult<never>> => {
       looks += 1;
       return looks === 1 ? Promise.resolve({ done: false, state: 'booting' }) : never();
     };
@@ -134,7 +134,7 @@ describe('waitFor', () => {
 
   it('does not look at all when it was interrupted before', async () => {
     let looks = 0;
-    const look = (): Promise<Seen<null>> => {
+    const look = (): Promise<PollResult<null>> => {
       looks += 1;
       return Promise.resolve({ done: true, value: null });
     };

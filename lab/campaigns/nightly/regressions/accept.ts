@@ -47,7 +47,7 @@ export function acceptNight({ baseline, night, runs, judgement, by }: NightToAcc
       acceptance.left.push({ cell: judged.cell, why });
       continue;
     }
-    const afresh = by === 'hand' && !isAsBefore(judged);
+    const afresh = by === 'hand' && !isUnchanged(judged);
     const byHostClass = (acceptance.baseline.cells[judged.cell] ??= {});
     for (const hostClass of new Set(measured.map((run) => run.hostClass))) {
       const ids = measured.flatMap((run) => (run.hostClass === hostClass ? run.id : []));
@@ -75,11 +75,11 @@ function whyNotAccepted(
   if (by === 'hand') return undefined;
   if (verdict === 'regressed') return judged.verdict === 'regressed' ? 'regressed' : 'the night regressed';
   if (judged.verdict === 'improved') return "improved; accept it with 'lab baseline accept'";
-  if (!isAsBefore(judged)) return "the stall grows slowly; accept it with 'lab baseline accept'";
+  if (!isUnchanged(judged)) return "the stall grows slowly; accept it with 'lab baseline accept'";
   return undefined;
 }
 
-function isAsBefore({ verdict, findings }: CellJudgement): boolean {
+function isUnchanged({ verdict, findings }: CellJudgement): boolean {
   if (verdict !== 'unchanged' && verdict !== 'first-night') return false;
   const growsSlowly = findings.some(({ kind }) => kind === 'slower');
   return !growsSlowly;
@@ -152,9 +152,9 @@ export async function acceptByHand(
   const { rules = Rules.parse({}) } = (await readJudgement(folder, night.id)) ?? {};
   let acceptance: Acceptance = { baseline: emptyBaseline, accepted: [], left: [] };
   await changeBaseline(folder, (baseline) => {
-    const asked = { baseline, runs, before: night.id };
-    const history = historyOf(asked);
-    const anchors = historyOf(asked, 'anchor');
+    const query = { baseline, runs, before: night.id };
+    const history = historyOf(query);
+    const anchors = historyOf(query, 'anchor');
     const judgement = judgeNight({ night, runs, rules, history, anchors, versionsOf: () => undefined });
     acceptance = acceptNight({ baseline, night, runs, judgement, by: 'hand' });
     return acceptance.baseline;

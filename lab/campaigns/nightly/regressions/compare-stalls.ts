@@ -6,7 +6,7 @@ import { spreadTest, type Spread } from './small-samples.ts';
 export interface Significance {
   /** Accepted probability of a false alarm in each comparison. */
   level: number;
-  /** Spread of the stalls, from all cells. */
+  /** The variance of the stalls, pooled over all cells of the night. */
   spread: Spread;
 }
 
@@ -22,8 +22,8 @@ export interface Comparison {
   nowMedian: number;
 }
 
-/** `share` is divided by at least this, the usual write interval, so that a tiny earlier stall does not give a huge percentage. */
-const leastBaseSeconds = 0.1;
+/** The smallest divisor for `share` (the usual write interval), so that a tiny earlier stall does not give a huge percentage. */
+const minBaseSeconds = 0.1;
 /** The t-test is only used if the p-value of the rank test is at most this, or is the lowest possible for so few runs. */
 const rankTestThreshold = 0.01;
 
@@ -43,7 +43,7 @@ export function compareStalls(
   return { ...change, pValue, way: pValue > level ? 'same' : change.way };
 }
 
-/** How much stalls changed, and whether that is large enough to matter; whether it may be chance is not considered. */
+/** Returns how much the stalls changed. `way` is `same` below the thresholds in the rules. Does not test for significance. */
 export function changeOf(
   now: readonly number[],
   before: readonly number[],
@@ -51,7 +51,7 @@ export function changeOf(
 ): Omit<Comparison, 'pValue'> {
   const beforeMedian = median(before);
   const seconds = shiftBetween(now, before);
-  const share = seconds / Math.max(beforeMedian, leastBaseSeconds);
+  const share = seconds / Math.max(beforeMedian, minBaseSeconds);
   const matters = Math.abs(share) >= rules.shiftShare && Math.abs(seconds) >= rules.shiftSeconds;
   const way = !matters ? 'same' : seconds > 0 ? 'slower' : 'faster';
   return { seconds, share, beforeMedian, nowMedian: median(now), way };
@@ -72,27 +72,29 @@ function pValueOf(
   const corrected = now.map((stall) => (isSlower ? stall / (1 + nightShare) : stall * (1 + nightShare)));
   const ranks = rankTest(corrected, before);
   const side = isSlower ? 'higher' : 'lower';
-  // Tolerance for rounding errors.
-  const roundingFactor = 1 + 1e-9;
-  if (ranks.least <= level || ranks[side] > Math.max(rankTestThreshold, ranks.least * roundingFactor))
+  const roundingTolerance = 1 + 1e-9;
+  if (
+    ranks.minPValue <= level ||
+    ranks[side] > Math.max(rankTestThreshold, ranks.minPValue * roundingTolerance)
+  )
     return ranks[side];
   return spreadTest(corrected, before, spread)[side];
 }
 
-/** Whether more runs are needed: the stall seems longer, but it is not certain. */
+/** Returns true if the stalls seem longer, but more runs are needed to confirm it. */
 export function isSuspicious(
   now: readonly number[],
   before: readonly number[],
-  testing: Significance,
+  significance: Significance,
   rules: Rules,
 ): boolean {
   if (now.length === 0 || before.length === 0) return false;
   const { seconds, share } = changeOf(now, before, rules);
   if (share < rules.shiftShare / 2 || seconds < rules.shiftSeconds / 2) return false;
-  const mild = { level: rules.suspicion, spread: testing.spread };
-  if (pValueOf(now, before, true, mild, { ...rules, nightShare: 0 }) > rules.suspicion) return false;
-  const compared = compareStalls(now, before, testing, rules);
-  return !(compared?.way === 'slower' && compared.pValue <= testing.level * certaintyFactor);
+  const lenient = { level: rules.suspicion, spread: significance.spread };
+  if (pValueOf(now, before, true, lenient, { ...rules, nightShare: 0 }) > rules.suspicion) return false;
+  const compared = compareStalls(now, before, significance, rules);
+  return !(compared?.way === 'slower' && compared.pValue <= significance.level * certaintyFactor);
 }
 
 /** A slowdown is certain once its p-value is below this fraction of the level. The margin is needed because the test is repeated. */

@@ -12,7 +12,7 @@ import { distributionOf } from '../../../util/statistics.ts';
 /** The number of nights in a sparkline, including the current night. */
 const trendNights = 30;
 
-/** The nights of a results folder and what judging them needs. */
+/** Everything that is read from a results folder to judge a night. */
 export interface NightSources {
   /** Oldest first. */
   runs: readonly RunSummary[];
@@ -21,9 +21,9 @@ export interface NightSources {
   /** Broken records and nights. */
   setAside: readonly SetAside[];
   /** Verdicts of earlier nights, by night and cell. */
-  judged: ReadonlyMap<string, ReadonlyMap<string, CellJudgement['verdict']>>;
+  earlierVerdicts: ReadonlyMap<string, ReadonlyMap<string, CellJudgement['verdict']>>;
   /** Ids of the runs that have an HTML report. */
-  drawn: ReadonlySet<string>;
+  runsWithReport: ReadonlySet<string>;
 }
 
 /** A night and its history. This is everything in the night's report except the judgement. */
@@ -34,7 +34,7 @@ export interface GatheredNight extends Omit<NightReport, 'judgement'> {
 
 /**
  * Gathers a night and the history before it. Cells and runs are sorted, so that merged shards give the same result as one night.
- * @throws UsageError if there is no such night, with a similar name
+ * @throws UsageError if there is no such night; the hint suggests a similar id
  */
 export function gatherNight(id: string, sources: NightSources, rules: Rules): GatheredNight {
   const found = nightNamed(id, sources.nights);
@@ -52,7 +52,7 @@ export function gatherNight(id: string, sources: NightSources, rules: Rules): Ga
     const { key } = figures.cell;
     history.set(key, figures.history);
     const hostClass = [...figures.runs, ...figures.unknown][0]?.hostClass ?? night.hostClass;
-    const points = nights.map((each) => pointOf(each, key, hostClass, byId, sources.judged));
+    const points = nights.map((each) => pointOf(each, key, hostClass, byId, sources.earlierVerdicts));
     trend.set(key, points);
   }
   return {
@@ -61,7 +61,7 @@ export function gatherNight(id: string, sources: NightSources, rules: Rules): Ga
     history,
     anchors: historyOf(accepted, 'anchor'),
     trend,
-    pages: pagesOf([...runs, ...[...history.values()].flat()], sources.drawn),
+    pages: pagesOf([...runs, ...[...history.values()].flat()], sources.runsWithReport),
     setAside: [...sources.setAside, ...missingShards(night), ...missingRuns(night, byId, sources.setAside)],
   };
 }
@@ -81,18 +81,18 @@ export function judgedNight(
 }
 
 function runsBefore(night: Night, runs: readonly RunSummary[]): readonly RunSummary[] {
-  const own = new Set(night.attempts.map(({ run }) => run));
-  const first = runs.findIndex((run) => own.has(run.id) || run.night === night.id);
+  const nightRunIds = new Set(night.attempts.map(({ run }) => run));
+  const first = runs.findIndex((run) => nightRunIds.has(run.id) || run.night === night.id);
   return first === -1 ? runs : runs.slice(0, first);
 }
 
-/** The result of a cell in a night, from runs on one kind of host. */
+/** Returns one point of a cell's trend: its result in one night, counting only runs on this kind of host. */
 function pointOf(
   night: Night,
   key: string,
   hostClass: string,
   byId: ReadonlyMap<string, RunSummary>,
-  judged: NightSources['judged'],
+  judged: NightSources['earlierVerdicts'],
 ): NightPoint {
   const measured = measuredRuns(night, key, byId).filter((run) => run.hostClass === hostClass);
   return {
@@ -126,8 +126,8 @@ function missingRuns(
   byId: ReadonlyMap<string, RunSummary>,
   setAside: readonly SetAside[],
 ): SetAside[] {
-  const named = new Set(setAside.map(({ run }) => run));
+  const alreadyReported = new Set(setAside.map(({ run }) => run));
   return night.attempts.flatMap(({ run }) =>
-    byId.has(run) || named.has(run) ? [] : [{ run, problem: 'the record is missing' }],
+    byId.has(run) || alreadyReported.has(run) ? [] : [{ run, problem: 'the record is missing' }],
   );
 }

@@ -9,21 +9,21 @@ import {
   type NightRuns,
 } from './night-figures.ts';
 import {
-  infrastructure,
+  infrastructureNotices,
   lostLocks,
   lostWrites,
   newErrors,
   notRun,
   outsidePrediction,
   shortOverlaps,
-  verdictRate,
+  failureRateFindings,
 } from './other-findings.ts';
 import { verdictSentence } from './sentence.ts';
-import { driftFinding, repeatedRunFindings, stallFindings } from './stall-findings.ts';
+import { driftFinding, virtualTimeFindings, stallFindings } from './stall-findings.ts';
 import { onlyChangeOfLab, suspectsOf, type VersionsOf } from './suspects.ts';
 import { counted } from '../../../util/counted.ts';
 
-export interface Judged extends NightRuns {
+export interface JudgeInput extends NightRuns {
   /** By the key of the cell, the runs against which slow growth is measured: those last accepted by hand, or else its first runs. */
   anchors?: ReadonlyMap<string, readonly RunSummary[]>;
   /** Returns the package versions of a run. It is called only for runs whose versions differ from those of the accepted run. */
@@ -31,11 +31,11 @@ export interface Judged extends NightRuns {
 }
 
 /** Compares a night with its accepted history. Depends only on its arguments. */
-export function judgeNight(judged: Judged): Judgement {
-  const { night, rules } = judged;
-  const figures = figuresOf(judged);
-  const testing = significanceOf(figures, rules);
-  const cells = figures.map((each) => judgeCell(each, testing, judged));
+export function judgeNight(input: JudgeInput): Judgement {
+  const { night, rules } = input;
+  const figures = figuresOf(input);
+  const significance = significanceOf(figures, rules);
+  const cells = figures.map((each) => judgeCell(each, significance, input));
   const finished = night.endedAt !== null;
   const verdict = nightVerdict(cells, night);
   return { night: night.id, verdict, sentence: verdictSentence(verdict, cells, { finished }), cells, rules };
@@ -51,30 +51,30 @@ function nightVerdict(cells: readonly CellJudgement[], night: NightRuns['night']
   return cells.every(({ verdict }) => verdict === 'first-night') ? 'first-night' : 'unchanged';
 }
 
-function judgeCell(figures: CellFigures, testing: Significance, judged: Judged): CellJudgement {
-  const { night, anchors, versionsOf } = judged;
+function judgeCell(figures: CellFigures, significance: Significance, input: JudgeInput): CellJudgement {
+  const { night, anchors, versionsOf } = input;
   const { cell, series, isVirtual } = figures;
   // A single run in virtual time is enough to compare with.
-  const rules = isVirtual ? { ...judged.rules, leastHistory: 1 } : judged.rules;
+  const rules = isVirtual ? { ...input.rules, leastHistory: 1 } : input.rules;
   const suspects = suspectsOf(figures, versionsOf);
   const stalls = isVirtual
-    ? repeatedRunFindings(figures, rules, suspects.length > 0)
-    : stallFindings(figures, testing, rules);
+    ? virtualTimeFindings(figures, rules, suspects.length > 0)
+    : stallFindings(figures, significance, rules);
   const failLevel = rules.falseAlarmsPerNight / Math.max(1, night.cells.length);
   const findings = [
     ...lostWrites(figures, rules),
     ...lostLocks(figures, rules),
     ...shortOverlaps(figures),
-    ...verdictRate(figures, failLevel, rules),
+    ...failureRateFindings(figures, failLevel, rules),
     ...newErrors(figures, rules),
     ...stalls.findings.map((finding) => downgradeIfCausedByLab(finding, onlyChangeOfLab(suspects))),
-    ...firstFails(figures, rules.leastHistory),
+    ...failuresWithoutHistory(figures, rules.leastHistory),
     ...outsidePrediction(figures),
-    ...infrastructure(figures),
+    ...infrastructureNotices(figures),
     ...notRun(figures, night),
   ];
   const anchor = anchors?.get(cell.key) ?? [];
-  const drift = driftFinding(figures, anchor, testing, rules);
+  const drift = driftFinding(figures, anchor, significance, rules);
   if (drift !== null && stalls.findings.every(({ weight }) => weight === 'notice')) findings.push(drift);
   return {
     cell: cell.key,
@@ -100,7 +100,7 @@ function downgradeIfCausedByLab(finding: NightFinding, reason: string | undefine
 }
 
 /** Returns a notice if runs failed in a cell that has too little history to compare with. */
-function firstFails({ runs, history }: CellFigures, leastHistory: number): NightFinding[] {
+function failuresWithoutHistory({ runs, history }: CellFigures, leastHistory: number): NightFinding[] {
   const fails = runs.filter(({ verdict }) => verdict === 'fail');
   if (history.length >= leastHistory || fails.length === 0) return [];
   const message = `${fails.length} of ${counted(runs.length, 'run')} failed; no history to compare with`;
@@ -108,13 +108,15 @@ function firstFails({ runs, history }: CellFigures, leastHistory: number): Night
 }
 
 function cellVerdict(
-  { runs, unknown, broken, otherHost, lacking, history }: CellFigures,
+  { runs, unknown, broken, otherHost, missingRecords, history }: CellFigures,
   findings: readonly NightFinding[],
   leastHistory: number,
 ): CellJudgement['verdict'] {
   if (findings.some(({ weight }) => weight === 'regression')) return 'regressed';
   if (runs.length === 0)
-    return unknown.length + broken.length + otherHost.length + lacking.length > 0 ? 'unknown' : 'not-run';
+    return unknown.length + broken.length + otherHost.length + missingRecords.length > 0
+      ? 'unknown'
+      : 'not-run';
   if (history.length < leastHistory) return 'first-night';
   return findings.some(({ weight }) => weight === 'improvement') ? 'improved' : 'unchanged';
 }
@@ -123,10 +125,10 @@ function cellVerdict(
  * Finds cells that need more runs because it is not certain whether their stalls are longer. Called at the end of a night and after each
  * additional round, until it returns none. No cell gets more than `confirmRepeats` additional runs. All runs count for the judgement.
  */
-export function confirmations(asked: NightRuns): { cell: string; repeats: number }[] {
-  const { night, rules } = asked;
-  const figures = figuresOf(asked);
-  const testing = significanceOf(figures, rules);
+export function extraRunsNeeded(input: NightRuns): { cell: string; repeats: number }[] {
+  const { night, rules } = input;
+  const figures = figuresOf(input);
+  const significance = significanceOf(figures, rules);
   return figures.flatMap(({ cell, series, isVirtual }) => {
     // In virtual time, another run would give exactly the same result.
     if (isVirtual) return [];
@@ -134,9 +136,9 @@ export function confirmations(asked: NightRuns): { cell: string; repeats: number
     const extra = night.attempts.filter((each) => each.cell === cell.key && each.repeat > cell.repeats);
     const extraRepeatsDone = new Set(extra.map(({ repeat }) => repeat)).size;
     const repeats = Math.min(cell.repeats, rules.confirmRepeats - extraRepeatsDone);
-    // Only the first window is confirmed, to save time.
+    // To save time, request extra runs only for the stall in the first window (usually the failover).
     const first = series.find(({ window }) => window === null);
     if (repeats <= 0 || first === undefined || !isComparable(first, rules)) return [];
-    return isSuspicious(first.now, first.before, testing, rules) ? { cell: cell.key, repeats } : [];
+    return isSuspicious(first.now, first.before, significance, rules) ? { cell: cell.key, repeats } : [];
   });
 }

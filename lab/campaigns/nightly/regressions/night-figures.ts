@@ -13,13 +13,10 @@ interface Series {
   before: number[];
 }
 
-/** The runs of a cell, sorted by how they count. */
+/** The runs of a cell (a scenario on a stack), grouped by whether and how they can be compared with earlier runs. */
 export interface CellFigures {
   cell: NightCell;
-  /**
-   * True in virtual time, where nothing varies by chance. Each run is then compared with the newest accepted run with the same fault
-   * timing.
-   */
+  /** Virtual time is deterministic, so each run is compared with just one accepted run; see `counterpart`. */
   isVirtual: boolean;
   /** Tonight's runs with the verdict pass or fail. */
   runs: RunSummary[];
@@ -30,7 +27,7 @@ export interface CellFigures {
   /** Tonight's runs that were made on a different kind of host than the majority. */
   otherHost: RunSummary[];
   /** Tonight's runs whose record is missing or unreadable. */
-  lacking: string[];
+  missingRecords: string[];
   /** Accepted runs on the same kind of host, oldest first. */
   history: RunSummary[];
   series: Series[];
@@ -52,25 +49,25 @@ export function figuresOf({ night, runs, history, rules }: NightRuns): CellFigur
     const measured = attempts.filter(({ outcome }) => outcome === 'measured');
     const found = measured.flatMap(({ run }) => byId.get(run) ?? []);
     const hostClass = mostFrequent(found.map((run) => run.hostClass)) ?? night.hostClass;
-    const own = found.filter((run) => run.hostClass === hostClass);
-    const judged = own.filter(({ verdict }) => verdict !== 'unknown');
+    const onSameHost = found.filter((run) => run.hostClass === hostClass);
+    const judged = onSameHost.filter(({ verdict }) => verdict !== 'unknown');
     const tonight = new Set(attempts.map(({ run }) => run));
-    const fitting = (history.get(cell.key) ?? [])
+    const candidates = (history.get(cell.key) ?? [])
       .filter((run) => run.hostClass === hostClass && run.verdict !== 'unknown')
       .filter((run) => run.night !== night.id && !tonight.has(run.id) && isRunOf(run, cell));
     const accepted = isVirtual(hostClass)
-      ? judged.flatMap((run) => counterpart(fitting, run) ?? [])
-      : fitting.slice(-rules.mostHistory);
+      ? judged.flatMap((run) => counterpart(candidates, run) ?? [])
+      : candidates.slice(-rules.mostHistory);
     return {
       cell,
       isVirtual: isVirtual(hostClass),
       runs: judged,
-      unknown: own.filter(({ verdict }) => verdict === 'unknown'),
+      unknown: onSameHost.filter(({ verdict }) => verdict === 'unknown'),
       broken: attempts
         .filter(({ outcome }) => outcome === 'infrastructure')
         .map(({ run }) => ({ run, why: byId.get(run)?.broken ?? null })),
       otherHost: found.filter((run) => run.hostClass !== hostClass),
-      lacking: measured.map(({ run }) => run).filter((run) => !byId.has(run)),
+      missingRecords: measured.map(({ run }) => run).filter((run) => !byId.has(run)),
       history: accepted,
       series: seriesOf(judged, accepted),
     };

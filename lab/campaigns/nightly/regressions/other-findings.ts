@@ -14,30 +14,30 @@ const overlapCheck = 'never-two-active';
 const stallCheck = 'stall-within-budget';
 
 /**
- * Reports lost writes if the scenario does not cause the loss on purpose, or if no accepted run lost writes. Older releases allowed some
- * scenarios to lose writes. If an accepted run passed despite a loss, a loss now is not a regression.
+ * Reports lost writes if the scenario does not cause the loss on purpose, or if no accepted run lost writes. Reports no
+ * regression if an accepted run passed despite a loss, which older versions of `lab` allowed for some scenarios.
  */
 export function lostWrites({ runs, unknown, history }: CellFigures, rules: Rules): NightFinding[] {
-  const losing = [...runs, ...unknown].filter((run) => lossOf(run) > 0);
-  if (losing.length > 0 && losing.every((run) => wasUndetectable(run, history)))
+  const withLoss = [...runs, ...unknown].filter((run) => lossOf(run) > 0);
+  if (withLoss.length > 0 && withLoss.every((run) => wasUndetectable(run, history)))
     return [
-      lossFinding(losing, 'notice', '; the NFS writer of the accepted runs could not see so small a loss'),
+      lossFinding(withLoss, 'notice', '; the NFS writer of the accepted runs could not see so small a loss'),
     ];
-  const forbidden = losing.filter(
+  const forbidden = withLoss.filter(
     ({ failed, lossExpected }) => !lossExpected && failed.some(({ name }) => name === lossCheck),
   );
   const wasAllowed = history.some((run) => lossOf(run) > 0 && run.verdict === 'pass');
   if (forbidden.length > 0 && !wasAllowed) return [lossFinding(forbidden, 'regression', '')];
-  if (losing.length === 0 || history.some((run) => lossOf(run) > 0)) return [];
+  if (withLoss.length === 0 || history.some((run) => lossOf(run) > 0)) return [];
   return history.length < rules.leastHistory
-    ? [lossFinding(losing, 'notice', ', which this scenario may cause')]
-    : [lossFinding(losing, 'regression', `; none in ${counted(history.length, 'accepted run')}`)];
+    ? [lossFinding(withLoss, 'notice', ', which this scenario may cause')]
+    : [lossFinding(withLoss, 'regression', `; none in ${counted(history.length, 'accepted run')}`)];
 }
 
 function lossFinding(
   runs: readonly RunSummary[],
   weight: NightFinding['weight'],
-  more: string,
+  suffix: string,
 ): NightFinding {
   const lost = runs.reduce((sum, run) => sum + (run.lost ?? 0), 0);
   const damaged = runs.reduce((sum, run) => sum + (run.damaged ?? 0), 0);
@@ -45,13 +45,13 @@ function lossFinding(
     ...(lost > 0 ? [`${counted(lost, 'acknowledged write')} lost`] : []),
     ...(damaged > 0 ? [`${counted(damaged, 'acknowledged write')} damaged`] : []),
   ].join(', ');
-  const message = `${writes} in ${counted(runs.length, 'run')}${more}`;
+  const message = `${writes} in ${counted(runs.length, 'run')}${suffix}`;
   return { kind: 'lost-write', weight, message, runs: idsOf(runs) };
 }
 
 /** Reports runs in which two servers were active for a time so short that accepted runs ignored it. */
 export function shortOverlaps({ runs, history }: CellFigures): NightFinding[] {
-  const short = runs.filter((run) => wasIgnored(run, history));
+  const short = runs.filter((run) => wasOverlapIgnored(run, history));
   if (short.length === 0) return [];
   const ms = Math.round(Math.max(...short.map(({ overlapMs }) => overlapMs)));
   const message = `two servers were active for ${ms} ms in ${counted(short.length, 'run')}; accepted runs ignored so short an overlap`;
@@ -60,12 +60,12 @@ export function shortOverlaps({ runs, history }: CellFigures): NightFinding[] {
 
 /** Reports runs in which a client lost its lock, unless that also happened in an accepted run. */
 export function lostLocks({ runs, history }: CellFigures, rules: Rules): NightFinding[] {
-  const losing = runs.filter(({ lock }) => lock === 'lost');
-  if (losing.length === 0 || history.some(({ lock }) => lock === 'lost')) return [];
+  const withLoss = runs.filter(({ lock }) => lock === 'lost');
+  if (withLoss.length === 0 || history.some(({ lock }) => lock === 'lost')) return [];
   const kept = history.filter(({ lock }) => lock === 'kept').length;
-  const message = `a client lost its NFS lock in ${losing.length} of ${counted(runs.length, 'run')}`;
-  const finding = (weight: NightFinding['weight'], more: string): NightFinding[] => [
-    { kind: 'lost-lock', weight, message: `${message}${more}`, runs: idsOf(losing) },
+  const message = `a client lost its NFS lock in ${withLoss.length} of ${counted(runs.length, 'run')}`;
+  const finding = (weight: NightFinding['weight'], suffix: string): NightFinding[] => [
+    { kind: 'lost-lock', weight, message: `${message}${suffix}`, runs: idsOf(withLoss) },
   ];
   if (kept >= rules.leastHistory) return finding('regression', `; none in ${counted(kept, 'accepted run')}`);
   if (kept === 0) return finding('notice', '; not checked in accepted runs');
@@ -78,15 +78,15 @@ export function newErrors({ runs, history }: CellFigures, rules: Rules): NightFi
   const known = new Set([...rules.ignoredErrors, ...history.flatMap(({ errors }) => Object.keys(errors))]);
   const names = new Set(runs.flatMap(({ errors }) => Object.keys(errors)).filter((name) => !known.has(name)));
   return [...names].sort().map((name) => {
-    const having = runs.filter(({ errors }) => errors[name] !== undefined);
-    const operations = having.reduce((sum, { errors }) => sum + (errors[name] ?? 0), 0);
+    const affected = runs.filter(({ errors }) => errors[name] !== undefined);
+    const operations = affected.reduce((sum, { errors }) => sum + (errors[name] ?? 0), 0);
     return {
       kind: 'new-error',
       weight: 'regression',
       message:
-        `clients got ${name} for ${counted(operations, 'operation')} in ${having.length} of ${counted(runs.length, 'run')}; ` +
+        `clients got ${name} for ${counted(operations, 'operation')} in ${affected.length} of ${counted(runs.length, 'run')}; ` +
         `none in ${counted(history.length, 'accepted run')}`,
-      runs: idsOf(having),
+      runs: idsOf(affected),
     };
   });
 }
@@ -95,7 +95,11 @@ export function newErrors({ runs, history }: CellFigures, rules: Rules): NightFi
  * Finds checks that fail for the first time, and runs that fail more often than before.
  * @param level accepted probability of a false alarm
  */
-export function verdictRate({ runs, history }: CellFigures, level: number, rules: Rules): NightFinding[] {
+export function failureRateFindings(
+  { runs, history }: CellFigures,
+  level: number,
+  rules: Rules,
+): NightFinding[] {
   if (history.length < rules.leastHistory || runs.length === 0) return [];
   const failsOf = (run: RunSummary): string[] => comparableFails(run, history, rules);
   const fails = runs.filter((run) => run.verdict === 'fail' && failsOf(run).length > 0);
@@ -149,8 +153,13 @@ export function outsidePrediction({ runs }: CellFigures): NightFinding[] {
   return [{ kind: 'outside-prediction', weight: 'notice', message, runs: outside.map(({ id }) => id) }];
 }
 
-/** Runs without a usable result. */
-export function infrastructure({ broken, unknown, otherHost, lacking }: CellFigures): NightFinding[] {
+/** Returns a notice for each group of runs that have no usable result. */
+export function infrastructureNotices({
+  broken,
+  unknown,
+  otherHost,
+  missingRecords,
+}: CellFigures): NightFinding[] {
   const finding = (message: string, runs: string[]): NightFinding[] =>
     runs.length === 0 ? [] : [{ kind: 'infrastructure', weight: 'notice', message, runs }];
   const why = broken.find((each) => each.why !== null)?.why;
@@ -164,15 +173,18 @@ export function infrastructure({ broken, unknown, otherHost, lacking }: CellFigu
       `${counted(otherHost.length, 'run')} on another kind of host (${String(otherHost[0]?.hostClass)}) not compared`,
       idsOf(otherHost),
     ),
-    ...finding(`the records of ${counted(lacking.length, 'run')} are missing or unreadable`, lacking),
+    ...finding(
+      `the records of ${counted(missingRecords.length, 'run')} are missing or unreadable`,
+      missingRecords,
+    ),
   ];
 }
 
 export function notRun(
-  { cell, runs, unknown, otherHost, lacking }: CellFigures,
+  { cell, runs, unknown, otherHost, missingRecords }: CellFigures,
   night: Night,
 ): NightFinding[] {
-  const missing = cell.repeats - runs.length - unknown.length - otherHost.length - lacking.length;
+  const missing = cell.repeats - runs.length - unknown.length - otherHost.length - missingRecords.length;
   if (missing <= 0) return [];
   const reasons = new Set(night.leftOut.flatMap((each) => (each.cell === cell.key ? each.why : [])));
   const why = reasons.size === 0 ? '' : `: ${[...reasons].join('; ')}`;
@@ -188,7 +200,7 @@ function lossOf({ lost, damaged }: Pick<RunSummary, 'lost' | 'damaged'>): number
   return (lost ?? 0) + (damaged ?? 0);
 }
 
-/** Returns true for a loss that is so small that no accepted run could have seen it. */
+/** True if no accepted run could have detected so small a loss. `unseenLoss` is how many losses an old writer could miss. */
 function wasUndetectable(run: RunSummary, history: readonly RunSummary[]): boolean {
   return (
     run.unseenLoss === 0 &&
@@ -198,7 +210,7 @@ function wasUndetectable(run: RunSummary, history: readonly RunSummary[]): boole
 }
 
 /** Returns true if two servers were active for so short a time that all accepted runs would have ignored it. */
-function wasIgnored({ overlapMs }: RunSummary, history: readonly RunSummary[]): boolean {
+function wasOverlapIgnored({ overlapMs }: RunSummary, history: readonly RunSummary[]): boolean {
   return (
     overlapMs > 0 &&
     history.length > 0 &&
@@ -207,8 +219,8 @@ function wasIgnored({ overlapMs }: RunSummary, history: readonly RunSummary[]): 
 }
 
 /**
- * Returns the checks that an accepted run would fail under the rules of this release. Older releases had larger budgets, and passed runs in
- * which clients lost locks or writes or got errors. Without this correction, an unchanged cluster would appear to have regressed.
+ * Returns the checks that an accepted run would fail under the current rules. Older versions of `lab` had larger budgets, and
+ * passed runs with lost locks, lost writes or client errors. Uncorrected, an unchanged cluster would appear to have regressed.
  * @param budgets the stall budgets of tonight's runs, one for each window
  */
 function failedUnderCurrentRules(run: RunSummary, budgets: readonly number[]): string[] {
@@ -216,11 +228,11 @@ function failedUnderCurrentRules(run: RunSummary, budgets: readonly number[]): s
   const stalls = [run.stallSeconds, ...run.windows.map(({ stallSeconds }) => stallSeconds)];
   // A summary does not show whether the scenario filled the disk, so assume that it did.
   const workload = 'smb.mount' in run.settings ? 'smb-append' : undefined;
-  const harm = harmfulErrors(errors, { lock, diskWasFull: true, workload });
+  const harmful = harmfulErrors(errors, { lock, diskWasFull: true, workload });
   return [
     ...failedChecks(run),
     ...(lossOf(run) > 0 ? [lossCheck] : []),
-    ...(Object.keys(harm).length > 0 ? [errorCheck] : []),
+    ...(Object.keys(harmful).length > 0 ? [errorCheck] : []),
     ...(lock === 'lost' ? [lockCheck] : []),
     ...(stalls.some((seconds, i) => (seconds ?? 0) > (budgets[i] ?? Infinity)) ? [stallCheck] : []),
   ];
@@ -241,7 +253,7 @@ function comparableFails(
     ...(history.some(({ lock }) => lock !== null) ? [] : [lockCheck]),
     ...(Object.keys(run.errors).every((name) => ignoredErrors.includes(name)) ? [errorCheck] : []),
     ...(wasUndetectable(run, history) ? [lossCheck] : []),
-    ...(wasIgnored(run, history) ? [overlapCheck] : []),
+    ...(wasOverlapIgnored(run, history) ? [overlapCheck] : []),
   ];
   return failedChecks(run).filter((name) => !skipped.includes(name));
 }

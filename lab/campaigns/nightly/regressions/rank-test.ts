@@ -1,13 +1,12 @@
 import { medianSorted, wilcoxonRankSum } from 'simple-statistics';
 
-/** The one-sided p-values of a rank test. */
 interface RankTest {
   /** The probability that the first sample ranks this high or higher by chance. */
   higher: number;
   /** The probability that the first sample ranks this low or lower by chance. */
   lower: number;
   /** The smallest possible p-value for samples of these sizes. If it is above the required level, the test cannot decide. */
-  least: number;
+  minPValue: number;
 }
 
 /**
@@ -15,7 +14,7 @@ interface RankTest {
  * simple-statistics provides only the rank sum, without a p-value.
  */
 export function rankTest(first: readonly number[], second: readonly number[]): RankTest {
-  if (first.length === 0 || second.length === 0) return { higher: 1, lower: 1, least: 1 };
+  if (first.length === 0 || second.length === 0) return { higher: 1, lower: 1, minPValue: 1 };
   // Doubled, so that mid-ranks are whole numbers.
   const doubledRanks = midranks([...first, ...second]).map((rank) => Math.round(2 * rank));
   const sum = Math.round(2 * wilcoxonRankSum([...first], [...second]));
@@ -24,7 +23,7 @@ export function rankTest(first: readonly number[], second: readonly number[]): R
   const below = total(counts.subarray(0, sum + 1));
   const above = total(counts.subarray(sum));
   const all = total(counts);
-  return { higher: above / all, lower: below / all, least: 1 / all };
+  return { higher: above / all, lower: below / all, minPValue: 1 / all };
 }
 
 function midranks(values: readonly number[]): number[] {
@@ -38,26 +37,26 @@ const maxCacheSize = 200;
 /** Counts the subsets of `size` ranks that have each sum. Without ties, the result depends only on the sample sizes, so it is cached. */
 function subsetSums(ranks: readonly number[], size: number): Float64Array {
   const sorted = [...ranks].sort((a, b) => a - b);
-  const distinct = sorted.every((rank, i) => rank === 2 * (i + 1));
+  const hasNoTies = sorted.every((rank, i) => rank === 2 * (i + 1));
   const key = `${size} of ${ranks.length}`;
-  const known = distinct ? cache.get(key) : undefined;
-  if (known !== undefined) return known;
-  const most = sorted.slice(-size).reduce((sum, rank) => sum + rank, 0);
-  const width = most + 1;
+  const cached = hasNoTies ? cache.get(key) : undefined;
+  if (cached !== undefined) return cached;
+  const maxSum = sorted.slice(-size).reduce((sum, rank) => sum + rank, 0);
+  const width = maxSum + 1;
   // Row k counts the subsets of k ranks, among the ranks processed so far.
   const table = new Float64Array((size + 1) * width);
   table[0] = 1;
-  let reach = 0;
+  let maxSumSoFar = 0;
   for (const [i, rank] of sorted.entries()) {
-    reach = Math.min(most, reach + rank);
+    maxSumSoFar = Math.min(maxSum, maxSumSoFar + rank);
     for (let k = Math.min(size, i + 1); k >= 1; k--)
-      for (let sum = reach; sum >= rank; sum--) {
+      for (let sum = maxSumSoFar; sum >= rank; sum--) {
         const without = table[(k - 1) * width + sum - rank] ?? 0;
         if (without !== 0) table[k * width + sum] = (table[k * width + sum] ?? 0) + without;
       }
   }
   const counts = table.slice(size * width);
-  if (distinct) {
+  if (hasNoTies) {
     if (cache.size >= maxCacheSize) cache.clear();
     cache.set(key, counts);
   }

@@ -16,19 +16,19 @@ import type { RunSummary } from '../../../results/run-summary.ts';
 /** This file holds the judgement made when the night ended. Later changes to the accepted history do not affect it. */
 const judgementFile = 'judgement.json';
 
-const KeptJudgement = z.looseObject({
+const StoredJudgement = z.looseObject({
   cells: z.array(z.looseObject({ cell: z.string(), verdict: CellJudgement.shape.verdict })),
   rules: Rules,
   verdict: Judgement.shape.verdict,
 });
-type KeptJudgement = z.infer<typeof KeptJudgement>;
+type StoredJudgement = z.infer<typeof StoredJudgement>;
 
 /** Returns the stored judgement; undefined if it is missing or unreadable. */
-export async function readJudgement(folder: string, night: string): Promise<KeptJudgement | undefined> {
-  return await readJson(join(nightDirectory(folder, night), judgementFile), KeptJudgement);
+export async function readJudgement(folder: string, night: string): Promise<StoredJudgement | undefined> {
+  return await readJson(join(nightDirectory(folder, night), judgementFile), StoredJudgement);
 }
 
-export async function keepJudgement(folder: string, judgement: Judgement): Promise<void> {
+export async function saveJudgement(folder: string, judgement: Judgement): Promise<void> {
   const file = join(nightDirectory(folder, judgement.night), judgementFile);
   await replaceFile(file, `${JSON.stringify(judgement, null, 2)}\n`);
 }
@@ -46,7 +46,7 @@ export async function nightsInOrder(
 
 interface ReadSources {
   sources: NightSources;
-  /** Why the index could not be brought up to date. */
+  /** Warnings if the index of the results folder could not be updated. */
   notes: readonly string[];
   /** Why baseline.json cannot be read; null if it can. */
   baselineProblem: string | null;
@@ -65,16 +65,19 @@ export async function readSources(store: Store): Promise<ReadSources> {
     const kept = await readJudgement(folder, id);
     if (kept !== undefined) judged.set(id, new Map(kept.cells.map(({ cell, verdict }) => [cell, verdict])));
   }
-  const named: SetAside[] = [
+  const skipped: SetAside[] = [
     ...setAside,
     ...brokenNights.map(({ night, problem: why }) => ({ run: `nights/${night}`, problem: why })),
     ...(problem === null ? [] : [{ run: 'baseline.json', problem }]),
   ];
   // Strip the results folder from the messages, because reports must not contain paths of the host.
-  const problems = named.map(({ run, problem: why }) => ({ run, problem: why.replaceAll(`${folder}/`, '') }));
+  const problems = skipped.map(({ run, problem: why }) => ({
+    run,
+    problem: why.replaceAll(`${folder}/`, ''),
+  }));
   const drawn = new Set(runs.flatMap(({ id }) => (existsSync(join(folder, id, 'report.html')) ? [id] : [])));
   return {
-    sources: { runs, nights, baseline, setAside: problems, judged, drawn },
+    sources: { runs, nights, baseline, setAside: problems, earlierVerdicts: judged, runsWithReport: drawn },
     notes,
     baselineProblem: problem,
   };

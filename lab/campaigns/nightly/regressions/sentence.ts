@@ -8,17 +8,17 @@ export function verdictSentence(
   cells: readonly CellJudgement[],
   { finished }: { finished: boolean },
 ): string {
-  const of = (...wanted: CellJudgement['verdict'][]): CellJudgement[] =>
+  const cellsWith = (...wanted: CellJudgement['verdict'][]): CellJudgement[] =>
     cells.filter((cell) => wanted.includes(cell.verdict));
-  const [missing, unknown] = [of('not-run'), of('unknown')];
-  const gaps = clauses(
+  const [missing, unknown] = [cellsWith('not-run'), cellsWith('unknown')];
+  const gaps = joinNonEmpty(
     !finished && 'the night did not finish',
     missing.length > 0 && `${counted(missing.length, 'cell')} not run (${keysOf(missing)})`,
     unknown.length > 0 && `${counted(unknown.length, 'cell')} without a result (${keysOf(unknown)})`,
   );
   switch (verdict) {
     case 'regressed':
-      return sentence(`Regressed: ${regressionText(of('regressed'), cells.length)}`, gaps);
+      return sentence(`Regressed: ${regressionText(cellsWith('regressed'), cells.length)}`, gaps);
     case 'incomplete':
       return sentence(`Incomplete: ${gaps}`, comparedText(cells));
     case 'first-night':
@@ -28,16 +28,15 @@ export function verdictSentence(
       );
     case 'unchanged':
       if (cells.length === 0) return 'Unchanged: this part of the night has nothing to run.';
-      return sentence(`Unchanged: ${comparedText(cells)}`, failingText(of('first-night')));
+      return sentence(`Unchanged: ${comparedText(cells)}`, failingText(cellsWith('first-night')));
   }
 }
 
 function sentence(...parts: string[]): string {
-  return `${clauses(...parts)}.`;
+  return `${joinNonEmpty(...parts)}.`;
 }
 
-/** Joins the parts that are not empty. */
-function clauses(...parts: (string | false)[]): string {
+function joinNonEmpty(...parts: (string | false)[]): string {
   return parts.filter(Boolean).join('; ');
 }
 
@@ -54,7 +53,7 @@ const bySeverity: readonly NightFinding['kind'][] = [
   'slower',
 ];
 
-function regressionText(regressed: readonly CellJudgement[], all: number): string {
+function regressionText(regressed: readonly CellJudgement[], cellCount: number): string {
   const rank = (cell: CellJudgement): number => bySeverity.indexOf(worstFinding(cell)?.kind ?? 'slower');
   const [worst] = regressed.toSorted(
     (a, b) => rank(a) - rank(b) || (b.shift?.share ?? 0) - (a.shift?.share ?? 0),
@@ -62,7 +61,7 @@ function regressionText(regressed: readonly CellJudgement[], all: number): strin
   const finding = worst === undefined ? undefined : worstFinding(worst);
   if (worst === undefined || finding === undefined) return '';
   const others = regressed.length - 1;
-  const more = others === 0 ? '' : `; ${others} more of ${counted(all, 'cell')} regressed`;
+  const more = others === 0 ? '' : `; ${others} more of ${counted(cellCount, 'cell')} regressed`;
   return `${worst.cell}: ${finding.message}${suspectsText(worst.suspects)}${more}`;
 }
 
@@ -96,7 +95,7 @@ function comparedText(cells: readonly CellJudgement[]): string {
         : largest === undefined
           ? ''
           : `; largest change: ${changeText(largest.share)} (${largest.cell})`;
-  return clauses(
+  return joinNonEmpty(
     compared.length > 0 && `no regression in ${compared.length} of ${counted(cells.length, 'cell')}${shift}`,
     improved.length > 0 && `improved: ${keysOf(improved)}`,
     first.length > 0 && `${counted(first.length, 'cell')} measured for the first time`,

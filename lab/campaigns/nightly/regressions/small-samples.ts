@@ -10,11 +10,11 @@ export function fisherHigher(
   let p = 0;
   for (let k = first.failed; k <= Math.min(failed, first.of); k++)
     if (failed - k <= second.of)
-      p += Math.exp(logChoices(first.of, k) + logChoices(second.of, failed - k) - logChoices(all, failed));
+      p += Math.exp(logBinomial(first.of, k) + logBinomial(second.of, failed - k) - logBinomial(all, failed));
   return Math.min(1, p);
 }
 
-function logChoices(of: number, chosen: number): number {
+function logBinomial(of: number, chosen: number): number {
   return gammaln(of + 1) - gammaln(chosen + 1) - gammaln(of - chosen + 1);
 }
 
@@ -37,30 +37,30 @@ export function studentHigher(t: number, degrees: number): number {
   return t >= 0 ? tail : 1 - tail;
 }
 
-/** Spread of the stalls of a cell, on the scale of `scaled`. */
+/** The variance of a cell's stalls on a logarithmic scale (see `logScaled`), with its degrees of freedom. */
 export interface Spread {
   variance: number;
   degrees: number;
 }
 
 /** A logarithmic scale, nearly linear for stalls far below a second. */
-function scaled(seconds: number): number {
+function logScaled(seconds: number): number {
   return Math.log(1 + seconds);
 }
 
-/** The spread within samples of a cell, each around its own mean. */
+/** Returns the pooled variance of several samples, each measured around its own mean. */
 export function spreadWithin(samples: readonly (readonly number[])[]): Spread {
   let squares = 0;
   let degrees = 0;
   for (const sample of samples) {
     if (sample.length < 2) continue;
-    squares += variance(sample.map(scaled)) * sample.length;
+    squares += variance(sample.map(logScaled)) * sample.length;
     degrees += sample.length - 1;
   }
   return { variance: degrees === 0 ? 0 : squares / degrees, degrees };
 }
 
-/** Combines the spread of all cells, weighted by their number of runs. */
+/** Combines the variances of all cells, weighted by their degrees of freedom. */
 export function pooledSpread(spreads: readonly Spread[]): Spread {
   const degrees = spreads.reduce((sum, each) => sum + each.degrees, 0);
   const squares = spreads.reduce((sum, each) => sum + each.variance * each.degrees, 0);
@@ -70,7 +70,7 @@ export function pooledSpread(spreads: readonly Spread[]): Spread {
 /** How much weight the spread of the other cells gets in the test of one cell, in degrees of freedom. */
 const borrowedDegrees = 4;
 /** The minimum variance. The write interval and the inaccuracy of the clocks always cause this much. */
-const leastVariance = 0.01 ** 2;
+const minVariance = 0.01 ** 2;
 
 /**
  * Student's t-test for samples that are too small for the rank test. The other cells contribute to the variance like
@@ -86,8 +86,8 @@ export function spreadTest(
   const borrowed = Math.min(borrowedDegrees, all.degrees);
   const degrees = own.degrees + borrowed;
   if (degrees === 0 || first.length === 0 || second.length === 0) return { higher: 1, lower: 1 };
-  const assumed = Math.max(leastVariance, (own.variance * own.degrees + all.variance * borrowed) / degrees);
-  const difference = mean(first.map(scaled)) - mean(second.map(scaled));
+  const assumed = Math.max(minVariance, (own.variance * own.degrees + all.variance * borrowed) / degrees);
+  const difference = mean(first.map(logScaled)) - mean(second.map(logScaled));
   const t = difference / Math.sqrt(assumed * (1 / first.length + 1 / second.length));
   return { higher: studentHigher(t, degrees), lower: studentHigher(-t, degrees) };
 }

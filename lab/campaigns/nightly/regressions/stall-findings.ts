@@ -17,11 +17,11 @@ interface StallFindings {
 }
 
 /** Returns a finding for each window whose stalls have changed. */
-export function stallFindings(figures: CellFigures, testing: Significance, rules: Rules): StallFindings {
+export function stallFindings(figures: CellFigures, significance: Significance, rules: Rules): StallFindings {
   const found: StallFindings = { findings: [], shift: null, phase: null };
   for (const series of figures.series) {
     if (!isComparable(series, rules)) continue;
-    const compared = compareStalls(series.now, series.before, testing, rules);
+    const compared = compareStalls(series.now, series.before, significance, rules);
     if (compared === null) continue;
     const isFirst = series.window === null;
     if (isFirst) found.shift = { seconds: compared.seconds, share: compared.share, pValue: compared.pValue };
@@ -48,14 +48,14 @@ function phaseText({ name, beforeSeconds, nowSeconds, governedBy }: Phase): stri
 /** The phase whose median grew or shrank most; null if none did. */
 function phaseThatChanged({ runs: now, history: before }: CellFigures, grew: boolean): Phase | null {
   let most: Phase | null = null;
-  let mostMoved = 0;
+  let largestChange = 0;
   for (const name of new Set(now.flatMap(({ phases }) => phases.map((phase) => phase.name)))) {
-    const [nows, befores] = [secondsOf(now, name), secondsOf(before, name)];
-    if (nows.length === 0 || befores.length === 0) continue;
-    const [nowSeconds, beforeSeconds] = [median(nows), median(befores)];
+    const [nowValues, beforeValues] = [secondsOf(now, name), secondsOf(before, name)];
+    if (nowValues.length === 0 || beforeValues.length === 0) continue;
+    const [nowSeconds, beforeSeconds] = [median(nowValues), median(beforeValues)];
     const moved = grew ? nowSeconds - beforeSeconds : beforeSeconds - nowSeconds;
-    if (moved <= mostMoved) continue;
-    mostMoved = moved;
+    if (moved <= largestChange) continue;
+    largestChange = moved;
     most = { name, beforeSeconds, nowSeconds, governedBy: governedBy(now, name) };
   }
   return most;
@@ -68,15 +68,15 @@ function secondsOf(runs: readonly RunSummary[], name: string): number[] {
 /** The setting that governs the phase, with tonight's value. */
 function governedBy(runs: readonly RunSummary[], name: string): string | null {
   for (const { phases, settings } of [...runs].reverse()) {
-    const governor = phases.find((phase) => phase.name === name)?.governedBy ?? null;
-    if (governor === null) continue;
-    const value = settings[governor];
-    return value === undefined ? governor : `${governor}=${String(value)}`;
+    const settingName = phases.find((phase) => phase.name === name)?.governedBy ?? null;
+    if (settingName === null) continue;
+    const value = settings[settingName];
+    return value === undefined ? settingName : `${settingName}=${String(value)}`;
   }
   return null;
 }
 
-/** To find slow growth, this many of the newest runs are compared with the anchor (see `fullAnchorRuns` in accept.ts). */
+/** To detect slow growth, this many of the newest runs are compared with the "anchor", a fixed set of old runs. */
 const recentRuns = 20;
 
 /**
@@ -86,7 +86,7 @@ const recentRuns = 20;
 export function driftFinding(
   { runs, history, isVirtual }: CellFigures,
   anchor: readonly RunSummary[],
-  testing: Significance,
+  significance: Significance,
   rules: Rules,
 ): NightFinding | null {
   const anchored = new Set(anchor.map(({ id }) => id));
@@ -96,7 +96,7 @@ export function driftFinding(
     ? [stallsOf(runs), stallsOf(runs.flatMap((run) => counterpart(anchor, run) ?? []))]
     : [stallsOf(recent), stallsOf(sameHost)];
   if (now.length === 0 || before.length < rules.leastHistory) return null;
-  const compared = isVirtual ? changeOf(now, before, rules) : compareStalls(now, before, testing, rules);
+  const compared = isVirtual ? changeOf(now, before, rules) : compareStalls(now, before, significance, rules);
   if (compared?.way !== 'slower') return null;
   return {
     kind: 'slower',
@@ -120,10 +120,14 @@ interface Difference {
 /**
  * Compares each run in virtual time, to the millisecond, with the accepted run that has the same fault timing. A change of the stall that
  * reaches the thresholds in the rules is a regression or an improvement. Any other difference is a notice.
- * @param isExplained whether settings or versions differ as well
+ * @param setupDiffers whether settings or versions differ as well
  */
-export function repeatedRunFindings(figures: CellFigures, rules: Rules, isExplained: boolean): StallFindings {
-  const findings = changedRuns(figures, rules, isExplained);
+export function virtualTimeFindings(
+  figures: CellFigures,
+  rules: Rules,
+  setupDiffers: boolean,
+): StallFindings {
+  const findings = changedRuns(figures, rules, setupDiffers);
   const [first] = figures.series;
   if (first === undefined || first.now.length === 0 || first.before.length === 0)
     return { findings, shift: null, phase: null };
@@ -134,26 +138,26 @@ export function repeatedRunFindings(figures: CellFigures, rules: Rules, isExplai
 function changedRuns(
   { runs, history, series }: CellFigures,
   rules: Rules,
-  isExplained: boolean,
+  setupDiffers: boolean,
 ): NightFinding[] {
   const changed = runs
     .map((run) => ({ run, differences: differencesOf(run, counterpart(history, run), rules) }))
     .filter(({ differences }) => differences.length > 0);
   const [first] = changed;
   if (first === undefined) return [];
-  const isOf = (way: Difference['way']) => (run: typeof first) =>
+  const hasChange = (way: Difference['way']) => (run: typeof first) =>
     run.differences.some((each) => each.way === way);
-  // If the cluster differs, a client may happen to need one more retry in some runs. So in that case the median must have changed, too.
+  // With other settings or versions, a single run may need one more client retry by chance. So require the median to change, too.
   const way =
     (['slower', 'faster'] as const).find(
       (each) =>
-        changed.some(isOf(each)) && (!isExplained || series.some((all) => wayOf(all, rules) === each)),
+        changed.some(hasChange(each)) && (!setupDiffers || series.some((all) => wayOf(all, rules) === each)),
     ) ?? 'same';
-  const shown = changed.find(isOf(way)) ?? first;
+  const shown = changed.find(hasChange(way)) ?? first;
   const [moved] = shown.differences;
   const stall = shown.differences.find((each) => each.isStall && each !== moved);
   const texts = [moved, stall].flatMap((each) => (each === undefined ? [] : textOf(each)));
-  const cause = isExplained
+  const cause = setupDiffers
     ? ''
     : '; settings and versions are the same, so the cluster behaves differently, or lab itself has changed';
   return [

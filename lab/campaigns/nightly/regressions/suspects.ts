@@ -51,8 +51,8 @@ export function onlyChangeOfLab(suspects: readonly Suspect[]): string | undefine
 }
 
 /** Returns the ids of the runs whose records `suspectsOf` needs: a cell's latest run and newest accepted run, if their versions differ. */
-export function runsWithOtherVersions(asked: NightRuns): string[] {
-  const wanted = figuresOf(asked).flatMap(({ runs, unknown, history }) => {
+export function runsWithOtherVersions(input: NightRuns): string[] {
+  const wanted = figuresOf(input).flatMap(({ runs, unknown, history }) => {
     const [now, before] = [runs.at(-1) ?? unknown.at(-1), history.at(-1)];
     if (now === undefined || before === undefined || now.versionsDigest === before.versionsDigest) return [];
     return [before.id, now.id];
@@ -68,10 +68,10 @@ function packageChanges(before: RunSummary, now: RunSummary, versionsOf: Version
   const all = [...new Set([...Object.keys(older), ...Object.keys(newer)])].flatMap((node) =>
     changes(older[node] ?? {}, newer[node] ?? {}).map(([name, values]) => ({ node, name, values })),
   );
-  const same = groupBy(all, ({ name, values }) => JSON.stringify([name, values]));
-  return [...same.values()].map((own) => {
-    const [{ name, values }] = own;
-    const nodes = own.map(({ node }) => node);
+  const byChange = groupBy(all, ({ name, values }) => JSON.stringify([name, values]));
+  return [...byChange.values()].map((group) => {
+    const [{ name, values }] = group;
+    const nodes = group.map(({ node }) => node);
     return nodes.includes(hostKey)
       ? { text: `${name}: ${values}`, of: labPartByVersionName[name] }
       : { text: `package ${name} on ${nodes.join(', ')}: ${values}` };

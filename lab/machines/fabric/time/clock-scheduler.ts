@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { setImmediate as settled } from 'node:timers/promises';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { LabClock } from '../../../util/lab-clock.ts';
 import { createHeap } from './heap.ts';
 import {
@@ -14,9 +14,8 @@ import {
 
 /** The `lab` commands that use the virtual clock. They decide when the clock runs. */
 export interface ClockUsers {
-  /** Until when time may run now, on the common clock; undefined while it is paused. */
+  /** Returns the virtual time up to which the clock may advance; undefined if it must stay paused. */
   untilNs(nowNs: number): number | undefined;
-  /** Called after each round. */
   afterRound(nowNs: number): void;
   /** True if time must not run faster than the host's. */
   isPaced(): boolean;
@@ -30,7 +29,7 @@ export interface ClockScheduler {
   readonly clock: LabClock;
   /** Attaches the connection to a machine's gate, the QEMU plugin that holds its clock. A new connection replaces the old one. */
   attach: (node: string, socket: Socket) => void;
-  /** Sends something to a guest, which gets it after this time. */
+  /** Queues a frame or serial data, to reach the guest `afterNs` from now. */
   send(node: string, delivery: Omit<QueuedDelivery, 'dueNs'>, afterNs: number): void;
   /** Call this after `clockUsers` has changed, so that the scheduler queries it again. */
   noteChange(): void;
@@ -50,15 +49,15 @@ const serveAfterMs = 5;
 const pacedServeMs = 2;
 /** While the clock is paced, the maximum virtual time that passes before the main loops run again. */
 const maxGrantNs = 20e6;
-/** The only busy machine may run extra ("solo") rounds without reporting. They are limited, so that a new command need not wait long. */
+/** If just one machine is busy, it may run this many extra rounds without reporting. More would keep new commands waiting. */
 const maxSoloRounds = 80;
-/** A machine that has not answered an instruction for this long is ended. An answer normally takes milliseconds, even on a busy host. */
+/** A QEMU that does not reply for this long is disconnected, which makes it exit. Replies normally take milliseconds. */
 const stuckAfterMs = 120_000;
 const checkEveryMs = 10_000;
 
 /**
- * Returns a function that detects hanging machines. Call it every ten seconds with the number of the current batch of instructions, if
- * any. It counts calls instead of time, because the machines also stop when this process is stopped or the host sleeps.
+ * Returns a function that detects hung machines. Call it every ten seconds with the number of the pending batch of requests, if
+ * any. It counts calls instead of time, so that a suspended host or process is not mistaken for a hang.
  */
 export function hangDetector(): (batch: number | undefined) => boolean {
   let last: number | undefined;
@@ -70,10 +69,10 @@ export function hangDetector(): (batch: number | undefined) => boolean {
   };
 }
 
-/** Waits until the event loop has polled all sockets once more, from the start. */
+/** Waits for two turns of the event loop, which guarantees one complete poll of all sockets after this call. */
 async function pollAgain(): Promise<void> {
-  await settled();
-  await settled();
+  await nextTurn();
+  await nextTurn();
 }
 
 /** @param collect handles what the guests have sent, and returns whether there was anything */
@@ -119,23 +118,23 @@ export function startClockScheduler({
     return changes !== seen;
   };
   let batch = 0;
-  let areWorking = false;
+  let isBatchPending = false;
   const isHanging = hangDetector();
-  const watch = setInterval(() => {
-    if (!isHanging(areWorking ? batch : undefined)) return;
-    for (const { name, gate, isAsked } of guests.values())
-      if (isAsked) {
+  const watchdog = setInterval(() => {
+    if (!isHanging(isBatchPending ? batch : undefined)) return;
+    for (const { name, gate, isReplyPending } of guests.values())
+      if (isReplyPending) {
         log(`${name}: its machine has been stuck for ${stuckAfterMs / 1000} s and is ended`);
         gate.close();
       }
   }, checkEveryMs);
-  const whenDone = async (work: readonly Promise<void>[]): Promise<void> => {
+  const awaitBatch = async (work: readonly Promise<void>[]): Promise<void> => {
     batch++;
-    areWorking = true;
+    isBatchPending = true;
     await Promise.all(work);
-    areWorking = false;
+    isBatchPending = false;
   };
-  const atGate = (): GuestClock[] => [...guests.values()].filter(({ state }) => state === 'here');
+  const atGate = (): GuestClock[] => [...guests.values()].filter(({ state }) => state === 'at gate');
   /**
    * The value of `changes` in the last round. Undefined if a guest sent something or a timer fired, because `clockUsers` may then be about
    * to stop the clock.
@@ -160,7 +159,7 @@ export function startClockScheduler({
     if (firstNs >= idleUntilNs) {
       if (idleUntilNs === Infinity) await changeSince(seen);
       else nowNs = idleUntilNs;
-      await settled();
+      await nextTurn();
       return;
     }
     const untilNs = Math.min(firstNs + quantumNs, limitNs);
@@ -172,29 +171,29 @@ export function startClockScheduler({
     };
     const runs = busy.map((guest) => run(guest, untilNs, soloRounds(guest)));
     nowNs = untilNs;
-    await whenDone(runs);
+    await awaitBatch(runs);
     counts.rounds++;
-    // The machines sent their data before their reports, but the poll that found a report may have checked the data sockets too early.
+    // Poll again to read all data sent in this round: Node may have checked a data socket just before data and report arrived.
     await pollAgain();
     quietAt = (await collect()) ? undefined : seen;
   };
 
-  /** Brings machines that had nothing to do to the common clock. */
+  /** Advances the clocks of idle machines, which were skipped, to the current virtual time. */
   const catchUp = async (): Promise<void> => {
-    await whenDone(
+    await awaitBatch(
       atGate()
         .filter((guest) => guest.nowNs < nowNs)
         .map((guest) => run(guest, nowNs)),
     );
   };
 
-  /** Lets the main loops of the machines work while the clock is paused: until something changes or the time is over. */
+  /** Lets each QEMU serve its monitor and SSH with the clock paused, until `changes` differs from `seen` or `limitMs` passes. */
   const serve = async (seen: number, limitMs = Infinity): Promise<void> => {
     await catchUp();
     const served = atGate();
     for (const { gate } of served) gate.serve();
     await changeSince(seen, limitMs);
-    await whenDone(served.filter(({ state }) => state === 'here').map(look));
+    await awaitBatch(served.filter(({ state }) => state === 'at gate').map(look));
   };
 
   const runRounds = async (): Promise<void> => {
@@ -210,7 +209,7 @@ export function startClockScheduler({
         for (let last; last !== changes;) {
           last = changes;
           await pollAgain();
-          await settled(); // A socket reports its close only after the turn that read its end.
+          await nextTurn(); // A socket reports its close only after the turn that read its end.
         }
         continue;
       }
@@ -228,7 +227,7 @@ export function startClockScheduler({
         } else {
           await serve(seen, pacedServeMs);
           const realMs = performance.now();
-          // The grant is capped, so that a host that has fallen behind does not catch up in a burst.
+          // Allow as much virtual time as real time has passed, but cap it, so that a slow host does not catch up in a burst.
           const grantNs = Math.min((realMs - pace.grantedMs) * 1e6, maxGrantNs);
           pace = { untilNs: pace.untilNs + Math.ceil(grantNs), grantedMs: realMs };
         }
@@ -263,7 +262,7 @@ export function startClockScheduler({
     noteChange,
     end: () => {
       hasEnded = true;
-      clearInterval(watch);
+      clearInterval(watchdog);
       for (const { gate } of guests.values()) gate.close();
       noteChange();
     },

@@ -2,17 +2,19 @@ import type { Socket } from 'node:net';
 import { InfrastructureError } from '../../../util/errors.ts';
 
 /*
- * The fabric's end of a machine's gate. The other end, gate.c, is a plugin in QEMU: it holds the guest's clock at the end of the time
- * that was granted, reports, and waits for the next instruction.
+ * In virtual time, the fabric (the lab's virtual switch) keeps the machines in step by running them in short time slices. Each
+ * QEMU loads a plugin, the "gate" (providers/qemu/virtual-time/gate.c), and this file talks to it over a socket. The fabric sends
+ * an instruction such as "run until time T". At T, the plugin stops the guest, sends a report with its time and state, and waits
+ * for the next instruction. A guest that waits like this is "at the gate".
  */
 
-/** What a machine does next. */
+/** The requests that the fabric can send to the plugin, with their codes on the wire. These are not CPU instructions. */
 const instructions = {
   /** Run until a given time. The instruction carries frames and serial data, each with the time at which it reaches the guest. */
   run: 0,
-  /** Pause the guest while QEMU's main loop serves the monitor and SSH. The next instruction is `look`. */
+  /** Keep the guest stopped, but let QEMU's main loop serve the monitor and SSH until the fabric sends `look`. */
   serve: 1,
-  /** Report again: what the main loop did may have woken the guest. */
+  /** End `serve` and send a new report, because the main loop may have woken the guest. */
   look: 2,
 } as const;
 export type Instruction = keyof typeof instructions;
@@ -20,7 +22,7 @@ export type Instruction = keyof typeof instructions;
 /** The state of a machine. Times are on its own clock. */
 export interface Report {
   nowNs: number;
-  /** The next time at which the guest does something by itself; Infinity if it has no timer. */
+  /** When the guest next needs to run: now if it is busy, otherwise at its next timer (Infinity if it has none). */
   wakeNs: number;
   /** `at gate`: waiting for an instruction. `coming`: resumed after a pause, and about to send a report without being asked. */
   state: 'paused' | 'at gate' | 'coming';
@@ -31,7 +33,7 @@ export interface Report {
 /** A frame or serial data for the guest. */
 export interface Delivery {
   dueNs: number;
-  /** NIC or channel, in the order of the plugin's arguments. */
+  /** The index of the NIC or serial port among the plugin's arguments. */
   port: number;
   bytes: Buffer;
 }
@@ -39,9 +41,8 @@ export interface Delivery {
 export interface Gate {
   /**
    * Sends an instruction and returns the report that answers it.
-   * @param soloRounds how many more rounds of the same length the machine may run without reporting, as long as the guest is busy and sends
-   * nothing
-   * @throws InfrastructureError if the machine has ended
+   * @param soloRounds how many extra time slices the machine may run without reporting, while it stays busy and sends nothing
+   * @throws InfrastructureError if QEMU has exited
    */
   ask(
     instruction: Exclude<Instruction, 'serve'>,
@@ -49,7 +50,7 @@ export interface Gate {
     deliveries?: readonly Delivery[],
     soloRounds?: number,
   ): Promise<Report>;
-  /** Lets the main loop work until the next instruction. */
+  /** Lets QEMU serve its monitor and SSH, with the guest stopped, until the next instruction. */
   serve(): void;
   close(): void;
 }
@@ -60,19 +61,19 @@ const instructionBytes = 16;
 const deliveryBytes = 16;
 
 interface Listeners {
-  /** Gets the reports that answer no instruction: the machine came to its gate by itself, or it was paused. */
+  /** Called for unsolicited reports: the machine was paused, was resumed, or has reached the gate after starting or resuming. */
   onReport: (report: Report) => void;
-  /** Gets the number of solo rounds that the machine has used, before their report is handled. */
+  /** Called before each report is handled, with the number of extra time slices (`soloRounds`) that the machine ran. */
   onSolo?: (rounds: number) => void;
   onEnd: () => void;
 }
 
 export function openGate(node: string, socket: Socket, { onReport, onSolo, onEnd }: Listeners): Gate {
   let partial = Buffer.alloc(0);
-  let asked:
+  let pending:
     { number: number; resolve: (report: Report) => void; reject: (error: Error) => void } | undefined;
   let isServing = false;
-  let last = 0;
+  let lastNumber = 0;
   let ended: Error | undefined;
 
   const send = (
@@ -81,20 +82,20 @@ export function openGate(node: string, socket: Socket, { onReport, onSolo, onEnd
     deliveries: readonly Delivery[] = [],
     soloRounds = 0,
   ): void => {
-    last = (last % 0xffff_ffff) + 1;
-    socket.write(encode(instruction, last, untilNs, deliveries, soloRounds));
+    lastNumber = (lastNumber % 0xffff_ffff) + 1;
+    socket.write(encode(instruction, lastNumber, untilNs, deliveries, soloRounds));
   };
   const handle = (bytes: Buffer): void => {
     const { answers, soloRounds, ...report } = readReport(bytes);
     onSolo?.(soloRounds);
     if (report.state !== 'at gate') isServing = false;
-    if (asked !== undefined && (answers === asked.number || report.state === 'paused')) {
-      const { resolve } = asked;
-      asked = undefined;
+    if (pending !== undefined && (answers === pending.number || report.state === 'paused')) {
+      const { resolve } = pending;
+      pending = undefined;
       resolve(report);
       if (report.state === 'paused') onReport(report);
-    } else if (answers === 0 && asked === undefined) {
-      // QEMU's main thread needed the guest's thread, e.g. for a reset. Let the main loop continue to serve.
+    } else if (answers === 0 && pending === undefined) {
+      // QEMU interrupts `serve` when it needs the guest's CPU thread, e.g. for a reset. In that case, send `serve` again.
       if (isServing && report.state === 'at gate') send('serve');
       else onReport(report);
     }
@@ -109,8 +110,8 @@ export function openGate(node: string, socket: Socket, { onReport, onSolo, onEnd
   socket.on('error', () => undefined);
   socket.on('close', () => {
     ended = new InfrastructureError(`the machine of ${node} has ended`);
-    asked?.reject(ended);
-    asked = undefined;
+    pending?.reject(ended);
+    pending = undefined;
     onEnd();
   });
   return {
@@ -122,7 +123,7 @@ export function openGate(node: string, socket: Socket, { onReport, onSolo, onEnd
         }
         isServing = false;
         send(...instruction);
-        asked = { number: last, resolve, reject };
+        pending = { number: lastNumber, resolve, reject };
       }),
     serve: () => {
       isServing = true;
@@ -153,19 +154,19 @@ function encode(
   soloRounds: number,
 ): Buffer {
   const size = deliveries.reduce((sum, { bytes }) => sum + deliveryBytes + bytes.length, instructionBytes);
-  const text = Buffer.allocUnsafe(size);
-  text.writeBigInt64LE(BigInt(untilNs), 0);
-  text.writeUInt32LE(number, 8);
-  text.writeUInt16LE(deliveries.length, 12);
-  text.writeUInt8(instructions[instruction], 14);
-  text.writeUInt8(soloRounds, 15);
+  const encoded = Buffer.allocUnsafe(size);
+  encoded.writeBigInt64LE(BigInt(untilNs), 0);
+  encoded.writeUInt32LE(number, 8);
+  encoded.writeUInt16LE(deliveries.length, 12);
+  encoded.writeUInt8(instructions[instruction], 14);
+  encoded.writeUInt8(soloRounds, 15);
   let at = instructionBytes;
   for (const { dueNs, port, bytes } of deliveries) {
-    text.writeBigInt64LE(BigInt(dueNs), at);
-    text.writeUInt32LE(port, at + 8);
-    text.writeUInt32LE(bytes.length, at + 12);
-    bytes.copy(text, at + deliveryBytes);
+    encoded.writeBigInt64LE(BigInt(dueNs), at);
+    encoded.writeUInt32LE(port, at + 8);
+    encoded.writeUInt32LE(bytes.length, at + 12);
+    bytes.copy(encoded, at + deliveryBytes);
     at += deliveryBytes + bytes.length;
   }
-  return text;
+  return encoded;
 }

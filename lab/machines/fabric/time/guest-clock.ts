@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { openGate, type Delivery, type Gate, type Report } from './gate.ts';
 import type { Heap } from './heap.ts';
 
-/** A delivery that is queued for a guest. `taken` is called when it leaves the fabric. */
+/** A frame or serial data that is queued for a guest. `taken` is called when it is sent or discarded. */
 export interface QueuedDelivery extends Delivery {
   taken: () => void;
 }
@@ -11,10 +11,10 @@ export interface QueuedDelivery extends Delivery {
 export interface GuestClock {
   readonly name: string;
   readonly gate: Gate;
-  /** `away`: paused, or no report yet. `coming`: resumed, but not yet stopped at its gate. `here`: ready for instructions. */
-  state: 'away' | 'coming' | 'here';
-  /** True while it works on an instruction. */
-  isAsked: boolean;
+  /** `paused` includes machines that have exited or not yet reported. `coming`: just resumed. `at gate`: can be scheduled. */
+  state: Report['state'];
+  /** True while the fabric is waiting for the plugin to reply. */
+  isReplyPending: boolean;
   /** The common clock minus the machine's own clock. The offset grows while the machine is paused. */
   offsetNs: number;
   /** The machine's current time, and the time at which it next has work. Both are on the common clock. */
@@ -24,39 +24,37 @@ export interface GuestClock {
   readonly queue: Heap<QueuedDelivery>;
 }
 
-const stateAfter = { paused: 'away', coming: 'coming', 'at gate': 'here' } as const;
-
-/** The largest number of deliveries in one instruction. */
+/** The largest number of deliveries in one message to the plugin, whose count field has 16 bits. */
 const maxDeliveries = 60_000;
 
-/** @param change a callback that runs when the machine has come to its gate by itself, was paused or has ended */
+/** @param onChange called when the plugin reports unprompted, e.g. after a pause or a resume, and when QEMU exits */
 export function createGuestClock(
   name: string,
   socket: Socket,
   queue: Heap<QueuedDelivery>,
   nowNs: () => number,
-  change: (guest: GuestClock) => void,
+  onChange: (guest: GuestClock) => void,
   onSolo: (rounds: number) => void,
 ): GuestClock {
   const gate = openGate(name, socket, {
     onReport: (report) => {
-      guest.state = stateAfter[report.state];
+      guest.state = report.state;
       guest.offsetNs = nowNs() - report.nowNs;
       applyReport(guest, report);
-      change(guest);
+      onChange(guest);
     },
     onSolo,
     onEnd: () => {
-      guest.state = 'away';
+      guest.state = 'paused';
       for (let each = guest.queue.take(); each !== undefined; each = guest.queue.take()) each.taken();
-      change(guest);
+      onChange(guest);
     },
   });
   const guest: GuestClock = {
     name,
     gate,
-    state: 'away',
-    isAsked: false,
+    state: 'paused',
+    isReplyPending: false,
     offsetNs: 0,
     nowNs: 0,
     wakeNs: 0,
@@ -100,12 +98,12 @@ export async function look(guest: GuestClock): Promise<void> {
 }
 
 async function ask(guest: GuestClock, ...instruction: Parameters<Gate['ask']>): Promise<void> {
-  guest.isAsked = true;
+  guest.isReplyPending = true;
   try {
     applyReport(guest, await guest.gate.ask(...instruction));
   } catch {
     // The machine has ended, and `onEnd` reports that.
   } finally {
-    guest.isAsked = false;
+    guest.isReplyPending = false;
   }
 }

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { Duplex } from 'node:stream';
-import { setImmediate as settled } from 'node:timers/promises';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { lengthBytes } from '../switch.ts';
 import { maxQueueBytes } from '../port.ts';
 import type { ClockScheduler } from './clock-scheduler.ts';
@@ -18,7 +18,7 @@ export interface Place {
  */
 export interface GuestLines {
   open(place: Place, socket: Socket): Duplex;
-  /** Handles what came since the last call, and returns whether there was anything. */
+  /** Passes on the data that guests have sent since the last call. Returns false if there was none. */
   collect: () => Promise<boolean>;
 }
 
@@ -53,7 +53,7 @@ export function createGuestLines(latencyNs: number, scheduler: () => ClockSchedu
         },
       });
       const line = { place, duplex, held };
-      lines = [...lines, line].sort((a, b) => inOrder(a.place, b.place));
+      lines = [...lines, line].sort((a, b) => byNodeAndPort(a.place, b.place));
       socket.on('data', (chunk) => {
         held.push(chunk);
       });
@@ -68,22 +68,22 @@ export function createGuestLines(latencyNs: number, scheduler: () => ClockSchedu
     },
     collect: async () => {
       const hasAny = lines.some(({ held }) => held.length > 0);
-      let hasText = false;
+      let hasSerialData = false;
       for (const { place, duplex, held } of lines) {
         const [first, ...more] = held.splice(0);
         if (first === undefined) continue;
         const bytes = more.length === 0 ? first : Buffer.concat([first, ...more]);
-        if (!place.isNic) hasText = true;
+        if (!place.isNic) hasSerialData = true;
         duplex.push(bytes);
       }
-      // The reader of a serial port may have to pause the clock, e.g. to switch a server off.
-      if (hasText) await settled();
+      // Let the readers of serial data run before the next round, because they may pause the clock, e.g. to fence a server.
+      if (hasSerialData) await nextTurn();
       return hasAny;
     },
   };
 }
 
-function inOrder(a: Place, b: Place): number {
+function byNodeAndPort(a: Place, b: Place): number {
   return a.node === b.node ? a.port - b.port : a.node < b.node ? -1 : 1;
 }
 

@@ -39,7 +39,7 @@ export function createParticipants({
   reschedule: () => void;
 }): Participants {
   const participants = new Map<Participant, Sleep | undefined>();
-  /** Participants that may have unread messages. That includes busy ones, so that their next sleep ends at once. */
+  /** Participants that may have unread messages. If one is busy now, its next `sleep` returns at once. */
   const notified = new Set<Participant>();
   let pauseCount = 0;
   const wake = (participant: Participant): void => {

@@ -1,5 +1,5 @@
 import { closeSync, openSync, readSync } from 'node:fs';
-import { setImmediate as turned, setTimeout as pause } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
 import { InfrastructureError } from '../../../util/errors.ts';
 import { hasHostWork, hostClock, isAtHostPace, setLabClock, type LabClock } from '../../../util/lab-clock.ts';
 import { createHeap } from './heap.ts';
@@ -11,10 +11,8 @@ export interface Sleeper {
 }
 
 /** This process's participation in the virtual time of a lab. */
-export interface Part {
-  /**
-   * Call this when the fabric has exited. Until `leave`, the lab's clock continues from its last value at the speed of the host's clock.
-   */
+export interface ClockParticipation {
+  /** Call this when the fabric has exited. Until `leave`, the lab's clock continues from its last value at real speed. */
   lose(): void;
   /** Switches this process back to the host's clock. */
   leave(): void;
@@ -28,7 +26,7 @@ interface Timer {
 }
 
 /** Kinds of active Node.js resources. Virtual time stays paused while one of them is pending. */
-const busy = new Set([
+const busyResources = new Set([
   'FSReqPromise',
   'FSReqCallback',
   'ProcessWrap',
@@ -44,27 +42,27 @@ const busy = new Set([
 const resolutionMs = 1e-6;
 
 /** The clock file of each current connection; a process may have several connections to one lab. */
-const followed: string[] = [];
+const clockFilesInUse: string[] = [];
 
 /** Short work ends within this many turns of the event loop. After that, polling slows down to save CPU time. */
 const fastPollTurns = 100;
 let settling: Promise<void> | undefined;
 
-/** Waits until this process has nothing to do but to wait for others. */
+/** Waits until this process has no work pending on the host, such as file I/O or a child process. */
 async function untilIdle(): Promise<void> {
   await (settling ??= settle());
 }
 
 async function settle(): Promise<void> {
-  // This turn of the event loop may have polled the sockets before the fabric wrote to them. Only the next turn reads all the data, and a
-  // socket reports its close only after the turn that read its end.
-  for (let turns = 0; turns < 3 || isBusy(); turns++) await (turns < fastPollTurns ? turned() : pause(1));
+  // Wait at least three turns of the event loop: the first may have polled the sockets before the fabric wrote to them, the
+  // second reads the data, and a closed socket is reported only in the third.
+  for (let turns = 0; turns < 3 || isBusy(); turns++) await (turns < fastPollTurns ? nextTurn() : pause(1));
   settling = undefined;
 }
 
 function isBusy(): boolean {
   if (isAtHostPace()) return false;
-  return hasHostWork() || process.getActiveResourcesInfo().some((kind) => busy.has(kind));
+  return hasHostWork() || process.getActiveResourcesInfo().some((kind) => busyResources.has(kind));
 }
 
 /**
@@ -72,10 +70,10 @@ function isBusy(): boolean {
  * waits for the lab.
  * @throws InfrastructureError if this process follows the clock of another lab
  */
-export function takePart(clockFile: string, fabric: Sleeper): Part {
-  if (followed.some((each) => each !== clockFile))
+export function takePart(clockFile: string, fabric: Sleeper): ClockParticipation {
+  if (clockFilesInUse.some((each) => each !== clockFile))
     throw new InfrastructureError('this process uses another lab in virtual time, which has its own clock');
-  followed.push(clockFile);
+  clockFilesInUse.push(clockFile);
   const file = openSync(clockFile, 'r');
   const bytes = Buffer.alloc(8);
   const timers = createHeap<Timer>((a, b) => a.atMs - b.atMs);
@@ -115,7 +113,7 @@ export function takePart(clockFile: string, fabric: Sleeper): Part {
     nowMs,
     after: (ms, act) => {
       if (aheadMs !== undefined) return hostClock.after(ms, act);
-      // Every positive delay advances the clock. Otherwise a loop that waits out a rounding error would never end.
+      // Round tiny delays up to 2 ns, so that the clock advances. Otherwise a loop that waits out a rounding error never ends.
       const timer: Timer = { atMs: nowMs() + (ms > 0 ? Math.max(ms, 2 * resolutionMs) : ms), act };
       timers.add(timer);
       if (sleepsUntilMs !== undefined && timer.atMs < sleepsUntilMs) {
@@ -143,7 +141,7 @@ export function takePart(clockFile: string, fabric: Sleeper): Part {
       if (hasLeft) return;
       hasLeft = true;
       lose();
-      followed.splice(followed.indexOf(clockFile), 1);
+      clockFilesInUse.splice(clockFilesInUse.indexOf(clockFile), 1);
       restoreClock();
     },
   };

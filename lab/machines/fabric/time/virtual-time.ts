@@ -9,14 +9,12 @@ import { startClockScheduler, type ClockScheduler } from './clock-scheduler.ts';
 import { createGuestLines, type Place } from './guest-lines.ts';
 import { createParticipants, type Participants } from './participants.ts';
 
-/**
- * The virtual clock of a lab with emulated machines. It runs only while a command waits for it, and then as fast as the host can emulate.
- */
+/** The clock of a lab with emulated machines. It runs only while all `lab` processes wait, as fast as the host can emulate. */
 export interface VirtualTime
   extends Pick<Participants, 'join' | 'notify'>, Pick<ClockScheduler, 'attach' | 'end'> {
   readonly clockFile: string;
   readonly pressPower: typeof pressPower;
-  /** Takes the connection of a guest to one of the fabric's sockets. */
+  /** Wraps the socket of a guest's NIC or serial port, so that its data moves in virtual time. Returns other sockets as is. */
   open(socketName: string, socket: Socket): Duplex;
 }
 

@@ -11,7 +11,7 @@ export interface Answers {
   corosyncSaid?: string;
 }
 
-export async function answersOn(configuration: Configuration, tools: Tools): Promise<Answers> {
+export async function askPacemakerAndCorosync(configuration: Configuration, tools: Tools): Promise<Answers> {
   const { cib, corosync, sources } = configuration;
   const text = corosync && sources.find(({ kind }) => kind === 'corosync')?.text;
   const [simulations, corosyncAnswer] = await Promise.all([

@@ -11,10 +11,13 @@ import {
   serviceKinds,
 } from '../../resources.ts';
 import type { Tools } from '../../tools/sandbox.ts';
-import { doubtAbout, holdersOf, nodesToSimulate, stagedCib } from './staging.ts';
+import { simulationCaveat, replicaNodesOf, nodesToSimulate, cibForSimulation } from './staging.ts';
 import { Transition, activationsIn, type Activation } from './transition.ts';
 
-/** One simulation: the cluster starts while only `node` has current data, the other nodes catch up, then `node` fails and returns. */
+/**
+ * One simulation: the cluster starts while only `node` has current data (`start`), and the other nodes catch up. Then `node`
+ * fails (`loss`) and returns (`comeback`). Each list has the resources that are started or promoted in that step.
+ */
 export interface Simulation {
   node: string;
   /** True if this node has a replica, or if the data is on a shared disk. */
@@ -53,62 +56,63 @@ const Answer = z.object({
 export async function simulate(configuration: Configuration, cib: Cib, tools: Tools): Promise<Simulations> {
   const nodes = nodesToSimulate(configuration);
   const disks = resourcesOf(configuration, 'drbd');
-  const holders = disks.map((disk) => holdersOf(configuration, disk, nodes));
+  const replicas = disks.map((disk) => replicaNodesOf(configuration, disk, nodes));
   const monitored = servicesOf(configuration).flatMap((resource) =>
     monitorsOf(resource)
       .slice(0, 1)
       .map(({ seconds }) => ({ resource, id: resource.id, intervalMs: 1000 * seconds })),
   );
   const isHolder = (node: string): boolean =>
-    disks.length === 0 || holders.some((each) => each.includes(node));
-  const firstHolder = nodes.findIndex(isHolder);
-  /** `node` fails after the start; if it is empty, only the start is simulated. Resources fail in the simulation of `firstHolder` only. */
+    disks.length === 0 || replicas.some((each) => each.includes(node));
+  const firstDataNode = nodes.findIndex(isHolder);
+  /** Builds a simulation in which `node` fails ('' for none). Resource failures are simulated once, on the first data node. */
   const question = (node: string, currentOn: (disk: number) => string | undefined) => {
     const current = new Map(disks.map((disk, n) => [disk, currentOn(n)]));
     const failures =
-      node === nodes[firstHolder] ? monitored.map(({ id, intervalMs }) => ({ id, intervalMs })) : [];
-    return { node, configuration: stagedCib(configuration, cib, nodes, node, current), failures };
+      node === nodes[firstDataNode] ? monitored.map(({ id, intervalMs }) => ({ id, intervalMs })) : [];
+    return { node, configuration: cibForSimulation(configuration, cib, nodes, node, current), failures };
   };
   const questions = [
-    ...nodes.map((node) => question(node, (n) => (holders[n]?.includes(node) === true ? node : undefined))),
+    ...nodes.map((node) => question(node, (n) => (replicas[n]?.includes(node) === true ? node : undefined))),
     // One start for each bit of a disk's index, so that any two disks are current on different nodes at least once.
     ...Array.from({ length: Math.ceil(Math.log2(Math.max(1, disks.length))) }, (_, bit) =>
-      question('', (n) => holders[n]?.[(n >> bit) & 1]),
+      question('', (n) => replicas[n]?.[(n >> bit) & 1]),
     ),
   ];
   const { error, answers } = Answer.parse(await tools('ask-scheduler.py', { nodes, questions }));
-  const active = (transition: Transition): Activation[] => activationsIn(configuration, transition);
+  const activations = (transition: Transition): Activation[] => activationsIn(configuration, transition);
   const byNode = answers.slice(0, nodes.length).map(({ start, loss, comeback }, n) => ({
     node: nodes[n] ?? '',
     isHolder: isHolder(nodes[n] ?? ''),
-    start: active(start),
-    loss: active(loss),
+    start: activations(start),
+    loss: activations(loss),
     isFenced: loss.some(({ operation }) => operation === 'stonith'),
-    comeback: comeback.flatMap(active),
+    comeback: comeback.flatMap(activations),
   }));
-  const restarts = active(answers[firstHolder]?.failure ?? []);
+  const restarts = activations(answers[firstDataNode]?.failure ?? []);
   const failures = monitored.flatMap(({ resource }) => {
     const nodeIn = (among: readonly Activation[] = []): string | undefined =>
       among.find((one) => one.resource === resource)?.node;
-    const from = nodeIn(byNode[firstHolder]?.start);
+    const from = nodeIn(byNode[firstDataNode]?.start);
     return from === undefined ? [] : { resource, from, to: nodeIn(restarts) };
   });
   return {
     byNode,
-    startsWithDisksOnDifferentNodes: answers.slice(nodes.length).map(({ start }) => active(start)),
+    startsWithDisksOnDifferentNodes: answers.slice(nodes.length).map(({ start }) => activations(start)),
     failures,
-    doubt: error === undefined ? doubtAbout(configuration, cib) : 'crm_simulate refuses the configuration',
+    doubt:
+      error === undefined ? simulationCaveat(configuration, cib) : 'crm_simulate refuses the configuration',
   };
 }
 
 /** Returns one resource for each service: the resource that clients connect to, or else the last resource of an unknown kind. */
 export function servicesOf(configuration: Configuration): Resource[] {
-  const single = resourcesOf(configuration).filter((each) => !isCloned(each) && !isPromotable(each));
-  return [...new Set(single.map((each) => movingWith(configuration, each)))].flatMap((group) => {
-    const own = group.filter((each) => !isPromotable(each));
+  const uncloned = resourcesOf(configuration).filter((each) => !isCloned(each) && !isPromotable(each));
+  return [...new Set(uncloned.map((each) => movingWith(configuration, each)))].flatMap((group) => {
+    const nonPromotable = group.filter((each) => !isPromotable(each));
     return (
-      own.find((each) => serviceKinds.includes(kindOf(each))) ??
-      own.findLast((each) => kindOf(each) === 'other') ??
+      nonPromotable.find((each) => serviceKinds.includes(kindOf(each))) ??
+      nonPromotable.findLast((each) => kindOf(each) === 'other') ??
       []
     );
   });

@@ -1,7 +1,7 @@
 import type { Configuration, Resource } from '../../cluster.ts';
 import { olderNames } from '../../formats/cib-pairs.ts';
 import type { Cib } from '../../formats/cib.ts';
-import { isAmong, membersNamed, nodeLists, ringAddresses } from '../../nodes.ts';
+import { isAmong, clusterMembersOf, nodeLists, ringAddresses } from '../../nodes.ts';
 import {
   drbdResourceOf,
   isCloned,
@@ -17,7 +17,7 @@ import { attribute, childrenOf, descendantsOf, element, xmlOf, type Element } fr
 
 /** Returns the names of the nodes. If the cluster manager lists none, they are taken from DRBD or from the constraints. */
 export function nodesToSimulate(configuration: Configuration): string[] {
-  const members = membersNamed(configuration).map(({ name }) => name);
+  const members = clusterMembersOf(configuration).map(({ name }) => name);
   const mentioned = descendantsOf(configuration.cib?.configuration, 'rsc_location', 'expression').flatMap(
     ({ attributes: { node, attribute: name, value } }) => (name === '#uname' ? value : node) ?? [],
   );
@@ -31,9 +31,13 @@ export function nodesToSimulate(configuration: Configuration): string[] {
 }
 
 /** Returns the nodes with a replica of this DRBD resource. If the DRBD files do not show them, returns the nodes where it is not banned. */
-export function holdersOf(configuration: Configuration, disk: Resource, nodes: readonly string[]): string[] {
+export function replicaNodesOf(
+  configuration: Configuration,
+  disk: Resource,
+  nodes: readonly string[],
+): string[] {
   const hosts = drbdResourceOf(configuration, disk)?.hosts ?? [];
-  const members = membersNamed(configuration);
+  const members = clusterMembersOf(configuration);
   const withDisk = hosts.filter(({ volumes }) => volumes.some((each) => each.disk !== 'none'));
   const replicaNodes = nodes.filter((name) => {
     const node = members.find((each) => each.name === name) ?? { name, addresses: [], at: disk.at };
@@ -67,12 +71,12 @@ function attributesOfAgents(configuration: Configuration): Record<string, string
 }
 
 /** Returns why the simulation may not match the real servers; undefined if no such reason is known. */
-export function doubtAbout(configuration: Configuration, cib: Cib): string | undefined {
+export function simulationCaveat(configuration: Configuration, cib: Cib): string | undefined {
   const namesIn = (section: string, tag: string, name: string): string[] =>
     descendantsOf(childrenOf(cib.configuration, section)[0], tag).map((each) => attribute(each, name));
-  const set = [...Object.keys(attributesOfAgents(configuration)), ...namesIn('nodes', 'nvpair', 'name')];
+  const defined = [...Object.keys(attributesOfAgents(configuration)), ...namesIn('nodes', 'nvpair', 'name')];
   const used = namesIn('constraints', 'expression', 'attribute');
-  const unset = used.find((name) => !name.startsWith('#') && !set.includes(name));
+  const unset = used.find((name) => !name.startsWith('#') && !defined.includes(name));
   if (unset !== undefined) return `a rule depends on the attribute ${unset}, and these files do not set it`;
   if (
     descendantsOf(cib.configuration, 'bundle', 'rsc_ticket').length > 0 ||
@@ -101,18 +105,18 @@ function isStacked(configuration: Configuration, cib: Cib, disk: Resource): bool
  * @param node the node on which the service should start; if it is empty, no preferences are added
  * @param currentOn for each DRBD resource, the only node with current data; undefined if all nodes have current data
  */
-export function stagedCib(
+export function cibForSimulation(
   configuration: Configuration,
   cib: Cib,
   nodes: readonly string[],
   node: string,
   currentOn: ReadonlyMap<Resource, string | undefined>,
 ): string {
-  const staged = structuredClone(cib.configuration);
-  const section = (tag: string): Element => childrenOf(staged, tag)[0] ?? element(tag, {});
+  const copy = structuredClone(cib.configuration);
+  const section = (tag: string): Element => childrenOf(copy, tag)[0] ?? element(tag, {});
   // ask-scheduler.py removes the elements whose id begins with lab-first after the simulated start, so they do not affect the failures.
   let ids = 0;
-  const pairs = (prefix: string, score: string, values: Record<string, string>): Element =>
+  const nvpairs = (prefix: string, score: string, values: Record<string, string>): Element =>
     element(
       'instance_attributes',
       { id: `${prefix}-${++ids}`, score },
@@ -120,7 +124,7 @@ export function stagedCib(
         element('nvpair', { id: `lab-pair-${++ids}`, name, value }),
       ),
     );
-  const locate = (prefix: string, resource: Resource, where: string, score: string): void => {
+  const addLocation = (prefix: string, resource: Resource, where: string, score: string): void => {
     const attributes = { id: `${prefix}-${++ids}`, rsc: outermostOf(resource).id, node: where, score };
     section('constraints').children.push(element('rsc_location', attributes));
   };
@@ -132,33 +136,34 @@ export function stagedCib(
       'node',
       { id: String(n + 1), uname },
       ...(section('nodes').children.find((each) => attribute(each, 'uname') === uname)?.children ?? []),
-      pairs('lab-agents', '1', attributesOfAgents(configuration)),
-      pairs('lab-first', '2', Object.fromEntries(stale.map(([{ id }]) => [`master-${id}`, '-INFINITY']))),
+      nvpairs('lab-agents', '1', attributesOfAgents(configuration)),
+      nvpairs('lab-first', '2', Object.fromEntries(stale.map(([{ id }]) => [`master-${id}`, '-INFINITY']))),
     );
   });
   for (const disk of currentOn.keys()) {
-    const holders = holdersOf(configuration, disk, nodes);
+    const holders = replicaNodesOf(configuration, disk, nodes);
     for (const other of nodes.filter((each) => !holders.includes(each)))
-      locate('lab-no-disk', disk, other, '-INFINITY');
+      addLocation('lab-no-disk', disk, other, '-INFINITY');
   }
-  const single = cib.resources.filter(
+  const uncloned = cib.resources.filter(
     (each) => !isCloned(each) && !isPromotable(each) && kindOf(each) !== 'fence',
   );
-  const topOf = (each: Resource | undefined): string | undefined => each && outermostOf(each).id;
+  const outermostIdOf = (each: Resource | undefined): string | undefined => each && outermostOf(each).id;
   const firstWithKind = (...kinds: string[]): Resource | undefined =>
-    single.find((each) => kinds.includes(kindOf(each)));
+    uncloned.find((each) => kinds.includes(kindOf(each)));
+  // The one resource that is pinned to `node`. Undefined with a promotable DRBD clone, which the promotion scores above place.
   const anchor =
     firstWithKind('drbd') ??
     (currentOn.size > 0
       ? undefined
       : (firstWithKind('volumes', 'filesystem') ??
-        single.find((each) => kindOf(each) !== 'address') ??
-        single[0]));
+        uncloned.find((each) => kindOf(each) !== 'address') ??
+        uncloned[0]));
   // In an asymmetric cluster, a location preference would also allow the resource to run on that node, so none is added.
   if (node !== '' && isOn(valueOf(cib.properties, 'symmetric-cluster') ?? 'true'))
-    for (const [top, each] of new Map(single.map((one) => [topOf(one), one])))
-      if (top === topOf(anchor)) locate('lab-first', each, node, '100000');
-      else locate('lab-first', each, nodes.find((other) => other !== node) ?? node, '1');
+    for (const [top, each] of new Map(uncloned.map((one) => [outermostIdOf(one), one])))
+      if (top === outermostIdOf(anchor)) addLocation('lab-first', each, node, '100000');
+      else addLocation('lab-first', each, nodes.find((other) => other !== node) ?? node, '1');
   // Translate newer property names and values for this scheduler. If both names are set, the prefix lab- disables the older one.
   for (const pair of descendantsOf(section('crm_config'), 'nvpair')) {
     const { name = '', value } = pair.attributes;
@@ -168,12 +173,12 @@ export function stagedCib(
     if (name === 'no-quorum-policy' && value === 'fence') pair.attributes['value'] = 'suicide';
   }
   // The scheduler refuses the obsolete class `heartbeat`. No agent runs in a simulation, so another class can replace it.
-  for (const { attributes } of descendantsOf(staged, 'primitive', 'template'))
+  for (const { attributes } of descendantsOf(copy, 'primitive', 'template'))
     if (attributes['class'] === 'heartbeat') attributes['class'] = 'lsb';
   // Without a fence device the scheduler would start nothing, so add a dummy. The rule `noFencing` checks the real devices.
   if (resourcesOf(configuration, 'fence').length === 0)
     section('resources').children.push(
       element('primitive', { id: 'lab-fence', class: 'stonith', type: 'fence_lab' }),
     );
-  return xmlOf(staged);
+  return xmlOf(copy);
 }

@@ -47,11 +47,11 @@ export function activationsIn(configuration: Configuration, transition: Transiti
 
 /** Returns the start actions of heartbeat or keepalived, which start the resources of each node one after the other. */
 export function startWithoutPacemaker(configuration: Configuration): Transition {
-  const last = new Map<string, string>();
+  const lastActionOnNode = new Map<string, string>();
   return resourceLinesOf(configuration).flatMap(({ node, resources }, line) =>
     resources.map(({ id: resource }, n) => {
-      const [id, before] = [`${line}.${n}`, last.get(node)];
-      last.set(node, id);
+      const [id, before] = [`${line}.${n}`, lastActionOnNode.get(node)];
+      lastActionOnNode.set(node, id);
       return { id, resource, operation: 'start', node, after: before === undefined ? [] : [before] };
     }),
   );

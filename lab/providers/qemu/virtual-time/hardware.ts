@@ -4,7 +4,7 @@ import { strictShape } from '../../../util/strict-schema.ts';
 /** Speeds of the CPU, in millions of instructions per second. In QEMU, an instruction takes 2^n ns. */
 const speeds = [1000, 500, 250, 125] as const;
 
-/** What emulated machines are like in virtual time. */
+/** CPU and disk speed of the machines in virtual time. */
 export const VirtualHardware = strictShape({
   mips: z
     .literal(speeds, `expected ${speeds.slice(0, -1).join(', ')} or ${speeds.at(-1)}`)
@@ -19,11 +19,10 @@ export const VirtualHardware = strictShape({
 });
 export type VirtualHardware = z.infer<typeof VirtualHardware>;
 
-/** The hardware of a new cluster. */
 export const defaultHardware = { mips: 1000, flushMs: 0.05 } as const;
 
-/** Returns the hardware of an existing cluster. Earlier releases did not store it, and used these defaults. */
-export function keptHardware({ mips = 1000, flushMs = 0 }: VirtualHardware): {
+/** Returns the hardware of an existing cluster. Older versions of lab did not store it, and used these defaults. */
+export function storedHardware({ mips = 1000, flushMs = 0 }: VirtualHardware): {
   mips: number;
   flushMs: number;
 } {
@@ -32,6 +31,6 @@ export function keptHardware({ mips = 1000, flushMs = 0 }: VirtualHardware): {
 
 /** Returns the hardware as it appears in records. */
 export function hardwareFacts(hardware: VirtualHardware): Record<string, string> {
-  const { mips, flushMs } = keptHardware(hardware);
+  const { mips, flushMs } = storedHardware(hardware);
   return { mips: String(mips), flushMs: String(flushMs) };
 }

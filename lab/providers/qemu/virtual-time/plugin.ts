@@ -13,8 +13,8 @@ import { lastLines, runProgram } from '../../../util/run-program.ts';
 import { cacheDirectory, makePrivateFolder } from '../paths.ts';
 
 /**
- * The plugin for QEMU, which is also loaded with LD_PRELOAD. The path is relative and QEMU starts in the plugin's folder, because the
- * loader would split an absolute path at spaces and colons.
+ * The "gate": a QEMU plugin that lets the fabric control a guest's clock. It is also loaded with LD_PRELOAD, which splits paths
+ * at spaces and colons. So the path is relative, and QEMU is started in the plugin's folder.
  */
 export const gatePlugin = './gate.so';
 
@@ -35,7 +35,7 @@ export function gateEnvironment(version: number | undefined): Record<string, str
  */
 export async function pluginFolder(): Promise<string> {
   const hash = await sourcesHash(pluginSources);
-  const built = await builtPlugin(hash);
+  const built = await findBuiltPlugin(hash);
   if (built !== undefined) return built;
   const folder = join(cacheDirectory(), 'plugins');
   await makePrivateFolder(folder);
@@ -45,7 +45,7 @@ export async function pluginFolder(): Promise<string> {
       {
         ...{ folder, id: hash, target: hash, activity: 'building', waitMs: buildTimeoutMs },
         ...{ what: 'the plugin for virtual time', title: 'build the plugin for virtual time' },
-        find: () => builtPlugin(hash),
+        find: () => findBuiltPlugin(hash),
         build: ({ out }) => buildPlugin(pluginSources, out),
       },
       silent,
@@ -58,7 +58,7 @@ export async function pluginFolder(): Promise<string> {
 export async function lacksCompiler(): Promise<boolean> {
   if (process.platform !== 'linux' || process.arch !== 'x64') return false;
   if (missingRequirements(thisHost(process.env), compilerRequirements).length === 0) return false;
-  return (await builtPlugin(await sourcesHash(pluginSources))) === undefined;
+  return (await findBuiltPlugin(await sourcesHash(pluginSources))) === undefined;
 }
 
 /** Installs the compiler if it is needed. @throws HostError with the command to run if lab may not install packages */
@@ -70,7 +70,7 @@ export async function ensureCompiler(progress: Progress, signal: AbortSignal): P
   await ensureHostPackages({ host, env, folder, progress, signal, wanted: compilerRequirements });
 }
 
-/** @throws HostError with the reason */
+/** @throws HostError with a message that is meant to follow "virtual time is not possible here: " */
 export async function buildPlugin(sources: string, folder: string, ...flags: string[]): Promise<void> {
   const missing = missingRequirements(thisHost(process.env), compilerRequirements);
   if (missing.length > 0)
@@ -78,16 +78,16 @@ export async function buildPlugin(sources: string, folder: string, ...flags: str
       `its plugin cannot be built without ${missing.map(({ name }) => name).join(' and ')}`,
       'run lab doctor --fix',
     );
-  const words = [join(sources, 'build.sh'), join(folder, gatePlugin), await sourcesHash(sources), ...flags];
-  const end = await runProgram('sh', words, { timeoutMs: buildTimeoutMs, endWith: 'TERM' });
-  if (!end.succeeded)
+  const args = [join(sources, 'build.sh'), join(folder, gatePlugin), await sourcesHash(sources), ...flags];
+  const result = await runProgram('sh', args, { timeoutMs: buildTimeoutMs, endWith: 'TERM' });
+  if (!result.succeeded)
     throw new HostError(
-      `its plugin cannot be built: ${/^.*error.*$/m.exec(end.stderr)?.[0] ?? lastLines(end.stderr, 1)}`,
+      `its plugin cannot be built: ${/^.*error.*$/m.exec(result.stderr)?.[0] ?? lastLines(result.stderr, 1)}`,
       'check that gcc can compile a C program',
     );
 }
 
-async function builtPlugin(hash: string): Promise<string | undefined> {
+async function findBuiltPlugin(hash: string): Promise<string | undefined> {
   for (const folder of [pluginSources, join(cacheDirectory(), 'plugins', hash)]) {
     const plugin = await readFile(join(folder, gatePlugin)).catch(() => undefined);
     if (plugin?.includes(hash) === true) return folder;

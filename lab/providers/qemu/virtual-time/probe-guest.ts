@@ -9,34 +9,34 @@ export const diskSlot = 4;
 /** Guest addresses of the status bytes. The guest sets each to 0xff, and the disk sets it to 0 when the request is complete. */
 export const statusAt = { write: 0x8100, flush: 0x8104 } as const;
 
-const ports = 0xc000;
+const ioBase = 0xc000;
 const descriptorsAt = 0x1000;
 const headerAt = { write: 0x8000, flush: 0x8010 };
 const flags = { next: 1, deviceWrites: 2 };
 
-const le = (value: number, bytes: number): number[] =>
+const littleEndian = (value: number, bytes: number): number[] =>
   Array.from({ length: bytes }, (_, i) => (value >>> (8 * i)) & 0xff);
 
 /** mov dx, port; mov eax, value; out dx, al or ax or eax */
 function out(port: number, value: number, bytes: 1 | 2 | 4): number[] {
   const opcodes = { 1: [0xee], 2: [0xef], 4: [0x66, 0xef] };
-  return [0xba, ...le(port, 2), 0x66, 0xb8, ...le(value, 4), ...opcodes[bytes]];
+  return [0xba, ...littleEndian(port, 2), 0x66, 0xb8, ...littleEndian(value, 4), ...opcodes[bytes]];
 }
 
 /** mov dword [address], value */
 function store(address: number, value: number): number[] {
-  return [0x66, 0xc7, 0x06, ...le(address, 2), ...le(value, 4)];
+  return [0x66, 0xc7, 0x06, ...littleEndian(address, 2), ...littleEndian(value, 4)];
 }
 
 /** Finds the available ring. It follows the descriptor table, whose size QEMU chooses: mov dx, port; in ax, dx; imul bx, ax, 16 */
-const findRing = [0xba, ...le(ports + 12, 2), 0xed, 0x6b, 0xd8, 16];
+const findRing = [0xba, ...littleEndian(ioBase + 12, 2), 0xed, 0x6b, 0xd8, 16];
 
 /** mov dword [bx + address], value */
 function storeInRing(offset: number, value: number): number[] {
-  return [0x66, 0xc7, 0x87, ...le(descriptorsAt + offset, 2), ...le(value, 4)];
+  return [0x66, 0xc7, 0x87, ...littleEndian(descriptorsAt + offset, 2), ...littleEndian(value, 4)];
 }
 
-function configure(register: number, value: number): number[] {
+function writePciConfig(register: number, value: number): number[] {
   return [...out(0xcf8, 0x8000_0000 + (diskSlot << 11) + register, 4), ...out(0xcfc, value, 4)];
 }
 
@@ -48,9 +48,9 @@ function descriptor(index: number, address: number, length: number, flag: number
 /** Returns the file for QEMU's -bios. */
 export function probeFirmware(): Buffer {
   const code = [
-    ...[configure(0x10, ports + 1), configure(0x04, 5)], // set the I/O base; enable I/O and bus mastering
-    ...[out(ports + 18, 3, 1), out(ports + 4, 1 << 9, 4)], // status ACKNOWLEDGE and DRIVER; feature FLUSH
-    ...[out(ports + 8, descriptorsAt >> 12, 4), out(ports + 18, 7, 1)], // set the queue address; status DRIVER_OK
+    ...[writePciConfig(0x10, ioBase + 1), writePciConfig(0x04, 5)], // set the I/O base; enable I/O and bus mastering
+    ...[out(ioBase + 18, 3, 1), out(ioBase + 4, 1 << 9, 4)], // status ACKNOWLEDGE and DRIVER; feature FLUSH
+    ...[out(ioBase + 8, descriptorsAt >> 12, 4), out(ioBase + 18, 7, 1)], // set the queue address; status DRIVER_OK
     ...[store(headerAt.write, 1), store(statusAt.write, 0xff)],
     descriptor(0, headerAt.write, 16, flags.next),
     descriptor(1, descriptorsAt, 512, flags.next),
@@ -59,15 +59,15 @@ export function probeFirmware(): Buffer {
     descriptor(3, headerAt.flush, 16, flags.next),
     descriptor(4, statusAt.flush, 1, flags.deviceWrites),
     // QEMU may start its thread for disks only at the first request, so the write is submitted twice.
-    ...[findRing, storeInRing(0, 1 << 16), out(ports + 16, 0, 2)],
-    [0x80, 0x3e, ...le(statusAt.write, 2), 0x00, 0x75, 0xf9], // cmp byte [status], 0; jne back
+    ...[findRing, storeInRing(0, 1 << 16), out(ioBase + 16, 0, 2)],
+    [0x80, 0x3e, ...littleEndian(statusAt.write, 2), 0x00, 0x75, 0xf9], // cmp byte [status], 0; jne back
     ...[store(statusAt.write, 0xff), storeInRing(8, 3)], // the third request begins at descriptor 3
-    ...[storeInRing(0, 3 << 16), out(ports + 16, 0, 2)],
-    [0xf4, 0xeb, 0xfd], // hlt, again and again
+    ...[storeInRing(0, 3 << 16), out(ioBase + 16, 0, 2)],
+    [0xf4, 0xeb, 0xfd], // hlt in an endless loop
   ];
   const firmware = Buffer.alloc(0x10000);
   firmware.set(code.flat());
-  // The processor begins 16 bytes before the end: jmp 0
+  // The reset vector, 16 bytes before the end: jmp 0
   firmware.set([0xe9, 0x0d, 0x00], 0xfff0);
   return firmware;
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { openGate } from '../../../machines/fabric/time/gate.ts';
 import { HostError, messageOf } from '../../../util/errors.ts';
 import { lastLines, runProgram } from '../../../util/run-program.ts';
-import { clockArguments, escape } from '../arguments.ts';
+import { clockArguments, escapeCommas } from '../arguments.ts';
 import { makePrivateFolder, runtimeRoot } from '../paths.ts';
 import { qemuProgram } from '../../../machines/host/qemu-versions.ts';
 import { gateEnvironment, gatePlugin, pluginFolder } from './plugin.ts';
@@ -24,13 +24,13 @@ const wrappers = ['ppoll', 'pthread_cond_wait', 'pthread_cond_timedwait', 'pthre
  * Runs a tiny guest in virtual time, and checks that the plugin (the "gate") controls the guest's clock, QEMU's threads and disk flushes.
  * @param folder the folder that contains the plugin; only tests override it
  */
-export async function proveGate(folder?: string): Promise<{ version: number } | { why: string }> {
+export async function testClockPlugin(folder?: string): Promise<{ version: number } | { why: string }> {
   if (process.platform !== 'linux' || process.arch !== 'x64')
     return { why: `there is no plugin for ${process.platform} on ${process.arch}` };
   try {
     const plugin = folder ?? (await pluginFolder());
     for (let version = 1; ; version++) {
-      const why = await flawWith(plugin, version);
+      const why = await findProblem(plugin, version);
       if (why === undefined) return { version };
       if (version === newestVersion || !/version \d/i.test(why)) return { why };
     }
@@ -40,34 +40,33 @@ export async function proveGate(folder?: string): Promise<{ version: number } | 
   }
 }
 
-async function flawWith(plugin: string, version: number): Promise<string | undefined> {
+async function findProblem(plugin: string, version: number): Promise<string | undefined> {
   await makePrivateFolder(runtimeRoot());
   const work = await mkdtemp(join(runtimeRoot(), 'probe-'));
   const server = createServer();
-  const over = new AbortController();
+  const stopQemu = new AbortController();
   let qemu: Promise<string> | undefined;
   try {
     await writeFile(join(work, 'firmware'), probeFirmware());
     await writeFile(join(work, 'disk'), Buffer.alloc(4096));
     await once(server.listen(join(work, 'gate')), 'listening');
-    // Set the variables with env(1), so that only QEMU preloads the plugin. setpriv(1), which runs first, lacks the symbols that the plugin
-    // needs.
+    // Use env(1) so that only QEMU preloads the plugin. setpriv(1), which runs first, lacks the symbols that the plugin needs.
     const environment = Object.entries(gateEnvironment(version)).map(([name, value]) => `${name}=${value}`);
     qemu = runProgram('env', [...environment, qemuProgram(), ...probeArguments(work)], {
-      ...{ cwd: plugin, timeoutMs, signal: over.signal },
+      ...{ cwd: plugin, timeoutMs, signal: stopQemu.signal },
       ...{ endWith: 'TERM', graceMs: 500 },
     }).then(
       ({ timedOut, stderr }) =>
         timedOut
           ? 'a test guest hangs with the plugin'
-          : `QEMU ends with the plugin: ${lastLines(stderr, 1)}`,
+          : `QEMU exits when run with the plugin: ${lastLines(stderr, 1)}`,
       messageOf,
     );
-    const ended = qemu;
-    const judged = once(server, 'connection').then(([socket]) => flawOfRun(socket as Socket, work));
-    return await Promise.race([ended, judged.catch(() => ended)]);
+    const qemuExited = qemu;
+    const checked = once(server, 'connection').then(([socket]) => checkTestGuest(socket as Socket, work));
+    return await Promise.race([qemuExited, checked.catch(() => qemuExited)]);
   } finally {
-    over.abort();
+    stopQemu.abort();
     await qemu;
     server.close();
     await rm(work, { recursive: true, force: true });
@@ -75,7 +74,7 @@ async function flawWith(plugin: string, version: number): Promise<string | undef
 }
 
 function probeArguments(work: string): string[] {
-  const at = (name: string): string => escape(join(work, name));
+  const at = (name: string): string => escapeCommas(join(work, name));
   return [
     ...['-machine', 'pc,memory-backend=memory', '-accel', 'tcg,thread=single', '-m', '2'],
     ...['-object', `memory-backend-file,id=memory,size=2M,share=on,mem-path=${at('memory')}`],
@@ -87,7 +86,7 @@ function probeArguments(work: string): string[] {
   ];
 }
 
-async function flawOfRun(socket: Socket, work: string): Promise<string | undefined> {
+async function checkTestGuest(socket: Socket, work: string): Promise<string | undefined> {
   const gate = await new Promise<ReturnType<typeof openGate>>((resolve, reject) => {
     const opened = openGate('the test guest', socket, {
       onReport: ({ state }) => {

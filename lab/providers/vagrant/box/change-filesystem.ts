@@ -29,35 +29,38 @@ export async function changeFileSystem(
  * @param contents the host folder with the new files; each is named after its index in `changes.files`
  */
 export function editCommands(changes: BoxChanges, contents: string): string[] {
-  const own = (path: string, mode: number, owner: number): string[] => [
+  const setModeAndOwner = (path: string, mode: number, owner: number): string[] => [
     `set_inode_field ${path} mode 0${mode.toString(8)}`,
     `set_inode_field ${path} uid ${owner}`,
     `set_inode_field ${path} gid ${owner}`,
   ];
-  const at = (path: string): string => `cd ${posix.dirname(path)}`;
+  const cdToParent = (path: string): string => `cd ${posix.dirname(path)}`;
   const commands = [
     ...changes.removed.map((path) => `rm ${path}`),
     ...changes.folders.flatMap(({ path, mode, owner }) => [
-      at(path),
+      cdToParent(path),
       `mkdir ${posix.basename(path)}`,
-      ...own(path, 0o040000 | mode, owner),
+      ...setModeAndOwner(path, 0o040000 | mode, owner),
     ]),
     ...changes.files.flatMap(({ path, mode, owner, replaces }, i) => [
       ...(replaces ? [`rm ${path}`] : []),
-      at(path),
+      cdToParent(path),
       `write ${contents}/${i} ${posix.basename(path)}`,
-      ...own(path, 0o100000 | mode, owner),
+      ...setModeAndOwner(path, 0o100000 | mode, owner),
     ]),
-    ...changes.links.flatMap(({ path, target }) => [at(path), `symlink ${posix.basename(path)} ${target}`]),
+    ...changes.links.flatMap(({ path, target }) => [
+      cdToParent(path),
+      `symlink ${posix.basename(path)} ${target}`,
+    ]),
   ];
   const paths = [
     ...changes.removed,
     ...[...changes.folders, ...changes.files, ...changes.links].map((each) => each.path),
   ];
-  const odd = [...paths, ...changes.links.map((link) => link.target)].find(
+  const unsafePath = [...paths, ...changes.links.map((link) => link.target)].find(
     (path) => !/^[\w./-]+$/.test(path),
   );
-  if (odd !== undefined) throw new TypeError(`not a plain path: ${JSON.stringify(odd)}`);
+  if (unsafePath !== undefined) throw new TypeError(`not a plain path: ${JSON.stringify(unsafePath)}`);
   return commands;
 }
 
@@ -74,10 +77,10 @@ export async function debugfs(
     signal,
     input: `${commands.join('\n')}\n`,
   });
-  const complaints = stderr.split('\n').filter((line) => line.trim() !== '' && !/^debugfs \d/.test(line));
-  if (complaints.length > 0)
+  const errors = stderr.split('\n').filter((line) => line.trim() !== '' && !/^debugfs \d/.test(line));
+  if (errors.length > 0)
     throw new HostError(
-      `debugfs failed on ${join(folder, disk)}: ${complaints.join('; ')}`,
+      `debugfs failed on ${join(folder, disk)}: ${errors.join('; ')}`,
       'check that the cache folder has space',
     );
 }

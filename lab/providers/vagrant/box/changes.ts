@@ -2,8 +2,8 @@ import { boxUser, rootLabel } from '../../qemu/image-content.ts';
 import { kernelArguments } from '../../qemu/arguments.ts';
 
 /**
- * Vagrant's well-known public key, with which it logs in to a new machine and which it then replaces. Vagrant 2.4 has a second such key. It
- * is not included, because earlier versions would not remove it.
+ * Vagrant's well-known insecure key, which it uses for the first login and then replaces. The second insecure key that Vagrant
+ * 2.4 added is left out, because older versions would not remove it from the machine.
  * @see https://github.com/hashicorp/vagrant/tree/main/keys
  */
 const insecureKey =
@@ -14,7 +14,6 @@ export interface BoxChanges {
   /** Files of the image that must not be in a box. */
   removed: readonly string[];
   folders: readonly { path: string; mode: number; owner: number }[];
-  /** Files to add, or to replace in the image. */
   files: readonly { path: string; mode: number; owner: number; content: string; replaces: boolean }[];
   links: readonly { path: string; target: string }[];
 }
@@ -78,13 +77,13 @@ export const bootLinks = { linux: '/vmlinuz', initrd: '/initrd.img' } as const;
  * fallback, because init cannot start on a machine without any console.
  */
 function grubMenu(): string {
-  // User-Mode Linux cannot run on a processor with AMX. An emulated CPU starts programs much faster without address randomisation.
+  // Disable AMX, which crashes User-Mode Linux, and address randomisation, which slows down emulated machines.
   const boxArguments = ['clearcpuid=amx_tile', 'norandmaps'];
-  const words = [`root=LABEL=${rootLabel}`, 'console=tty0', ...kernelArguments, ...boxArguments];
-  return `linux ${bootLinks.linux} ${words.join(' ')}\ninitrd ${bootLinks.initrd}\nboot\n`;
+  const commandLine = [`root=LABEL=${rootLabel}`, 'console=tty0', ...kernelArguments, ...boxArguments];
+  return `linux ${bootLinks.linux} ${commandLine.join(' ')}\ninitrd ${bootLinks.initrd}\nboot\n`;
 }
 
-/** A power cut soon after the first boot can leave an empty file, so an empty one is replaced, and the key is synced at once. */
+/** Creates the SSH host key if it is missing or empty; a power cut soon after the first boot can leave an empty file. */
 const hostKeyService = `[Unit]
 Description=Host key of this machine
 Before=ssh.service

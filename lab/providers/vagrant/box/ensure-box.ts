@@ -6,7 +6,11 @@ import { HostError } from '../../../util/errors.ts';
 import { capacityOf, imageSpaceMib } from '../../../machines/host/capacity.ts';
 import { imageIsBuilt } from '../../../machines/host/findings.ts';
 import { missingRequirements, thisHost } from '../../../machines/host/programs.ts';
-import { boxRequirements, mendCommand, packageManagerOf } from '../../../machines/host/requirements.ts';
+import {
+  boxRequirements,
+  installRequirementsCommand,
+  packageManagerOf,
+} from '../../../machines/host/requirements.ts';
 import { cachedBuild } from '../../../util/cached-build.ts';
 import type { PackageSource } from '../../../machines/platforms/package-source.ts';
 import type { Platform } from '../../../machines/platforms/platform.ts';
@@ -18,7 +22,7 @@ import { boxFormat, type BoxProvider } from './formats.ts';
 import { packBox } from './pack.ts';
 import { readJson } from '../../../util/strict-schema.ts';
 
-/** Raise it when boxes are packed differently, but `boxChanges` and `boxFormat` stay the same. */
+/** Increase this to force repacking after a change outside `boxChanges` and `boxFormat`, which are hashed. */
 const packerVersion = 1;
 
 /** The disk space for packing a box. It makes two copies of the image's file system and two of the compressed disk, not all at once. */
@@ -34,7 +38,7 @@ const BoxJson = z.strictObject({
 export type PackedBox = z.infer<typeof BoxJson> & { file: string };
 
 /**
- * The box of a platform for a provider, packed from the cached image when the cache does not hold it. Builds the image first if necessary.
+ * Returns the cached Vagrant box of a platform. If there is none, packs the system image, which is built first if needed.
  * @throws HostError when a program or space is missing; InterruptedError, after removing partial files
  */
 export async function ensureBox(
@@ -44,9 +48,9 @@ export async function ensureBox(
   signal: AbortSignal,
   packages?: PackageSource,
 ): Promise<PackedBox> {
-  refuseMissingPrograms();
+  requirePrograms();
   const cache = cacheDirectory();
-  refuseLackOfSpace(cache, imageIsBuilt(cache) ? 0 : imageSpaceMib);
+  requireDiskSpace(cache, imageIsBuilt(cache) ? 0 : imageSpaceMib);
   const image = await ensureImage(platform, progress, signal, packages);
   return await boxOfImage(image, platform, provider, join(cache, 'boxes'), progress, signal);
 }
@@ -82,14 +86,14 @@ export async function boxOfImage(
       what: `the box ${name} for ${provider}`,
       title: `pack the ${platform.title} box for ${provider}`,
       waitMs: 20 * 60_000,
-      find: () => openBox(boxes, id, provider),
+      find: () => cachedBox(boxes, id, provider),
       build: async ({ work, out }, inner) => {
-        refuseLackOfSpace(boxes, 0);
+        requireDiskSpace(boxes, 0);
         const target = join(out, fileOf(provider));
         const packing = { image: image.disk, provider, hostName: platform.name, work, target };
         const sha256 = await packBox(packing, inner, signal).catch((error: unknown) => {
           if (error instanceof Error && 'code' in error && error.code === 'ENOSPC')
-            throw noSpace(boxes, boxSpaceMib, undefined, error);
+            throw diskSpaceError(boxes, boxSpaceMib, undefined, error);
           throw error;
         });
         const box: z.infer<typeof BoxJson> = { name, sha256, bytes: (await stat(target)).size };
@@ -102,7 +106,7 @@ export async function boxOfImage(
 }
 
 /** Returns undefined if the box is not in the cache, or is incomplete. */
-async function openBox(boxes: string, id: string, provider: BoxProvider): Promise<PackedBox | undefined> {
+async function cachedBox(boxes: string, id: string, provider: BoxProvider): Promise<PackedBox | undefined> {
   const file = join(boxes, id, fileOf(provider));
   const box = await readJson(join(boxes, id, 'box.json'), BoxJson);
   const found = await stat(file).catch(() => undefined);
@@ -113,31 +117,29 @@ function fileOf(provider: BoxProvider): string {
   return `${provider}.box`;
 }
 
-/**
- * A box with a different disk format or descriptor gets its own file in the cache. The box keeps its name, because the guest is the same.
- */
+/** Hashes the disk format and metadata. The hash goes into the cache path but not the box name, as the guest is the same. */
 function formatHash(provider: BoxProvider, hostName: string): string {
   const definition = boxFormat(provider, hostName, 2 ** 30);
   return createHash('sha256').update(JSON.stringify(definition)).digest('hex').slice(0, 8);
 }
 
-function refuseMissingPrograms(): void {
+function requirePrograms(): void {
   const host = thisHost(process.env);
   const missing = missingRequirements(host, boxRequirements);
   if (missing.length === 0) return;
   throw new HostError(
     `this host lacks ${missing.map((each) => `${each.name} (${each.why})`).join('; ')}`,
-    mendCommand(missing, packageManagerOf(host.osRelease, host.platform), { root: host.root }),
+    installRequirementsCommand(missing, packageManagerOf(host.osRelease, host.platform), { root: host.root }),
   );
 }
 
-function refuseLackOfSpace(folder: string, moreMib: number): void {
+function requireDiskSpace(folder: string, moreMib: number): void {
   const free = capacityOf({ cache: folder, labs: folder }).cacheMib;
   const needed = boxSpaceMib + moreMib;
-  if (free < needed) throw noSpace(folder, needed, free);
+  if (free < needed) throw diskSpaceError(folder, needed, free);
 }
 
-function noSpace(folder: string, neededMib: number, freeMib?: number, cause?: unknown): HostError {
+function diskSpaceError(folder: string, neededMib: number, freeMib?: number, cause?: unknown): HostError {
   return new HostError(
     `not enough disk space in ${folder}: packing a box needs ${neededMib} MiB, ` +
       (freeMib === undefined ? 'and the disk is full' : `${freeMib} MiB are free`),

@@ -8,7 +8,7 @@ export const boxProviders: readonly BoxProvider[] = ['libvirt', 'virtualbox'];
 export interface BoxFormat {
   /** Name of the disk in the box. */
   disk: string;
-  /** How `qemu-img convert` writes it: compressed, since a box is downloaded, copied and imported. */
+  /** Options for `qemu-img convert`. They compress the disk, since boxes are downloaded, copied and imported. */
   conversion: readonly string[];
   /** The other files, by name. */
   texts: Readonly<Record<string, string>>;
@@ -67,7 +67,7 @@ function json(value: unknown): string {
   return `${JSON.stringify(value)}\n`;
 }
 
-/** Whether a file begins like a box of lab: a tar archive in gzip format, stored without compression, with metadata.json first. */
+/** Returns whether a file looks like a box that lab packed: a tar archive in gzip level 0, with metadata.json first. */
 export async function isBox(file: string): Promise<boolean> {
   const handle = await open(file);
   try {

@@ -2,7 +2,7 @@
 export interface OvfMachine {
   /** Letters, digits and hyphens. */
   name: string;
-  /** File beside the descriptor; stream-optimized VMDK. */
+  /** File name of the stream-optimized VMDK, in the same folder as the descriptor. */
   disk: string;
   diskBytes: number;
   memoryMib: number;
@@ -13,7 +13,7 @@ const kinds = { processor: 3, memory: 4, nic: 10, disk: 17, otherStorage: 20 } a
 
 /**
  * An OVF 1.0 descriptor (DMTF DSP0243) as VirtualBox imports it: one processor, an AHCI controller with the disk, a NIC on NAT.
- * Properties of an item come in alphabetical order, which the schema asks for.
+ * Keep the properties of each item in alphabetical order: the schema requires it.
  */
 export function ovfDescriptor({ name, disk, diskBytes, memoryMib }: OvfMachine): string {
   const item = (properties: Readonly<Record<string, string | number>>): string =>

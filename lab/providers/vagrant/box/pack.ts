@@ -20,7 +20,7 @@ const disk = 'disk.raw';
 const tar = 'box.tar';
 
 export interface Packing {
-  /** File system of the image: ext4 without a partition table. Only read. */
+  /** File system of the image: ext4 without a partition table. It is not modified. */
   image: string;
   provider: BoxProvider;
   /** The host name of a machine until Vagrant sets one. */
@@ -38,7 +38,7 @@ export interface Packing {
  */
 export async function packBox(packing: Packing, progress: Progress, signal: AbortSignal): Promise<string> {
   const { work, provider, hostName, target } = packing;
-  const diskBytes = await progress.step('make a disk that boots by itself', () => makeDisk(packing, signal));
+  const diskBytes = await progress.step('create a bootable disk', () => makeDisk(packing, signal));
   const format = boxFormat(provider, hostName, diskBytes);
   await progress.step(`compress the disk as ${format.disk}`, () =>
     runTool(['qemu-img', 'convert', '-f', 'raw', ...format.conversion, disk, format.disk], {
@@ -98,7 +98,7 @@ async function archive(
   const sha256 = createHash('sha256');
   const source = createReadStream(join(folder, tar));
   try {
-    await pipeline(source, createGzip({ level: 0 }), through(sha256), createWriteStream(target), { signal });
+    await pipeline(source, createGzip({ level: 0 }), hashing(sha256), createWriteStream(target), { signal });
   } catch (error) {
     if (signal.aborted) throw new InterruptedError();
     throw error;
@@ -107,7 +107,7 @@ async function archive(
   return sha256.digest('hex');
 }
 
-function through(hash: Hash): (chunks: AsyncIterable<Buffer>) => AsyncIterable<Buffer> {
+function hashing(hash: Hash): (chunks: AsyncIterable<Buffer>) => AsyncIterable<Buffer> {
   return async function* (chunks) {
     for await (const chunk of chunks) {
       hash.update(chunk);

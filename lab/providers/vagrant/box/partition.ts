@@ -1,19 +1,19 @@
 import { LabError, exitCode } from '../../../util/errors.ts';
 
 export const sectorBytes = 512;
-/** 1 MiB: where partitioning tools put the first partition, and where GRUB's core has room before it. */
+/** The first partition starts at the usual 1 MiB, which leaves room for GRUB's core.img before it. */
 export const firstSector = 2048;
 
 /** The layout of the master boot record: boot code, disk signature, four partition entries, and the boot signature 0x55AA. */
 const codeBytes = 440;
-const signatureOffset = 440;
+const diskSignatureOffset = 440;
 const firstEntryOffset = 446;
-const markOffset = 510;
+const bootSignatureOffset = 510;
 
 /** The CHS address that means "out of range", so that the LBA fields of the partition entry are used instead. */
 const noGeometry = [0xfe, 0xff, 0xff] as const;
-const linux = 0x83;
-const active = 0x80;
+const linuxPartitionType = 0x83;
+const bootableFlag = 0x80;
 
 /**
  * Returns the sectors before the first partition: the master boot record with one Linux partition, and GRUB's core behind it, where GRUB's
@@ -36,11 +36,11 @@ export function beforeFirstPartition(
     );
   const bytes = Buffer.alloc(firstSector * sectorBytes);
   bytes.set(bootSector.subarray(0, codeBytes), 0);
-  bytes.write('lab-', signatureOffset, 'latin1');
-  bytes.set([active, ...noGeometry, linux, ...noGeometry], firstEntryOffset);
+  bytes.write('lab-', diskSignatureOffset, 'latin1');
+  bytes.set([bootableFlag, ...noGeometry, linuxPartitionType, ...noGeometry], firstEntryOffset);
   bytes.writeUInt32LE(firstSector, firstEntryOffset + 8);
   bytes.writeUInt32LE(partitionBytes / sectorBytes, firstEntryOffset + 12);
-  bytes.set([0x55, 0xaa], markOffset);
+  bytes.set([0x55, 0xaa], bootSignatureOffset);
   bytes.set(core, sectorBytes);
   return bytes;
 }

@@ -5,7 +5,6 @@ export interface ToolOptions {
   /** The working folder. Files are named relative to it, so that a tool cannot mistake a path for an option or a URL. */
   cwd: string;
   signal: AbortSignal;
-  /** Its standard input. */
   input?: string;
 }
 
@@ -17,15 +16,15 @@ export async function runTool(
   [program, ...args]: readonly [program: string, ...args: string[]],
   options: ToolOptions,
 ): Promise<ProgramEnd> {
-  const end = await runProgram(program, args, {
+  const result = await runProgram(program, args, {
     ...options,
     timeoutMs: 15 * 60_000,
     endWith: 'TERM',
     env: { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`, LC_ALL: 'C.UTF-8' },
   });
-  if (end.succeeded) return end;
+  if (result.succeeded) return result;
   throw new HostError(
-    `${program} ${end.how}\n${lastLines(end.output, 10)}`.trim(),
+    `${program} ${result.how}\n${lastLines(result.output, 10)}`.trim(),
     'check that the cache folder has space, and run lab doctor',
   );
 }

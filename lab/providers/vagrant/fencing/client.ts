@@ -25,20 +25,20 @@ export async function startFencing(directory: string, config: FenceConfig): Prom
   const log = await open(files.log, 'a', 0o600);
   spawnDetached(new URL('../../fence-server/main.ts', import.meta.url), directory, {
     stdio: ['ignore', log.fd, log.fd],
-    // Windows cannot remove the working folder of a process.
+    // Run it outside the lab's folder, because Windows cannot delete a folder that is the working directory of a process.
     cwd: parse(directory).root,
   })
     .on('error', () => undefined)
     .unref();
   await log.close();
-  await until(directory, 'start', () => hasFenceServerIfNeeded(directory));
+  await waitForFenceServer(directory, 'start', () => hasFenceServerIfNeeded(directory));
 }
 
-/** Ends the fence server of a cluster. Does nothing if there is none. */
+/** Stops the cluster's fence server, if any, by deleting its configuration file, and waits for it to exit. */
 export async function stopFencing(directory: string): Promise<void> {
   const { config, lock } = fencingFiles(directory);
   await rm(config, { force: true });
-  await until(directory, 'end', async () => (await lockPurpose(lock)) === undefined);
+  await waitForFenceServer(directory, 'end', async () => (await lockPurpose(lock)) === undefined);
 }
 
 /**
@@ -54,18 +54,18 @@ export async function untilFencingWorks(
   const command = `if [ -x ${fenceAgentPath} ]; then ${fenceAgentPath} -o list; else test -c ${fenceDevice}; fi`;
   const works = async (): Promise<boolean> =>
     (await server.exec(command, { signal, allowFailure: true })).status === 0;
-  await until(directory, `connect to ${server.name}`, works, signal);
+  await waitForFenceServer(directory, `connect to ${server.name}`, works, signal);
 }
 
-async function until(
+async function waitForFenceServer(
   directory: string,
   verb: string,
   isDone: () => Promise<boolean>,
   signal?: AbortSignal,
 ): Promise<void> {
   await waitFor(
-    `the process that fences to ${verb}`,
-    async () => ((await isDone()) ? { done: true, value: true } : { done: false, state: 'it has not' }),
+    `the fence server to ${verb}`,
+    async () => ((await isDone()) ? { done: true, value: true } : { done: false, state: 'still waiting' }),
     { timeoutMs: 120_000, everyMs: 200, signal },
   ).catch((error: unknown) => {
     if (!(error instanceof TimeoutError)) throw error;
@@ -79,14 +79,14 @@ export async function lastFencings(directory: string): Promise<Fencing[]> {
   return [...new Map(results.map((each) => [each.node, each])).values()];
 }
 
-/** Returns whether fencing may be why a server is off: the last request for it is still running, has failed, or has left it off. */
+/** Returns whether fencing could explain a server being off: its last fence request is pending, failed, or powered it off. */
 export async function isFencedOff(directory: string, node: string): Promise<boolean> {
   const events = await readFenceEvents(directory);
-  const last = events.findLast(({ sighting }) => sighting.kind === 'fencing' && sighting.target === node);
+  const last = events.findLast(({ sighting: event }) => event.kind === 'fencing' && event.target === node);
   return last !== undefined && last.result?.state !== 'on';
 }
 
-/** Reports requests for fencing and their outcomes from now on. */
+/** Polls the fence server's event file, and reports each new fence request and outcome. */
 export async function watchFencing(
   directory: string,
   report: (networkEvent: NetworkEvent) => void,
@@ -96,7 +96,7 @@ export async function watchFencing(
   const read = (): Promise<void> =>
     (reading = reading.then(async () => {
       const events = await readFenceEvents(directory);
-      for (const { sighting } of events.slice(seen)) report(sighting);
+      for (const { sighting: event } of events.slice(seen)) report(event);
       seen = events.length;
     }));
   const timer = setInterval(() => void read().catch(() => undefined), 100).unref();

@@ -11,8 +11,8 @@ import type { FenceEvent, FenceConfig } from './files.ts';
 type Server = FenceConfig['servers'][number];
 
 /**
- * A shell command that links the fence device, which is a serial port under qemu, to the terminal of this SSH session. An old session may
- * end after a new one has begun, so each session removes only its own link.
+ * A shell command that makes the fence device a symlink to this SSH session's terminal, so that the fence agent talks to the
+ * host. An old session may end after a new one has begun, so each session removes only its own link.
  */
 export const offerTerminal = [
   'stty raw -echo',
@@ -31,7 +31,7 @@ const hasPower = (state: string): boolean => state === 'running' || state === 'p
 export interface FenceServer {
   config: FenceConfig;
   hypervisor: Hypervisor;
-  /** Logs in to a server, and returns the terminal that it has offered to the fence agent. */
+  /** Logs in to a server over SSH, runs `offerTerminal` there, and returns the stream of that terminal. */
   login: (server: Server) => Promise<Duplex>;
   record: (event: FenceEvent) => void;
   log: (line: string) => void;
@@ -40,42 +40,42 @@ export interface FenceServer {
 }
 
 /**
- * Serves the fence agents of a cluster until none of its machines runs. The host logs in to each server over the provider's own
- * network, so it opens no port, and no fault of the cluster's networks stops a request.
+ * Handles requests from the fence agents until all machines are off. The host logs in to each server over the management network,
+ * so it needs no listening port, and faults on the cluster's networks cannot block fencing.
  */
 export async function serveFencing(server: FenceServer): Promise<void> {
   const { config, hypervisor, login, record, log, retryMs = 1000 } = server;
-  let isOver = false;
+  let shouldExit = false;
   const terminals = new Map<string, Duplex>();
-  const switchedOff = new Set<string>();
+  const fencedOff = new Set<string>();
 
-  const press: PressPower = async (node, action) => {
+  const switchPower: PressPower = async (node, action) => {
     const id = config.servers.find((each) => each.node === node)?.id ?? '';
     const before = await hypervisor.state(id);
     const wasOn = hasPower(before);
     if (action === 'status') return { state: wasOn ? 'on' : 'off', atMs: hostClock.nowMs() };
-    // As under qemu, fencing does not give power to a machine that a fault or a person has switched off.
-    if (!wasOn && !switchedOff.has(node)) {
+    // Do not power on a machine that a fault or the user switched off. The qemu provider behaves the same way.
+    if (!wasOn && !fencedOff.has(node)) {
       if (action === 'on') throw new InfrastructureError(`${node} was not switched off by fencing`);
       return { state: 'off', atMs: hostClock.nowMs() };
     }
-    // VirtualBox refuses to reset a paused machine, and it must not run again before its reset.
+    // Power-cycle a paused machine instead: VirtualBox refuses to reset it, and resuming it first would let it run unfenced.
     const isReset = action === 'reboot' && before === 'running';
     if (action !== 'on') {
       await (isReset ? hypervisor.reset(id) : hypervisor.powerOff(id));
       terminals.get(node)?.destroy();
-      switchedOff.add(node);
+      fencedOff.add(node);
     }
     const atMs = hostClock.nowMs();
     if (action === 'off') return { state: 'off', atMs };
     if (!isReset) await hypervisor.powerOn(id);
-    switchedOff.delete(node);
+    fencedOff.delete(node);
     return { state: 'on', atMs };
   };
   const queue = createFenceQueue(
     config.servers.map(({ node }) => node),
     log,
-    press,
+    switchPower,
   );
   queue.watch((networkEvent) => {
     const result = queue.fencings().find(({ node }) => node === networkEvent.target);
@@ -85,7 +85,7 @@ export async function serveFencing(server: FenceServer): Promise<void> {
   const serveOnce = async (each: Server): Promise<void> => {
     const terminal = await login(each);
     terminals.set(each.node, terminal);
-    switchedOff.delete(each.node);
+    fencedOff.delete(each.node);
     queue.serve(each.node, terminal);
     log(`${each.node} is connected`);
     await new Promise((resolve) => terminal.once('close', resolve));
@@ -94,7 +94,7 @@ export async function serveFencing(server: FenceServer): Promise<void> {
   };
   /** When the hypervisor stopped answering. That is tolerated for a while, because it may be restarting while its machines keep running. */
   let silentSinceMs: number | undefined;
-  const haveEnded = async (): Promise<boolean> => {
+  const allMachinesStopped = async (): Promise<boolean> => {
     try {
       const states = await Promise.all(config.machines.map((id) => hypervisor.state(id)));
       silentSinceMs = undefined;
@@ -106,10 +106,10 @@ export async function serveFencing(server: FenceServer): Promise<void> {
   };
   await Promise.all(
     config.servers.map(async (each) => {
-      while (!isOver) {
-        // The login fails for as long as the server is down.
+      while (!shouldExit) {
+        // Ignore errors and retry: the login fails for as long as the server is down.
         await serveOnce(each).catch(() => undefined);
-        if (terminals.size === 0 && (await haveEnded())) isOver = true;
+        if (terminals.size === 0 && (await allMachinesStopped())) shouldExit = true;
         else await pause(retryMs, undefined, hostClock);
       }
     }),

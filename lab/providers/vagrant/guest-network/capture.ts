@@ -8,7 +8,7 @@ export interface CaptureRequest {
   nic: string;
   /** A filter in the syntax of pcap-filter(7). */
   expression: string;
-  /** Addresses that the node pings once a second while it listens. */
+  /** Addresses that the node pings once a second during the capture. */
   peers: readonly string[];
   /** `hex` holds the frame's first bytes. The node saw the frame at `atMs`, and its report reached the host at `arrivedMs`. */
   onFrame: (hex: string, atMs: number, arrivedMs: number) => void;
@@ -17,7 +17,6 @@ export interface CaptureRequest {
 }
 
 export interface Capture {
-  /** True while the capture is running. */
   readonly listening: boolean;
   stop(): Promise<void>;
 }
@@ -33,12 +32,12 @@ const retryEveryMs = 1000;
  */
 export async function startCapture(request: CaptureRequest): Promise<Capture> {
   const { machine, nic, onMissed } = request;
-  const over = new AbortController();
-  const isOver = (): boolean => over.signal.aborted;
+  const stopped = new AbortController();
+  const isStopped = (): boolean => stopped.signal.aborted;
   let running: RunningCommand | undefined;
 
   const reportMissed = (count: number, why: string): void => {
-    if (!isOver()) onMissed(count, `${machine.name} ${nic}: ${why}`);
+    if (!isStopped()) onMissed(count, `${machine.name} ${nic}: ${why}`);
   };
   const open = async (): Promise<void> => {
     try {
@@ -49,11 +48,11 @@ export async function startCapture(request: CaptureRequest): Promise<Capture> {
     }
   };
   const keepOpen = async (): Promise<void> => {
-    while (!isOver()) {
+    while (!isStopped()) {
       if (running === undefined) {
-        await pause(retryEveryMs, over.signal);
+        await pause(retryEveryMs, stopped.signal);
         running = await openStream(request, reportMissed);
-        if (isOver()) await running.stop(stopWithinMs);
+        if (isStopped()) await running.stop(stopWithinMs);
       } else {
         await running.ended;
         running = undefined;
@@ -64,14 +63,14 @@ export async function startCapture(request: CaptureRequest): Promise<Capture> {
 
   await open();
   void (async () => {
-    while (!isOver()) await keepOpen().catch(() => undefined);
+    while (!isStopped()) await keepOpen().catch(() => undefined);
   })();
   return {
     get listening() {
       return running !== undefined;
     },
     stop: async () => {
-      over.abort();
+      stopped.abort();
       await running?.stop(stopWithinMs);
     },
   };
@@ -94,26 +93,28 @@ async function openStream(
   const running = await machine.stream(command, (line, arrivedMs) => {
     const frame = parseFrame(line);
     if (frame !== undefined) {
-      const mapped = machine.wallClock.toHost(frame.guestMs, arrivedMs)?.hostMs ?? arrivedMs;
-      onFrame(frame.hex, Math.min(mapped, arrivedMs), arrivedMs);
+      const hostMs = machine.wallClock.toHost(frame.guestMs, arrivedMs)?.hostMs ?? arrivedMs;
+      onFrame(frame.hex, Math.min(hostMs, arrivedMs), arrivedMs);
     } else if (line === 'ready') onReady();
     else if (line.startsWith('dropped '))
       reportMissed(Number(line.slice(8)) || 1, 'the kernel had no room for frames');
     else lastLine = line.replace(/^failed /, '');
   });
   try {
-    const begun = await within(
+    const readyOrStatus = await within(
       `${machine.name} to listen on ${nic}`,
       readyWithinMs,
       Promise.race([ready, running.ended]),
     );
-    if (begun === true) return running;
-    if (begun === 127 || lastLine.includes('there is no tcpdump'))
+    if (readyOrStatus === true) return running;
+    if (readyOrStatus === 127 || lastLine.includes('there is no tcpdump'))
       throw new HostError(
-        `${machine.name}: ${begun === 127 ? 'perl' : 'tcpdump'} is not installed, but lab needs it to observe the network`,
+        `${machine.name}: ${readyOrStatus === 127 ? 'perl' : 'tcpdump'} is not installed, but lab needs it to observe the network`,
         'use a box that has it',
       );
-    throw new InfrastructureError(`cannot listen: ${lastLine === '' ? `status ${String(begun)}` : lastLine}`);
+    throw new InfrastructureError(
+      `cannot listen: ${lastLine === '' ? `status ${String(readyOrStatus)}` : lastLine}`,
+    );
   } catch (error) {
     await running.stop(stopWithinMs);
     throw error;

@@ -1,6 +1,6 @@
 /** The timestamps that two captures give the same frame differ by at most this much. */
 const sameWithinMs = 100;
-/** How much later a capture may report a frame that another one has reported. */
+/** How long a frame is remembered, in case another capture reports it late. */
 const rememberMs = 20_000;
 
 interface ReportedFrame {
@@ -14,7 +14,12 @@ interface ReportedFrame {
  * a timestamp within 100 ms and that this capture has not reported yet.
  * @returns a function that returns whether another capture has reported the same frame
  */
-export function duplicates(): (capture: string, bytes: string, atMs: number, arrivedMs: number) => boolean {
+export function duplicateDetector(): (
+  capture: string,
+  bytes: string,
+  atMs: number,
+  arrivedMs: number,
+) => boolean {
   const seen = new Map<string, ReportedFrame[]>();
   let nextSweepMs = 0;
   return (capture, bytes, atMs, arrivedMs) => {

@@ -7,10 +7,10 @@ import {
   type NetworkEventFilter,
 } from '../../../machines/fabric/network-event.ts';
 import type { LabNetwork } from '../../../machines/fabric/network.ts';
-import { complaints } from '../../../util/strict-schema.ts';
+import { schemaProblems } from '../../../util/strict-schema.ts';
 import { addressOf, addressesOf, clientsOf, type Node } from '../../../machines/topology.ts';
 import { startCapture, type Capture, type CaptureRequest } from './capture.ts';
-import { duplicates } from './duplicates.ts';
+import { duplicateDetector } from './duplicates.ts';
 import { macsOn, nicsOn, type Guests } from './guests.ts';
 import { awaitAll } from '../../../util/concurrent.ts';
 
@@ -32,7 +32,7 @@ export function guestObserver(
 ): Pick<LabNetwork, 'observe' | 'lastFrameFromMs'> & { close(): void } {
   /** The time of the last frame, under the keys `<node>` and `<node> <network>`. */
   const lastFrames = new Map<string, number>();
-  const open = new Set<{ stop(): Promise<void> }>();
+  const observations = new Set<{ stop(): Promise<void> }>();
   let startingCapture: Promise<unknown> | undefined;
 
   const noteFrame = (node: string, network: string, atMs: number): void => {
@@ -43,22 +43,22 @@ export function guestObserver(
     const captures = await startCaptures(requestsFor(guests, filter, report, noteFrame));
     const listening = {
       stop: async () => {
-        open.delete(listening);
+        observations.delete(listening);
         await awaitAll(captures.map((capture) => capture.stop()));
       },
     };
-    open.add(listening);
+    observations.add(listening);
     return listening;
   };
 
   return {
     observe: async (given, onNetworkEvent) => {
       const filter = filterSchema.safeParse(given);
-      if (!filter.success) throw new UsageError(`invalid filter: ${complaints(filter.error).join('; ')}`);
+      if (!filter.success) throw new UsageError(`invalid filter: ${schemaProblems(filter.error).join('; ')}`);
       return await listen(filter.data, onNetworkEvent);
     },
     lastFrameFromMs: async (node, network) => {
-      if (open.size === 0) {
+      if (observations.size === 0) {
         startingCapture ??= listen({}, () => undefined).finally(() => {
           startingCapture = undefined;
         });
@@ -67,7 +67,7 @@ export function guestObserver(
       return lastFrames.get(network === undefined ? node : `${node} ${network}`) ?? null;
     },
     close: () => {
-      for (const listening of open) listening.stop().catch(() => undefined);
+      for (const listening of observations) listening.stop().catch(() => undefined);
     },
   };
 }
@@ -102,14 +102,14 @@ function requestsFor(
       ),
     );
     const watch: FrameWatch = frameWatch(filter, report);
-    const isDuplicate = duplicates();
+    const isDuplicate = duplicateDetector();
     const listeners = clientsOf(topology).filter((client) => nicsOn(client, network).length > 0);
     return listeners.flatMap((client) =>
-      nicsOn(client, network).map((nic, at) => ({
+      nicsOn(client, network).map((nic, nicIndex) => ({
         machine: machine(client.name),
         nic: nic.guestName ?? nic.name,
         expression,
-        peers: at === 0 ? peersOf(guests, client, network) : [],
+        peers: nicIndex === 0 ? peersOf(guests, client, network) : [],
         onFrame: (hex: string, atMs: number, arrivedMs: number) => {
           const node = senders.get(hex.slice(12, 24));
           if (node === undefined) return;

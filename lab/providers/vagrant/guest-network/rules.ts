@@ -11,7 +11,7 @@ import {
   type NetworkRule,
 } from '../../../machines/fabric/network.ts';
 import { shellQuote } from '../../../util/shell-quote.ts';
-import { complaints } from '../../../util/strict-schema.ts';
+import { schemaProblems } from '../../../util/strict-schema.ts';
 import type { Node } from '../../../machines/topology.ts';
 import { macsOn, nicsOn, type Guests } from './guests.ts';
 import { groupBy } from '../../../util/group-by.ts';
@@ -19,7 +19,7 @@ import { groupBy } from '../../../util/group-by.ts';
 /** Time limit for adding or removing a rule. Emulated guests are slow, and a removal waits up to 5 s for delayed frames to leave. */
 const changeTimeoutMs = 60_000;
 /** Time limit for listing the rules, and for each retry of a removal. */
-const lookTimeoutMs = 10_000;
+const shortTimeoutMs = 10_000;
 
 /** netem takes twice the jitter as a 32-bit number of nanoseconds (tabledist in net/sched/sch_netem.c). */
 const maxJitterMs = 2000;
@@ -57,54 +57,54 @@ export function guestRules(
   closed?: AbortSignal,
 ): Pick<LabNetwork, 'rules' | 'addRule' | 'removeRule'> {
   const { topology, machine } = guests;
-  const ask = async (node: string, words: readonly string[], timeoutMs: number): Promise<ExecResult> => {
-    const command = `exec perl - ${words.map(shellQuote).join(' ')}`;
+  const runOnNode = async (node: string, args: readonly string[], timeoutMs: number): Promise<ExecResult> => {
+    const command = `exec perl - ${args.map(shellQuote).join(' ')}`;
     try {
       return await machine(node).exec(command, { input: program(), timeoutMs });
     } catch (error) {
-      throw problemOf(node, error);
+      throw explainFailure(node, error);
     }
   };
   /** Returns the output of every node that answers. @throws HostError if a node cannot apply rules */
-  const askAll = async (
+  const runOnNodes = async (
     nodes: readonly Node[],
-    words: readonly string[],
+    args: readonly string[],
     timeoutMs: number,
-    onSilent?: (node: string) => void,
+    onNoAnswer?: (node: string) => void,
   ): Promise<string[]> => {
-    const answers = await Promise.allSettled(nodes.map(({ name }) => ask(name, words, timeoutMs)));
+    const answers = await Promise.allSettled(nodes.map(({ name }) => runOnNode(name, args, timeoutMs)));
     const refused = failuresOf(answers).find((error) => error instanceof HostError);
     if (refused !== undefined) throw refused;
-    for (const [n, { name }] of nodes.entries()) if (answers[n]?.status === 'rejected') onSilent?.(name);
+    for (const [n, { name }] of nodes.entries()) if (answers[n]?.status === 'rejected') onNoAnswer?.(name);
     return answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value.stdout] : []));
   };
-  /** The nodes that hold each rule of this process. Removing a rule then need not wait for other nodes, which may hang. */
-  const holders = new Map<string, readonly Node[]>();
+  /** Where this process installed each rule, so that removing it does not have to contact other nodes, which may hang. */
+  const nodesByRule = new Map<string, readonly Node[]>();
   const removeRule = async (id: string): Promise<boolean> => {
     if (!/^r[0-9a-f]{1,32}$/.test(id)) return false;
-    const answers = await askAll(
-      holders.get(id) ?? topology.nodes,
+    const answers = await runOnNodes(
+      nodesByRule.get(id) ?? topology.nodes,
       ['remove', id],
       changeTimeoutMs,
       (node) => {
-        const again = { retries: Infinity, factor: 1, minTimeout: 500, signal: closed, unref: true };
-        pRetry(() => ask(node, ['remove', id], lookTimeoutMs), again).catch(() => undefined);
+        const retryOptions = { retries: Infinity, factor: 1, minTimeout: 500, signal: closed, unref: true };
+        pRetry(() => runOnNode(node, ['remove', id], shortTimeoutMs), retryOptions).catch(() => undefined);
       },
     );
-    holders.delete(id);
+    nodesByRule.delete(id);
     return answers.some((answer) => answer.trim() === 'removed');
   };
 
   return {
     removeRule,
-    rules: async () => merge((await askAll(topology.nodes, ['list'], lookTimeoutMs)).flatMap(parseList)),
+    rules: async () => merge((await runOnNodes(topology.nodes, ['list'], shortTimeoutMs)).flatMap(parseList)),
     addRule: async (given) => {
-      const { rule, sender, receivers } = check(guests, given);
+      const { rule, sender, receivers } = validateRule(guests, given);
       const id = `r${randomBytes(6).toString('hex')}`;
-      holders.set(id, receivers);
+      nodesByRule.set(id, receivers);
       const answers = await Promise.allSettled(
         receivers.map((node) =>
-          ask(node.name, ['add', ...ruleWords(guests, id, rule, sender, node)], changeTimeoutMs),
+          runOnNode(node.name, ['add', ...ruleArguments(guests, id, rule, sender, node)], changeTimeoutMs),
         ),
       );
       const failures = failuresOf(answers);
@@ -126,12 +126,13 @@ function failuresOf(answers: readonly PromiseSettledResult<unknown>[]): unknown[
 }
 
 /** @throws UsageError that names what is wrong with the rule; HostError when the sender's addresses are not known */
-function check(
+function validateRule(
   guests: Guests,
   given: NetworkRule,
 ): { rule: NetworkRule; sender: Node | undefined; receivers: Node[] } {
   const parsed = ruleSchema.safeParse(given);
-  if (!parsed.success) throw new UsageError(`invalid network rule: ${complaints(parsed.error).join('; ')}`);
+  if (!parsed.success)
+    throw new UsageError(`invalid network rule: ${schemaProblems(parsed.error).join('; ')}`);
   const rule = parsed.data;
   const { network, from, to, effect } = rule;
   const networks = guests.topology.networks.map(({ name }) => name);
@@ -167,7 +168,7 @@ function check(
 }
 
 /** Returns the arguments for `add` of rules.pl. Each sender has a fixed number for its traffic class; 0 means any sender. */
-function ruleWords(
+function ruleArguments(
   guests: Guests,
   id: string,
   rule: NetworkRule,
@@ -175,8 +176,8 @@ function ruleWords(
   receiver: Node,
 ): string[] {
   const { network, effect, ttlMs } = rule;
-  const [a, b] = figuresOf(effect);
-  const words = {
+  const [a, b] = effectParameters(effect);
+  const args = {
     id,
     ttl: Math.ceil(ttlMs),
     until: Date.now() + Math.ceil(ttlMs),
@@ -190,11 +191,11 @@ function ruleWords(
     macs: sender === undefined ? '' : macsOn(guests, sender, network).join(','),
     rule: Buffer.from(JSON.stringify(rule)).toString('base64url'),
   };
-  return Object.entries(words).map(([key, value]) => `${key}=${value}`);
+  return Object.entries(args).map(([key, value]) => `${key}=${value}`);
 }
 
 /** Returns the two parameters of an effect, in parts per million (loss), microseconds (delay) or bytes (rate). */
-function figuresOf(effect: NetworkRule['effect']): [number, number] {
+function effectParameters(effect: NetworkRule['effect']): [number, number] {
   switch (effect.kind) {
     case 'drop':
       return [0, 0];
@@ -237,7 +238,7 @@ function merge(parts: readonly ActiveRule[]): ActiveRule[] {
 const packageOf: Readonly<Record<string, string>> = { nft: 'nftables', tc: 'iproute2', ip: 'iproute2' };
 
 /** Converts a failure of rules.pl into an error with a hint; returns other errors unchanged. */
-function problemOf(node: string, error: unknown): unknown {
+function explainFailure(node: string, error: unknown): unknown {
   if (!(error instanceof CommandError)) return error;
   const { message } = error;
   const missing = error.status === 127 ? 'perl' : /lab-missing (\S+)/.exec(message)?.[1];

@@ -1,4 +1,4 @@
-// A program that outlives lab. Its input ends when lab dies; it then removes the scratch machine in the folder that it was given.
+// Cleans up if lab is killed: waits for stdin, a pipe from lab, to close, then removes the temporary machine in the given folder.
 import { text } from 'node:stream/consumers';
 import pRetry from 'p-retry';
 import { holdLock } from '../../../util/file-lock.ts';

@@ -3,8 +3,6 @@ import type { FileStep, Plan, PlanSection, PlanStep, RunStep } from '../../../st
 import type { FaultTargets } from '../../../stack/fault-targets.ts';
 import type { Stage } from './stages.ts';
 
-/** What a cluster needs beyond its plan when it boots, is suspended and resumes without `lab`. */
-
 const mountUnit = 'cluster-mount.service';
 const mountScript = '/usr/local/sbin/cluster-mount';
 const suspended = '/run/cluster-suspended';
@@ -12,6 +10,7 @@ const suspended = '/run/cluster-suspended';
 /** Mounts, resource scripts and loop devices use these, and not every box has them. */
 const basicPackages = ['dmsetup', 'net-tools', 'netbase', 'perl', 'psmisc'];
 
+/** Adds the steps that let a cluster boot without `lab`, and drops those that are only needed for measurements. */
 export function withLifeCycle(plan: Plan, targets: FaultTargets | undefined): Plan {
   if (targets === undefined) return plan;
   const servers = namesOf(plan, 'server');
@@ -32,10 +31,10 @@ export function withLifeCycle(plan: Plan, targets: FaultTargets | undefined): Pl
   return { ...plan, sections };
 }
 
-/** Returns the functions that the Vagrantfile calls on a cluster that is complete. */
+/** Returns the shell functions that run on a provisioned cluster before a suspend, and after a resume or boot. */
 export function hooksOf(plan: Plan, targets: FaultTargets | undefined): Stage[] {
   if (targets === undefined) return [];
-  const { clusterService, clientReturns } = targets;
+  const { clusterService, clientReturns: remount } = targets;
   const servers = namesOf(plan, 'server');
   const units = clusterService.startsWith('pacemaker') ? `${clusterService} corosync` : clusterService;
   const leave = {
@@ -54,7 +53,7 @@ export function hooksOf(plan: Plan, targets: FaultTargets | undefined): Stage[] 
   return [
     { name: 'before_suspend', steps: [leave] },
     { name: 'after_resume', steps: [rejoin] },
-    ...(clientReturns === undefined ? [] : [{ name: 'after_boot', steps: [mounted] }]),
+    ...(remount === undefined ? [] : [{ name: 'after_boot', steps: [mounted] }]),
   ];
 }
 
@@ -66,11 +65,11 @@ function withClockAtBoot(step: PlanStep): PlanStep[] {
     : [step];
 }
 
-function mountAtBoot(clients: readonly string[], { clientReturns }: FaultTargets): PlanSection[] {
-  if (clientReturns === undefined) return [];
-  const commands = new Set(clients.map((client) => clientReturns(client).command));
+function mountAtBoot(clients: readonly string[], { clientReturns: remount }: FaultTargets): PlanSection[] {
+  if (remount === undefined) return [];
+  const commands = new Set(clients.map((client) => remount(client).command));
   const scripts = [...commands].map((command) => {
-    const nodes = clients.filter((client) => clientReturns(client).command === command);
+    const nodes = clients.filter((client) => remount(client).command === command);
     return { ...file(nodes, mountScript, ['#!/bin/sh -e', command]), mode: 0o755 };
   });
   const unit = file(clients, `/etc/systemd/system/${mountUnit}`, [

@@ -17,11 +17,10 @@ export function loopDisksOf(step: PlanStep): LoopDisk[] {
   );
 }
 
-export function diskCreation({ sections }: Plan): PlanStep | undefined {
+export function diskCreationStep({ sections }: Plan): PlanStep | undefined {
   return sections.flatMap(({ steps }) => steps).find((step) => loopDisksOf(step).length > 0);
 }
 
-/** Returns the lines of the Vagrantfile that describe the disks. */
 export function diskDefinitions(disks: readonly LoopDisk[]): string[] {
   if (disks.length === 0) return [];
   return [

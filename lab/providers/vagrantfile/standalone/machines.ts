@@ -20,7 +20,7 @@ export function machineDefinitions(request: VagrantfileRequest): string[] {
   const { rubyVarName, devices } = dialects[provider];
   const nicOf = (node: Node, nic: Nic): string => {
     const address = nic.address ?? node.bonds?.find(({ slaves }) => slaves.includes(nic.name))?.address;
-    const words = [
+    const args = [
       rubyString(networkName(lab, nic.network)),
       ...(address === undefined ? [] : [`ip: ${ipOf(node, address)}`]),
       ...(address === undefined || prefixOf(address) === 24
@@ -28,7 +28,7 @@ export function machineDefinitions(request: VagrantfileRequest): string[] {
         : [`netmask: "${netmaskOf(prefixOf(address))}"`]),
       ...(nic.address === undefined ? ['auto_config: false'] : []),
     ];
-    return `machine.nic ${words.join(', ')}`;
+    return `machine.nic ${args.join(', ')}`;
   };
   const ipOf = ({ role }: Node, address: string): string => {
     const ip = rubyString(addressOf(address));
@@ -37,7 +37,7 @@ export function machineDefinitions(request: VagrantfileRequest): string[] {
     return ip.replace(`"${scheme.network}.`, '"#{cluster[:network]}.');
   };
   const definition = (node: Node, name: string): string[] => {
-    const own = [
+    const lines = [
       ...(provider === 'virtualbox'
         ? [`vb.name = ${rubyString(machineName(lab, '')).slice(0, -1)}#{machine.name}"`]
         : []),
@@ -45,7 +45,7 @@ export function machineDefinitions(request: VagrantfileRequest): string[] {
     ];
     return block(`cluster.machine(${name}) do |machine|`, [
       ...nicsInOrder(node).map((nic) => nicOf(node, nic)),
-      ...(own.length === 0 ? [] : block(`machine.vm.provider "${provider}" do |${rubyVarName}|`, own)),
+      ...(lines.length === 0 ? [] : block(`machine.vm.provider "${provider}" do |${rubyVarName}|`, lines)),
     ]);
   };
   const clients = clientsOf(topology);

@@ -1,17 +1,17 @@
 import type { Disk, Topology } from '../../../machines/topology.ts';
 import type { Plan, PlanStep } from '../../../stack/plans/plan.ts';
 import { UsageError } from '../../../util/errors.ts';
-import { diskCreation, loopDisksOf } from './loop-disks.ts';
+import { diskCreationStep, loopDisksOf } from './loop-disks.ts';
 
 const smallestDiskMib = 8;
 
 /**
  * Gives the servers a disk for each loop device of the plan, and changes the plan to use it. udev names the disks by their size,
- * because each hypervisor has other device names.
+ * because device names differ between hypervisors.
  * @throws UsageError if the plan has no such loop devices
  */
 export function withRealDisks(plan: Plan, topology: Topology): { plan: Plan; topology: Topology } {
-  const creation = diskCreation(plan);
+  const creation = diskCreationStep(plan);
   if (creation === undefined || plan.edition === 'period')
     throw new UsageError(
       `the ${plan.edition} edition of ${plan.stack} has no loop devices that --disk could replace`,
@@ -23,7 +23,9 @@ export function withRealDisks(plan: Plan, topology: Topology): { plan: Plan; top
   }));
   const sections = plan.sections.map((section) => ({
     ...section,
-    steps: section.steps.flatMap((step) => (step === creation ? naming(step, disks) : [onDisks(step)])),
+    steps: section.steps.flatMap((step) =>
+      step === creation ? udevSteps(step, disks) : [replaceLoopDevices(step)],
+    ),
   }));
   const nodes = topology.nodes.map((node) =>
     creation.nodes.includes(node.name) ? { ...node, disks } : node,
@@ -31,7 +33,7 @@ export function withRealDisks(plan: Plan, topology: Topology): { plan: Plan; top
   return { plan: { ...plan, sections }, topology: { ...topology, nodes } };
 }
 
-function naming({ nodes }: PlanStep, disks: readonly Disk[]): PlanStep[] {
+function udevSteps({ nodes }: PlanStep, disks: readonly Disk[]): PlanStep[] {
   const path = '/etc/udev/rules.d/90-cluster-disks.rules';
   const rule = ({ name, sizeMib }: Disk): string =>
     `KERNEL=="[sv]d?", ATTR{size}=="${sizeMib * 2048}", SYMLINK+="cluster-${name}"\n`;
@@ -42,13 +44,13 @@ function naming({ nodes }: PlanStep, disks: readonly Disk[]): PlanStep[] {
   ];
 }
 
-function onDisks(step: PlanStep): PlanStep {
-  const changed = (text: string): string =>
+function replaceLoopDevices(step: PlanStep): PlanStep {
+  const rewrite = (text: string): string =>
     text
       .replace(/^Exec\w+=-?\/sbin\/(?:modprobe loop|losetup -d .*)\n/gm, '')
       .replace(/\/sbin\/losetup (\S+) .*/g, '/bin/udevadm wait --timeout=120 $1')
       .replace('Description=Loop devices', 'Description=Disks')
       .replace(/\/dev\/loop(?=\d)/g, '/dev/cluster-disk');
-  if (step.kind === 'file') return { ...step, content: changed(step.content) };
-  return step.kind === 'run' ? { ...step, commands: step.commands.map(changed) } : step;
+  if (step.kind === 'file') return { ...step, content: rewrite(step.content) };
+  return step.kind === 'run' ? { ...step, commands: step.commands.map(rewrite) } : step;
 }

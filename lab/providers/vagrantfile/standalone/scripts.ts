@@ -14,7 +14,7 @@ const headings = {
   client: ['# Stages of the clients. The helpers are in common.sh.'],
 };
 
-/** Returns the shell scripts by file name: one for each role, and one with the helpers and the stages of both roles. */
+/** Returns the shell scripts by file name: one for each role, and one with the helpers and the stages that span roles. */
 export function scriptsOf(stages: readonly Stage[], nodes: Nodes): Record<string, string> {
   const script = (role: keyof typeof headings, helpers: readonly string[] = []): string => {
     const machines = nodes.filter((node) => role === 'common' || node.role === role);
@@ -66,12 +66,13 @@ function branchesOf(step: PlanStep, machines: Nodes): Branch[] {
     commands: [...commands],
   });
   const commands = [...(step.why === undefined ? [] : rubyComment(step.why, 130)), ...commandsOf(step)];
-  const instead = step.onReplacement ?? (isForOneServer(step, machines) ? [] : undefined);
-  if (instead === undefined || (step.kind === 'run' && instead.join() === step.commands.join()))
+  // A machine that replaces a destroyed one skips single-server steps by default, since they create the cluster and its data.
+  const onReplacement = step.onReplacement ?? (isForOneServer(step, machines) ? [] : undefined);
+  if (onReplacement === undefined || (step.kind === 'run' && onReplacement.join() === step.commands.join()))
     return [branch(commands)];
   return [
     branch(commands, 'new_cluster'),
-    ...(instead.length === 0 ? [] : [branch(instead, '! new_cluster')]),
+    ...(onReplacement.length === 0 ? [] : [branch(onReplacement, '! new_cluster')]),
   ];
 }
 
@@ -100,7 +101,7 @@ function commandsOf(step: PlanStep): readonly string[] {
       return [writeCommand(step)];
     case 'run': {
       const text = step.commands.join('\n');
-      // Indentation would change a here-document.
+      // If there is a here-document, join the commands so that only the first line gets indented.
       const commands = text.includes('<<') ? [text] : step.commands;
       const changesShell = /(?:^|[\s;])(?:cd|umask|exit|exec|trap|set|export)(?:\s|$)/.test(text);
       return changesShell ? ['(', ...commands.map(indent), ')'] : commands;

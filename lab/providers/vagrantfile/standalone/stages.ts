@@ -28,14 +28,14 @@ export function stagesOf({ sections }: Pick<Plan, 'sections'>): Stage[] {
 }
 
 function beginsStage(step: PlanStep, before: readonly PlanStep[]): boolean {
-  // A failed stage is run again. A wait can time out, so it gets a new stage after commands, which may not be safe to repeat.
+  // Separate a wait from the commands before it. If it times out, its stage is rerun, and they may not be safe to repeat.
   if (step.kind === 'wait') return before.some(({ kind }) => kind === 'run');
   if (step.kind !== 'run') return false;
   const last = before.findLast(({ kind }) => kind === 'run' || kind === 'wait');
   if (last === undefined) return false;
   // A command also begins a stage if it may depend on other machines: it runs where the last step did not, or on fewer machines.
-  const tookPart = step.nodes.every((node) => last.nodes.includes(node));
-  return !tookPart || (last.kind === 'run' && last.nodes.length > step.nodes.length);
+  const allRanLastStep = step.nodes.every((node) => last.nodes.includes(node));
+  return !allRanLastStep || (last.kind === 'run' && last.nodes.length > step.nodes.length);
 }
 
 function unusedName(title: string, stages: readonly Stage[]): string {

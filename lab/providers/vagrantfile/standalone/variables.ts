@@ -7,7 +7,7 @@ import type { VagrantfileRequest } from '../request.ts';
 export interface Variable {
   name: string;
   value: string;
-  /** Matches a whole value, in JavaScript and in Ruby alike. */
+  /** A regular expression for valid values, without anchors. It must work in both JavaScript and Ruby. */
   pattern: string;
   /** Completes "it must be ...". */
   expected: string;
@@ -30,7 +30,7 @@ export function schemeOf(topology: Topology): Scheme | undefined {
   const clientPrefix = clients[0]?.name.slice(0, -2);
   const network = clients[0]?.nics[0]?.address?.replace(/\.\d+\/24$/, '');
   if (clientPrefix === undefined || network === undefined) return undefined;
-  const follows =
+  const followsScheme =
     clients.every(
       ({ name, nics }, i) =>
         name === `${clientPrefix}0${i + 1}` &&
@@ -39,12 +39,12 @@ export function schemeOf(topology: Topology): Scheme | undefined {
     ) &&
     servers.length === 2 &&
     servers.every(({ name }) => /\d$/.test(name));
-  return follows ? { network, clientPrefix } : undefined;
+  return followsScheme ? { network, clientPrefix } : undefined;
 }
 
 /**
  * Returns the variables of a cluster, with the chosen values as their defaults.
- * @throws UsageError for a value that is invalid, or that this cluster does not let people choose
+ * @throws UsageError for a value that is invalid, or that is fixed for this cluster
  */
 export function variablesOf(
   { topology, box, provider }: VagrantfileRequest,
@@ -82,15 +82,15 @@ function layoutVariables(topology: Topology, plan: Plan, range: string | undefin
   if (scheme === undefined) return [];
   const clients = clientsOf(topology).map(({ name }) => name);
   // Additional clients are copies of the last client. That is impossible if a step is for that client alone, e.g. to set up its LUN.
-  const areAlike = plan.sections.every(({ steps }) =>
+  const canAddClients = plan.sections.every(({ steps }) =>
     steps.every(({ nodes }) => nodes.join() !== clients.at(-1)),
   );
-  const limit = areAlike ? 9 : clients.length;
+  const limit = canAddClients ? 9 : clients.length;
   const used = topology.nodes
     .flatMap(addressesOf)
     .map(({ address }) => addressOf(address).replace(/\.\d+$/, ''));
   const taken = [...new Set(used)].filter((each) => each !== scheme.network);
-  const free = taken.map((each) => `(?!${each.replaceAll('.', '\\.')}$)`).join('');
+  const notTakenPattern = taken.map((each) => `(?!${each.replaceAll('.', '\\.')}$)`).join('');
   const servers = serversOf(topology).map(({ name }) => name);
   return [
     variable('clients', clients.length, `[1-${limit}]`, `the number of clients, 1 to ${limit}`),
@@ -104,7 +104,7 @@ function layoutVariables(topology: Topology, plan: Plan, range: string | undefin
     variable(
       'network',
       range ?? scheme.network,
-      `${free}${octet}(\\.${octet}){2}`,
+      `${notTakenPattern}${octet}(\\.${octet}){2}`,
       ['a /24, like 192.168.56', ...taken].join(', but not '),
     ),
     variable('host_access', 'off', 'on|off', 'on or off: the host joins that network as .1'),

@@ -9,7 +9,7 @@ import {
   lastMs,
   lastTriggerMs,
   nextMs,
-  work,
+  managerActivity,
   isServed,
   hadService,
   stateAt,
@@ -26,7 +26,7 @@ import {
   joinNotes,
   timerOfWait,
 } from './name-settings.ts';
-import { metaOf, restartedMs, takeoverBefore } from './resources.ts';
+import { metaOf, restartedMs, blamedUntilMs } from './resources.ts';
 
 /** The scheduler logs all actions of a decision within this time. */
 const sameMs = 50;
@@ -39,7 +39,7 @@ const resourcesIn = (lines: readonly TimelineEvent[]): string[] => [
 const decided: Teller = ({ atMs, shows, text }, run) => {
   const all = run.events.filter((each) => each.shows === shows && Math.abs(each.atMs - atMs) < sameMs);
   if (all[0]?.text !== text) return [];
-  return all.some(({ action }) => action === 'restart') ? restarted(all, run) : stopped(all, run);
+  return all.some(({ action }) => action === 'restart') ? reportRestart(all, run) : reportStop(all, run);
 };
 
 /** Quotes the problems that the scheduler has logged with a decision, and then the decision. */
@@ -48,12 +48,12 @@ const reasonsOf = (decision: TimelineEvent, run: Run): Reason[] => [
   reasonOf(decision),
 ];
 
-function restarted(all: readonly TimelineEvent[], run: Run): Happening[] {
+function reportRestart(all: readonly TimelineEvent[], run: Run): Happening[] {
   const restarts = all.filter(({ action }) => action === 'restart');
   const [first] = restarts;
   if (
     first === undefined ||
-    before(run, first.atMs - sameMs, work, { text: first.text })?.text === first.text
+    before(run, first.atMs - sameMs, managerActivity, { text: first.text })?.text === first.text
   )
     return [];
   const isRecovery = all.some(({ action }) => action === 'recover');
@@ -72,7 +72,7 @@ function restarted(all: readonly TimelineEvent[], run: Run): Happening[] {
   ];
 }
 
-function stopped(all: readonly TimelineEvent[], run: Run): Happening[] {
+function reportStop(all: readonly TimelineEvent[], run: Run): Happening[] {
   const others = resourcesIn(all.filter(({ action }) => action !== 'stop' && action !== 'demote'));
   const stops = all.filter(({ resource = '' }) => !others.includes(resource));
   const [first] = stops;
@@ -86,7 +86,7 @@ function stopped(all: readonly TimelineEvent[], run: Run): Happening[] {
   const standbys = isServed(run, atMs) ? serversThat(stateAt(run, atMs), (each) => !isActive(each)) : [];
   if (!isRelevant || stops.every(({ server = '' }) => standbys.includes(server))) return [];
   const toMs = Math.min(...resourcesIn(stops).map((each) => restartedMs(each, atMs, run)));
-  // The wait begins when the stops have ended. Later stops, after an operator has stepped in, do not count.
+  // The wait begins when the last stop has ended. Ignore stops that follow a later fault or operator command.
   const commandMs = lastTriggerMs(run, toMs);
   const fromMs = Math.max(
     atMs,
@@ -94,33 +94,34 @@ function stopped(all: readonly TimelineEvent[], run: Run): Happening[] {
       kind: ['resource-stopped', 'resource-failed', 'fence-confirmed'],
     }),
   );
-  // If other resources are being moved, the stop only matters if the address is not added until the stopped resources restart.
+  // If other resources are being moved, report the stop only if the service address had to wait for the stopped ones to restart.
   const matters =
     others.length === 0 || (toMs < Infinity && nextMs(run, atMs, { kind: 'address-added' }) > toMs);
   if (!matters || toMs - fromMs < longWaitMs || isServed(run, toMs)) return [];
   const text = `Pacemaker ${isServed(run, atMs) ? 'stops the service and plans no start' : 'plans no start of the service'} on another server`;
-  // The timers in scripts and units have no part in a decision of the scheduler.
+  // Search the settings only (no `statements`): timers in the user's scripts and systemd units cannot delay the scheduler.
   const timer = timerOfWait({ ...run, twin: run.twin && { ...run.twin, statements: [] } }, atMs, toMs);
   const fatal = after(run, atMs - sameMs, { shows: 'fatal-failure', resource: resourcesIn(stops) });
   const resource = fatal !== undefined && fatal.atMs <= atMs ? fatal.resource : undefined;
   const setting = resource
     ? `Pacemaker regards an error of ${resource} as permanent`
-    : joinNotes(possibly(candidatesOf(run, first, all, stops)), timer);
-  // Pacemaker often plans the start only after a promotion. If it plans none even then, the promotion is not what the clients wait for.
+    : joinNotes(possibly(suspectedSettings(run, first, all, stops)), timer);
+  // Pacemaker often plans the start only after a promotion, so "plans no start" is normally a weak explanation (`isRough`). It is
+  // a firm one if the start was planned 5 s or more after the promotion, or if the address went to a different server.
   const planned = stops.map(({ resource }) => nextMs(run, atMs, { shows, action: 'start', resource }));
   const plannedMs = Math.max(...planned.filter((ms) => ms < nextMs(run, atMs, { kind: 'address-added' })));
   const promotion = after(run, atMs, { kind: 'promoted' });
   const holder = after(run, atMs, { kind: 'address-added' })?.node ?? promotion?.node;
   const isRough = !promotion || (plannedMs - promotion.atMs < longWaitMs && holder === promotion.node);
   const span = isRough ? { fromMs: atMs, toMs } : { fromMs, toMs: plannedMs };
-  // The decision no longer counts once the Pacemaker that made it has restarted.
+  // End the wait early if Pacemaker restarts on the node that made the decision.
   span.toMs = Math.min(span.toMs, nextMs(run, atMs, { shows: 'manager-begun', node: first.node }));
   const waits = [{ ...span, because: text, isRough }];
   return [{ atMs, text, weight: 'trouble', setting, quotes: reasonsOf(first, run), waits, resource }];
 }
 
-/** Cites the settings that may have made the scheduler stop resources. It does not log which one has decided. */
-function candidatesOf(
+/** Cites all settings that may have made the scheduler stop resources, because it does not log the actual reason. */
+function suspectedSettings(
   run: Run,
   { atMs, node }: TimelineEvent,
   all: readonly TimelineEvent[],
@@ -129,8 +130,8 @@ function candidatesOf(
   if (before(run, atMs, { kind: ['quorum-lost', 'quorum-acquired'], node })?.kind === 'quorum-lost')
     return undefined;
   const others = all.filter((each) => !stops.includes(each));
-  const hasLock = /^(?:true|on|yes|1)$/.test(String(run.settings['property.shutdown-lock']));
-  if (hasLock && others.some(({ action }) => action === 'stop'))
+  const hasShutdownLock = /^(?:true|on|yes|1)$/.test(String(run.settings['property.shutdown-lock']));
+  if (hasShutdownLock && others.some(({ action }) => action === 'stop'))
     return settingOf(run, ['property.shutdown-lock']);
   const isUnhealthy = Object.keys(stateAt(run, atMs).servers).map((name) => {
     const health = before(
@@ -151,7 +152,7 @@ function candidatesOf(
   );
 }
 
-/** Cites the constraints that keep these resources, or their group, off a server. A constraint has their name or a pattern. */
+/** Cites the location constraints that ban these resources, or their group, from a server, by name or by pattern. */
 function bansOf(run: Run, resources: readonly string[]): string | undefined {
   const groups = (run.twin?.statements ?? []).flatMap(({ text }) => {
     const [word, id = '', ...members] = text.split(' ');
@@ -175,7 +176,9 @@ function selects(word: string, id: string): boolean {
   }
 }
 
-/** Cites colocations with a clone that stops on several servers (except DRBD's), and those that forbid the company of a `moved` resource. */
+/**
+ * Cites colocations with a clone (other than DRBD) that stops on several servers, and -inf colocations with a `moved` resource.
+ */
 function colocationsOf(
   run: Run,
   stops: readonly TimelineEvent[],
@@ -191,11 +194,11 @@ function colocationsOf(
 
 /** Reports a changed node attribute (e.g. from a ping resource) if nothing else explains Pacemaker's next action. */
 const attributeChanged: Teller = ({ atMs, resource = '', server = '', value = '' }, run) => {
-  const next = after(run, atMs, work, { shows: 'monitor-failed' });
+  const next = after(run, atMs, managerActivity, { shows: 'monitor-failed' });
   if (next?.action === undefined || next.kind === 'log' || lastTriggerMs(run, next.atMs) > atMs + 500)
     return [];
   // Ignore a change just after an action of the cluster: resources clear their attributes when they stop.
-  if (lastMs(run, atMs, work) > atMs - 1000) return [];
+  if (lastMs(run, atMs, managerActivity) > atMs - 1000) return [];
   const isDelayed =
     next.kind === 'resource-stopping' && next.atMs - atMs > longWaitMs && !clientsStillWrite(run, next.atMs);
   const delay = isDelayed
@@ -215,9 +218,9 @@ const attributeChanged: Teller = ({ atMs, resource = '', server = '', value = ''
 
 /** Reports an unmanaged resource once. Pacemaker repeats the message with each decision, and only logs it for promoted resources. */
 const unmanaged: Teller = ({ atMs, shows, resource = '' }, run) => {
-  if (before(run, atMs, work, { shows })?.shows === shows) return [];
+  if (before(run, atMs, managerActivity, { shows })?.shows === shows) return [];
   const text = `Pacemaker leaves ${resource} unmanaged`;
-  const toMs = nextMs(run, atMs, work, { shows: 'monitor-failed' });
+  const toMs = nextMs(run, atMs, managerActivity, { shows: 'monitor-failed' });
   const setting = 'maintenance-mode, maintenance or is-managed; others may be unmanaged too';
   const because = `${text}, and reacts to no failure`;
   return [{ text, weight: 'step', setting, waits: [{ fromMs: atMs, toMs, because, isRough: true }] }];
@@ -237,7 +240,7 @@ const barred: Teller = ({ resource = '', server = '', atMs, shows }, run) => {
     failure.action === 'start'
       ? settingOf(run, ['property.start-failure-is-fatal'], 'true')
       : metaOf(run, resource, 'migration-threshold');
-  // The scheduler repeats every ban that still holds.
+  // Look for a ban on another server in the same decision. The scheduler logs all current bans each time it runs.
   const other = before(
     run,
     atMs + sameMs,
@@ -246,16 +249,16 @@ const barred: Teller = ({ resource = '', server = '', atMs, shows }, run) => {
   const also =
     other !== undefined && other.atMs > atMs - sameMs ? ` (it is banned from ${other.server ?? ''} too)` : '';
   const text = `Pacemaker bans ${resource} from ${server} after its failure${also}`;
-  const toMs = takeoverBefore(restartedMs(resource, atMs, run), atMs, run);
+  const toMs = blamedUntilMs(restartedMs(resource, atMs, run), atMs, run);
   const waits = [{ fromMs: atMs, toMs, because: text }];
   return [{ text, weight: 'trouble', setting, waits }];
 };
 
-/** Reports a plan in which every remaining action waits for another one. */
+/** Reports a deadlocked transition, in which every remaining action waits for another one. */
 const transitionFailed: Teller = (event, run) => {
   const text = 'Pacemaker cannot carry out its plan';
   const setting = joinNotes('possibly a loop in the order of resources', linesWith(run, /^(?:group|order) /));
-  const waits = [{ fromMs: event.atMs, toMs: nextMs(run, event.atMs, work), because: text }];
+  const waits = [{ fromMs: event.atMs, toMs: nextMs(run, event.atMs, managerActivity), because: text }];
   return [{ text, weight: 'trouble', setting, quotes: [reasonOf(event)], waits }];
 };
 

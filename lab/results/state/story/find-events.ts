@@ -43,7 +43,7 @@ export function lastTriggerMs(run: Run, atMs: number): number {
 }
 
 /** Matches every event of the cluster manager except plain log lines. */
-export const work: Pattern = ({ source, kind }) => source === 'cluster' && kind !== 'log';
+export const managerActivity: Pattern = ({ source, kind }) => source === 'cluster' && kind !== 'log';
 
 /** Returns the state of the cluster just before a moment. */
 export const stateAt = ({ history }: Run, atMs: number): ClusterState =>
@@ -66,11 +66,11 @@ export const clientsStillWrite = ({ clients }: Run, atMs: number): boolean =>
   );
 
 /** Returns when a server next stops running; Infinity if it does not. */
-export const downAfter = ({ history }: Run, node: string, atMs: number): number =>
+export const nextDownMs = ({ history }: Run, node: string, atMs: number): number =>
   history.find(({ event, state }) => event.atMs > atMs && state.servers[node]?.power !== 'up')?.event.atMs ??
   Infinity;
 
-/** Matches what a cluster manager logs about its own links and messages, which says nothing about a resource. */
+/** Matches log lines about the cluster manager's own communication. They are never quoted to explain a resource's problem. */
 const linkLine = /\[(?:KNET|TOTEM) *\]|\bLink \S+ dead|^heartbeat:/;
 
 /**

@@ -39,7 +39,7 @@ export interface Wait {
   fromMs: number;
   /** Infinity if the wait never ended. Such a wait cannot explain an outage that ended. */
   toMs: number;
-  /** A clause that can follow "because". */
+  /** The reason, as a clause that can follow "because". */
   because: string;
   /** The phase to report for this period of a stall. It overrides the phases of a clean takeover. */
   phase?: PhaseName;
@@ -67,6 +67,6 @@ export const longWaitMs = 5000;
 export const isTrouble = ({ weight }: Pick<Happening, 'weight'>): boolean =>
   weight === 'trouble' || weight === 'serious';
 
-/** Two commands with the same title are only the same if their command lines are. */
+/** Returns true if two story lines are duplicates. For operator commands, the quoted command lines must match too. */
 export const isSame = (a: Happening, b: Happening): boolean =>
   a.text === b.text && (a.weight !== 'trigger' || a.quotes?.[0]?.text === b.quotes?.[0]?.text);

@@ -23,39 +23,39 @@ import {
 
 /** Describes a change to MASTER. keepalived does not log what its notify scripts do, so problems are inferred from their effects. */
 const becameMaster: Teller = ({ node, atMs }, run) => {
-  // If the old master is down or still has the address, its advertisements have timed out. That is not a handover.
+  // If the old master is down or still has the address, it did not hand over, so its advertisements must have timed out.
   const hasTimedOut = Object.entries(stateAt(run, atMs).servers).some(
     ([name, { power, addresses }]) => name !== node && (power !== 'up' || addresses.length > 0),
   );
   const isPreempting = nextMs(run, atMs - 100, { shows: 'outranked' }) < atMs + 100;
-  // Clients that only connect get no data from the server, so an accepted connection counts as service.
-  const served = run.twin?.writes === false ? 'connection-accepted' : 'service-holder';
+  // If the twin's clients only connect and do not write, treat an accepted connection as proof that the service is up.
+  const servedKind = run.twin?.writes === false ? 'connection-accepted' : 'service-holder';
   const toMs = Math.min(
-    nextMs(run, atMs, { kind: served }, { kind: 'became-backup', node }),
+    nextMs(run, atMs, { kind: servedKind }, { kind: 'became-backup', node }),
     nextMs(run, atMs, { kind: 'first-reply', node }),
   );
   const timer = hasTimedOut && !isPreempting ? settingOf(run, ['advert_int'], '1') : undefined;
   const setting = timer && inFilesOf(run, node, timer);
   const later = stateAt(run, Math.min(toMs, atMs + longWaitMs));
   const own = later.servers[node]?.addresses ?? [];
-  const rival = serversThat(later, ({ addresses }) => addresses.some((each) => own.includes(each))).find(
-    (name) => name !== node,
-  );
-  if (rival !== undefined && toMs - atMs > 1000) {
-    const text = `${node} accepts no advertisement of ${rival} and becomes a second master`;
+  const otherMaster = serversThat(later, ({ addresses }) =>
+    addresses.some((each) => own.includes(each)),
+  ).find((name) => name !== node);
+  if (otherMaster !== undefined && toMs - atMs > 1000) {
+    const text = `${node} accepts no advertisement of ${otherMaster} and becomes a second master`;
     const quotes = quotesOf(run, undefined, [lastTriggerMs(run, atMs), atMs + 1000]);
     const untilMs = nextMs(
       run,
       atMs + 1000,
       { kind: 'address-removed' },
-      { kind: 'address-announcer', node: rival },
+      { kind: 'address-announcer', node: otherMaster },
     );
     const waits = [{ fromMs: atMs, toMs: untilMs, because: text }];
     const hint = `check the network, the firewall, virtual_router_id, version, authentication and ${setting ?? 'advert_int'}`;
     return [{ text, weight: 'serious', setting: hint, quotes, waits }];
   }
   const master = { text: `${node} becomes master`, weight: 'step', setting } as const;
-  // Blame the service only if it refuses connections or its disk is not mounted. The clients may simply not reach the server.
+  // Blame the service only if it refuses connections or its disk is not mounted. Otherwise the network may be at fault.
   const isUnready =
     nextMs(run, atMs, { kind: 'connection-refused', node }) < toMs ||
     (run.twin?.noDisk !== true && later.servers[node]?.mounted === false);
@@ -79,7 +79,7 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
   const isNewRole = demoted?.drbd?.['change'] === 'change'; // DRBD reports an initial state as `exists`.
   const isLate =
     demoted !== undefined && demoted.atMs < Math.min(toMs, nextMs(run, atMs, { kind: 'promoted' }));
-  const release = `DRBD on ${demoted?.node ?? ''} becomes secondary; until now, ${node} could not promote it`;
+  const demotionText = `DRBD on ${demoted?.node ?? ''} becomes secondary; until now, ${node} could not promote it`;
   // Show the mount, so that users see whether the script hung before or after it.
   const mountedMs = nextMs(run, atMs, { kind: 'mounted', node });
   return [
@@ -87,7 +87,7 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
     ...(mountedMs < toMs
       ? [{ atMs: mountedMs, text: `${node} mounts the disk`, weight: 'step' } as const]
       : []),
-    ...(isLate && isNewRole ? [{ atMs: demoted.atMs, text: release, weight } as const] : []),
+    ...(isLate && isNewRole ? [{ atMs: demoted.atMs, text: demotionText, weight } as const] : []),
     { atMs: atMs + 1, text, weight, setting: script, quotes, waits: [{ fromMs: atMs, toMs, because: text }] },
   ];
 };
@@ -119,7 +119,7 @@ const faultState: Teller = ({ node, atMs, shows }, run) => {
     (each) => each.node !== node && (each.shows === shows || each.kind === 'became-backup'),
   );
   const text = `keepalived on ${node} enters the FAULT state`;
-  // A standby in this state only keeps the clients waiting once the master has given up the address.
+  // If this server is the standby, its FAULT state does not affect the clients until the master drops the address.
   const releasedMs = nextMs(
     run,
     atMs + 1000,
@@ -149,12 +149,12 @@ const faultState: Teller = ({ node, atMs, shows }, run) => {
   return [entry, { atMs: leftMs, text: exit, weight: 'step', setting: timers }];
 };
 
-/** Reports that keepalived counts a vrrp_script as failed, which it does after `fall` runs of the script. */
+/** Reports that keepalived declares a vrrp_script failed, which it does after `fall` consecutive failures. */
 const checkFailed: Teller = ({ node, resource = '', atMs, timedOut }, run) => {
   const text = `the vrrp_script ${resource} ${timedOut === true ? 'times out' : 'fails'} on ${node}`;
   const quotes = quotesOf(run, node, [atMs - 30_000, atMs], { resource });
   const failure = { text, weight: 'trouble', quotes } as const;
-  // With several checks, the record does not show which script belongs to this one.
+  // Cite the `script` line only if there is a single vrrp_script: the record does not show which block a line belongs to.
   const isOnlyCheck = settingNames(run, '*.interval').join() === `${resource}.interval`;
   const script = isOnlyCheck ? linesWith(run, /^(?:script|user) /, node) : undefined;
   if (!serverAt(run, node, atMs - 1000)?.addresses.length) return [{ ...failure, setting: script }];
@@ -162,7 +162,8 @@ const checkFailed: Teller = ({ node, resource = '', atMs, timedOut }, run) => {
     `${resource}.${timedOut === true ? 'timeout' : 'interval'}`,
     `${resource}.fall`,
   ]);
-  // A script with a weight only changes the priority, which may not be enough.
+  // If the server keeps the address, cite weights and priorities: a weighted script may lower the priority too little to fail
+  // over.
   const releasedMs = nextMs(run, atMs - 1000, { kind: 'address-removed', node });
   if (releasedMs > atMs + 2 * longWaitMs) {
     const setting = linesWith(run, /^(?:weight|priority|nopreempt|preempt_delay)/, node) ?? timers;

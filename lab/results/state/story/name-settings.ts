@@ -45,18 +45,16 @@ export function settingOf(
   const [value, line] = [settings[name], twin?.lines[name]];
   const isSet = twin?.set?.some((each) => each.startsWith(`${name}=`)) === true;
   // Older records do not list the `--set` options, so a value that is not in the files may not be the default.
-  const unwritten = twin?.findings === undefined ? 'not in your files' : 'default';
+  const fallbackOrigin = twin?.findings === undefined ? 'not in your files' : 'default';
   const place =
-    twin && ` (${isSet ? '--set' : line === undefined ? unwritten : `${line.file}:${line.line}`})`;
+    twin && ` (${isSet ? '--set' : line === undefined ? fallbackOrigin : `${line.file}:${line.line}`})`;
   const mayHaveChanged = events.some(({ command = '' }) => command.split(/[^\w-]+/).includes(option));
   return `${name}=${typeof value === 'boolean' ? (value ? 'on' : 'off') : String(value)}${place ?? ''}${mayHaveChanged ? ' at the start' : ''}`;
 }
 
-/** Joins the defined notes with commas; undefined if there are none. */
 export const joinNotes = (...notes: (string | undefined)[]): string | undefined =>
   notes.filter(Boolean).join(', ') || undefined;
 
-/** Marks a note as a guess. */
 export const possibly = (note: string | undefined): string | undefined => note && `possibly ${note}`;
 
 /** Formats each of the named settings that the run has. */
@@ -118,9 +116,9 @@ const silentTimer = /time|delay|dampen|initdead|recheck|limit$|sleep/i;
 const excludedTimer =
   /^(?:client\.|op_defaults|deadtime|warntime|timeout$)|fenc|stonith|pcmk_|_timeout$|\.(?:monitor|start|stop|promote|demote)[^.]*\.timeout$/;
 
-/** Names the timers that are as long as a wait. That proves nothing, but it is where an expert would look first. */
+/** Cites timers whose value is about the length of a wait. This is a hint at the cause, not proof. */
 export function timerOfWait(run: Run, fromMs: number, toMs: number, server?: string): string | undefined {
-  // If the scenario ended the wait, a timer of the same length is a coincidence.
+  // Cite nothing if the wait ended just after a fault, a repair or a command: a matching timer would be a coincidence.
   if (Math.max(lastTriggerMs(run, toMs + 1), lastMs(run, toMs + 1, { kind: 'fault-lifted' })) > toMs - 2500)
     return undefined;
   const waitMs = toMs - fromMs;
@@ -130,14 +128,14 @@ export function timerOfWait(run: Run, fromMs: number, toMs: number, server?: str
     return (
       ms >= 10_000 &&
       waitMs > ms - 1000 &&
-      // Pacemaker asks systemd only every 2 s whether a unit has started or stopped.
+      // Allow more slack for systemd's timers (`...Sec`), because Pacemaker polls the state of a unit only every 2 s.
       waitMs < ms + Math.max(name.endsWith('Sec') ? 2500 : 1500, 0.04 * ms) &&
       silentTimer.test(name) &&
       !excludedTimer.test(name) &&
       (hasRestarted || !/initdead|wfc|dc-deadtime/.test(name))
     );
   };
-  const written = (run.twin?.statements ?? []).flatMap(({ text, file, line }) =>
+  const timersInFiles = (run.twin?.statements ?? []).flatMap(({ text, file, line }) =>
     [...text.matchAll(/([\w-]+)[ =:]+"?(\d+[a-z]*)/g)]
       .filter(([, name, value]) => fits([name, value]))
       .map(([words]) => ({ file, cited: `${words} (${file}:${line})` })),
@@ -147,11 +145,14 @@ export function timerOfWait(run: Run, fromMs: number, toMs: number, server?: str
     .map(([name]) => name);
   const timers =
     settingsOf(run, names) ??
-    (written.find(({ file }) => file.startsWith(`${server ?? ''}/`)) ?? written[0])?.cited;
+    (timersInFiles.find(({ file }) => file.startsWith(`${server ?? ''}/`)) ?? timersInFiles[0])?.cited;
   return timers && `about as long as ${timers}`;
 }
 
-/** Cites the files of `server` instead of those of its peer, as far as both have the same statement. A twin is built from one server's files. */
+/**
+ * Rewrites each `(file:line)` in a note to point to the same statement in the files of `server`, if they have it. A twin is built
+ * from one server's files, so the note may cite the wrong server.
+ */
 export function inFilesOf({ twin }: RunSettings, server: string, note: string): string {
   const statements = twin?.statements ?? [];
   return note.replace(/\([^/()]+(\/[^:()]+):(\d+)\)/g, (place, path: string) => {

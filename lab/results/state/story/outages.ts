@@ -72,15 +72,15 @@ function shareOf(
 
 /** Returns the stalls that count as outages. If stalls of the same service overlap, only the longest is kept. */
 function stallsOf({ clients, windows }: RunRecord): Gap[] {
-  const counts = (gap: Gap): boolean => {
+  const isOutage = (gap: Gap): boolean => {
     const { client, startMs, open, seconds } = gap;
-    const isBroken = windows.some(
+    const isClientExcluded = windows.some(
       (each) => each.without === client && overlapMs(gap, each.startMs, each.endMs) > 0,
     );
     const isMeasured = windows.some(({ stalls }) =>
       stalls.some((each) => each.client === client && Math.abs(each.startMs - startMs) < 1),
     );
-    return !isBroken && (isMeasured || open || seconds > unnoticedSeconds);
+    return !isClientExcluded && (isMeasured || open || seconds > unnoticedSeconds);
   };
   const untilMs = Math.max(0, ...windows.map(({ endMs }) => endMs));
   const all = clients
@@ -91,7 +91,7 @@ function stallsOf({ clients, windows }: RunRecord): Gap[] {
         service: each.service,
       })),
     )
-    .filter(counts);
+    .filter(isOutage);
   const longest: Gap[] = [];
   for (const gap of all.sort((a, b) => b.seconds - a.seconds))
     if (!longest.some((each) => each.service === gap.service && overlapMs(each, gap.startMs, gap.endMs) > 0))
@@ -115,7 +115,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   );
   const own = all.filter(({ service }) => service === gap.service);
   const [previous, next] = [own[own.indexOf(gap) - 1], own[own.indexOf(gap) + 1]];
-  // What goes wrong after an outage belongs to it, until the scenario does something new.
+  // Returns where one outage's story ends and the next begins: at the next fault or command, or 5 s before the next outage.
   const borderAfter = (one: Gap, other: Gap | undefined): number =>
     Math.min(
       run.happenings.find(({ atMs, weight }) => atMs > one.endMs && weight === 'trigger' && other)?.atMs ??
@@ -123,12 +123,12 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
       Math.max(one.endMs, (other?.startMs ?? Infinity) - longWaitMs),
     );
   const [fromMs, toMs] = [previous ? borderAfter(previous, gap) : 0, borderAfter(gap, next)];
-  // An earlier fault or command may still have an effect.
+  // Also include the scenario's last three actions before this story, because they may still have an effect.
   const earlier = run.happenings.filter((each) => each.atMs < fromMs && isScenarioAction(each)).slice(-3);
-  const isAwaited = ({ waits = [] }: Happening): boolean =>
+  const delaysClients = ({ waits = [] }: Happening): boolean =>
     waits.some((each) => overlapMs(gap, each.fromMs, each.toMs) > 0 && each.toMs <= endMs);
   const near = run.happenings.filter(
-    (each) => earlier.includes(each) || isAwaited(each) || (each.atMs >= fromMs && each.atMs < toMs),
+    (each) => earlier.includes(each) || delaysClients(each) || (each.atMs >= fromMs && each.atMs < toMs),
   );
   const lastTroubleMs = near.findLast(isTrouble)?.atMs ?? 0;
   const relevant = near.filter(({ atMs, weight }) =>
@@ -141,16 +141,16 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   const holder = before(run, endMs + 1, { kind: 'service-holder' })?.node;
   const where = holder === undefined || gap.service !== undefined ? '' : `, to ${holder}`;
   const allGaps = record.clients.filter(({ name }) => name === gap.client).flatMap((each) => gapsOf(each, 0));
-  const relapse = allGaps.find((each) => each.startMs > startMs && each.startMs < endMs + 1000 && !each.open);
-  const isLast = clientsStillWrite(run, Math.max(endMs - shortestMs, startMs + 600));
-  const [who, write] = isLast ? [gap.client, 'writes'] : ['the clients', 'write'];
+  const nextGap = allGaps.find((each) => each.startMs > startMs && each.startMs < endMs + 1000 && !each.open);
+  const othersWrite = clientsStillWrite(run, Math.max(endMs - shortestMs, startMs + 600));
+  const [who, write] = othersWrite ? [gap.client, 'writes'] : ['the clients', 'write'];
   const end: Happening = {
     atMs: endMs,
     text: open
       ? `the run ends, and ${who} still cannot write`
-      : relapse === undefined
+      : nextGap === undefined
         ? `${who} ${write} again${where}`
-        : `the clients write briefly${where}, and then wait for another ${relapse.seconds.toFixed(1)} s`,
+        : `the clients write briefly${where}, and then wait for another ${nextGap.seconds.toFixed(1)} s`,
     weight: 'step',
     setting:
       !open && last !== undefined && isClientPhase(last.name) && (last.seconds ?? 0) > 1
@@ -158,14 +158,14 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
         : undefined,
   };
   // The phase `outage` only says that the clients waited for a fault to end. Add why the cluster did not react.
-  const ignored = phases.flatMap(({ name, startMs: from, endMs: to }): Happening[] => {
+  const noReactionLines = phases.flatMap(({ name, startMs: from, endMs: to }): Happening[] => {
     if (name !== 'outage' || from === null || to === null || to - from < longWaitMs || waits.length > 0)
       return [];
     const line = silentWait(run, gap, { startMs: from, endMs: to }, to - from);
     return line.waits === undefined ? [] : [{ ...line, weight: 'step' }];
   });
   const { story, unexplainedMs } = withLongWaits(
-    withPhaseEnds([...relevant, ...ignored, end], phases, run),
+    withPhaseEnds([...relevant, ...noReactionLines, end], phases, run),
     gap,
     waits,
     phases,
@@ -175,13 +175,13 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   const isInterrupted = actions.some(
     ({ weight, atMs }) => weight === 'trigger' && atMs > startMs + shortestMs && atMs < endMs,
   );
-  // An action belongs to the first stall after it. A repair just before the end of a stall has ended it, not caused it.
+  // Rule out an action that an earlier stall already followed, and a repair in the last second, which ended this outage.
   const isTrigger = ({ atMs, weight }: Happening): boolean =>
     atMs <= startMs + shortestMs &&
     (weight === 'trigger' || atMs < endMs - shortestMs) &&
     !allGaps.some((each) => each.startMs > atMs - shortestMs && each.endMs > atMs && each.endMs <= startMs);
-  // Nothing shows in which outage writes were lost, so the first one gets a story.
-  const isLost = previous === undefined && record.clients.some(({ lost }) => (lost ?? 0) > 0);
+  // If writes were lost, never call the first outage clean, so that a story is printed. It is not known which outage lost them.
+  const hasLostWrites = previous === undefined && record.clients.some(({ lost }) => (lost ?? 0) > 0);
   return {
     ...gap,
     windows,
@@ -192,7 +192,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
       ...story.flatMap((each) => (each.isUnnoticed && each.waits) || []),
     ]),
     unexplainedSeconds: Math.round(unexplainedMs) / 1000,
-    isClean: !isLost && windows.length === 1 && !isInterrupted && !story.some(isTrouble),
+    isClean: !hasLostWrites && windows.length === 1 && !isInterrupted && !story.some(isTrouble),
   };
 }
 
@@ -219,14 +219,15 @@ function waitsIn(gap: Gap, run: Run & { happenings: Happening[] }, phases: reado
 
 /** Returns why the cluster stopped the service (if it did), and the waits that each account for over a quarter of the outage. */
 function causesOf(gap: Gap, relevant: readonly Happening[], waits: readonly Wait[]): string[] {
-  // Where waits overlap, the first one is the more exact.
+  // Where waits overlap, use the first: they are sorted with the most specific first.
   const becauseAt = (ms: number): string | undefined =>
     waits.find(({ fromMs, toMs }) => fromMs <= ms && ms <= toMs)?.because;
   const longest = [...new Set(waits.toSorted((a, b) => a.fromMs - b.fromMs).map(({ because }) => because))]
     .map((because) => ({ because, share: shareOf(gap, (ms) => becauseAt(ms) === because) }))
     .filter(({ share }) => share > 0.25)
     .map(({ because }) => because);
-  // The initial cause may occur well before the service stops, or may only be logged during the outage.
+  // Find what stopped the service. Search up to 30 s back; a cause logged during the outage counts if its wait began early
+  // enough.
   const lastActionMs = (untilMs: number): number =>
     relevant.findLast((each) => isScenarioAction(each) && each.atMs < untilMs)?.atMs ?? 0;
   const sinceMs = Math.max(lastActionMs(gap.startMs - longWaitMs), lastActionMs(gap.startMs) - longWaitMs);
@@ -248,7 +249,7 @@ function withPhaseEnds(relevant: readonly Happening[], phases: readonly Phase[],
     if (['held-up', 'trouble', 'outage', 'release'].includes(name)) continue;
     if (endMs === null || 1000 * (seconds ?? 0) < longWaitMs) continue;
     const { ends = [], endsWhen = `${name} ends` } = phaseFacts(name) ?? {};
-    // A phase that was interrupted has no event at its end.
+    // Skip a phase that was interrupted, i.e. whose usual end event did not occur.
     if (ends[0] && nextMs(run, endMs - 300, { kind: ends.map(([kind]) => kind) }) > endMs + 100) continue;
     const near = lines.filter(({ atMs }) => Math.abs(atMs - endMs) < 300);
     const [step] = near
@@ -288,8 +289,8 @@ function withLongWaits(
         each.name === 'unexplained' &&
         overlapMs(time, each.startMs ?? 0, each.endMs ?? 0) > (detectionMs(run.settings) ?? longWaitMs),
     );
-    // The effects of a timer may be logged just before its expiry, so check the next lines too.
-    const isTimed =
+    // Look for the timer in the lines of the next 100 ms too, because its effects may be logged before its expiry.
+    const endsWithTimer =
       !exceedsTimers &&
       inOrder
         .slice(n)
@@ -297,7 +298,7 @@ function withLongWaits(
           ({ setting, weight, atMs }) =>
             setting !== undefined && weight === 'step' && atMs < gap.endMs && atMs - line.atMs < lateMs,
         );
-    if (restMs < longWaitMs || line.atMs > gap.endMs || isTimed) return [line];
+    if (restMs < longWaitMs || line.atMs > gap.endMs || endsWithTimer) return [line];
     const silent = silentWait(run, gap, time, restMs);
     if (silent.waits === undefined) unexplainedMs += restMs;
     else explained.push(...silent.waits);

@@ -5,7 +5,7 @@ import { stretchesOf } from '../obstacles.ts';
 import {
   after,
   clientsStillWrite,
-  downAfter,
+  nextDownMs,
   lastMs,
   lastTriggerMs,
   nextMs,
@@ -17,7 +17,7 @@ import {
 import { longWaitMs, type Teller } from './happening.ts';
 import { isOff, settingOf, settingsOf, linesWith, settingNames } from './name-settings.ts';
 
-/** Events of the two servers within this time are about the same connection. */
+/** DRBD events that are this close together are treated as one incident. */
 const sameMs = 1000;
 
 const replicationLost: Teller = (event, run) => {
@@ -30,7 +30,7 @@ const replicationLost: Teller = (event, run) => {
   if (!own.primary && near.some((each) => each.kind === kind && replicaOf(each)?.primary === true)) return [];
   const value = (name: string, defaultValue: number): number =>
     Number(run.settings[`drbd.${name}`] ?? defaultValue);
-  // If DRBD cannot even send, it logs its last warning one `timeout` before it gives up, and reports a network failure.
+  // A recent timeout warning also means a slow peer: if DRBD cannot even send, it reports a network failure one `timeout` later.
   const warnedMs = lastMs(run, atMs, { shows: 'request-timed-out', node });
   const isSlow = drbd?.['connection'] === 'Timeout' || atMs - warnedMs < 100 * value('timeout', 60) + sameMs;
   const isSilent = near.some((each) => each.kind === 'replication-silent' && each.node === node);
@@ -41,7 +41,7 @@ const replicationLost: Teller = (event, run) => {
   const names = Object.entries(timers).map(
     ([name, defaultValue]) => settingOf(run, [`drbd.${name}`], String(defaultValue)) ?? `${name} of DRBD`,
   );
-  // DRBD checks for overdue requests once per `timeout`, which is in tenths of a second.
+  // The longest that DRBD can have waited. It checks requests once per `timeout` (in tenths of a second), hence `ko-count` + 1.
   const limitMs = isSlow
     ? 100 * value('timeout', 60) * (value('ko-count', 7) + 1)
     : 1000 * (value('ping-int', 10) + 1) + 100 * (value('ping-timeout', 5) - 5);
@@ -66,12 +66,12 @@ const diskFailed: Teller = ({ node, subject, atMs }, run) => {
     each.node === node && each.subject === subject && each.drbd?.['change'] === 'destroy';
   if (nextMs(run, atMs, isStop) - atMs < sameMs) return [];
   const text = `DRBD on ${node} loses its disk`;
-  // The lost disk only keeps clients waiting while no other server has the data.
+  // Blame the lost disk only for periods in which no server had usable data (`no-data`).
   const waits = stretchesOf({ startMs: atMs, endMs: run.events.at(-1)?.atMs ?? atMs }, run.history).flatMap(
     ({ obstacle, startMs, endMs }) => {
       const replica = serverAt(run, node, startMs + 1)?.replicas[subject];
       if (obstacle !== 'no-data' || replica === undefined || hasUsableDisk(replica)) return [];
-      // If the peer carried on after this, the loss of the peer's disk is the cause.
+      // If another disk failed in the meantime, blame that failure instead.
       if (lastMs(run, startMs + sameMs, (each) => each.drbd?.['disk'] === 'Failed') > atMs + sameMs)
         return [];
       const then =
@@ -93,7 +93,7 @@ const diskFailed: Teller = ({ node, subject, atMs }, run) => {
   ];
 };
 
-/** Reports an outdated standby, if its peer then gives up the disk and no server takes it for a long time. */
+/** Reports an outdated standby if its peer is then demoted, and no server is promoted for 5 s or more. */
 const outdated: Teller = ({ node, subject, atMs }, run) => {
   const demoted = after(run, atMs, { kind: 'demoted', subject });
   const isNewState = (each: TimelineEvent): boolean =>
@@ -126,7 +126,7 @@ export const drbdChange: Teller = (event, run) => {
   return [{ text, weight: 'step', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
 };
 
-/** Reports a resync that is aborted, that delays the takeover by its target, or with which a stall begins. */
+/** Reports a resync if it is aborted, if its target cannot take over until it ends, or if writes stall when it starts. */
 const resync: Teller = ({ node, subject, atMs, drbd }, run) => {
   const isNewState = ({ drbd: { replication = 'SyncTarget' } = {}, ...each }: TimelineEvent): boolean =>
     each.node === node && each.subject === subject && !replication.includes('Sync');
@@ -140,11 +140,11 @@ const resync: Teller = ({ node, subject, atMs, drbd }, run) => {
       begins,
       { atMs: end.atMs, text: `the resync breaks off, and leaves ${node} inconsistent`, weight: 'step' },
     ];
-  const isAwaited =
+  const delaysTakeover =
     serversThat(stateAt(run, end.atMs), isPrimary).length === 0 &&
     nextMs(run, end.atMs, { kind: 'promoted', node }) < end.atMs + 2 * longWaitMs;
   const stallBegins = clientsStillWrite(run, atMs) && !clientsStillWrite(run, atMs + 2000);
-  if (!isAwaited || end.atMs - atMs < longWaitMs) return stallBegins ? [begins] : [];
+  if (!delaysTakeover || end.atMs - atMs < longWaitMs) return stallBegins ? [begins] : [];
   const waits = [
     { fromMs: atMs, toMs: end.atMs, because: `${node} only takes over when its resync has ended` },
   ];
@@ -154,7 +154,7 @@ const resync: Teller = ({ node, subject, atMs, drbd }, run) => {
   ];
 };
 
-/** Without DRBD, the subject is the mount point of a shared disk, or the address of a service without data. */
+/** Reports a promotion. Without DRBD, `subject` is the mount point of a shared disk, or the address of a diskless service. */
 const promoted: Teller = ({ node, subject, atMs, drbd, source }, run) => {
   const change = run.history.find((each) => each.event.atMs === atMs && each.event.kind === 'promoted');
   if (change === undefined || drbd?.['change'] === 'exists') return [];
@@ -171,12 +171,12 @@ const promoted: Teller = ({ node, subject, atMs, drbd, source }, run) => {
   }
   const text = `DRBD on ${node} becomes primary`;
   const behindMs = change.before.servers[node]?.replicas[subject]?.behindSinceMs ?? Infinity;
-  const isOld =
+  const hasOldData =
     promotesOldData(change) &&
     run.clients.some(({ samples }) =>
       samples.endMs.some((ms, n) => samples.error[n] === null && ms > behindMs && ms < atMs),
     );
-  if (other === undefined && !isOld) return [{ text, weight: 'step' }];
+  if (other === undefined && !hasOldData) return [{ text, weight: 'step' }];
   const how = other === undefined ? 'with old data' : `while ${other[0]} is still primary`;
   const isUnfenced = other !== undefined && isOff(run, 'property.stonith-enabled');
   const setting = settingOf(run, [isUnfenced ? 'property.stonith-enabled' : 'drbd.fencing'], 'dont-care');
@@ -196,7 +196,7 @@ const splitBrain: Teller = ({ node, atMs, shows }, run) => {
 const handlerCalled: Teller = ({ node, resource = '', atMs }, run) => {
   // Search from 1 ms earlier, because the handler's start and end may be logged with the same timestamp.
   const endedMs = nextMs(run, atMs - 1, { shows: 'handler-ended', node, resource });
-  const toMs = Math.min(endedMs, downAfter(run, node, atMs));
+  const toMs = Math.min(endedMs, nextDownMs(run, node, atMs));
   if (Math.min(toMs, run.events.at(-1)?.atMs ?? 0) - atMs < 2 * longWaitMs) return [];
   const text = `DRBD on ${node} runs its handler ${resource}, which ${toMs < Infinity && toMs === endedMs ? `takes ${((toMs - atMs) / 1000).toFixed(1)} s` : 'does not return'}`;
   const quotes = quotesOf(run, node, [atMs, toMs - 1000], { resource });
@@ -214,7 +214,7 @@ const constraintPlaced: Teller = ({ node, atMs }, run) => {
   );
   const isStale =
     toMs - fromMs > longWaitMs && nextMs(run, atMs, { kind: 'resync-finished' }) < fromMs - 1000;
-  // Once a resync runs, the clients are waiting for that.
+  // End the wait when a resync starts, since the resync explains the rest, unless the constraint was left in place after it.
   const untilMs = isStale ? toMs : Math.min(toMs, nextMs(run, atMs, { kind: 'resync-started' }));
   const waits = untilMs - fromMs > longWaitMs ? [{ fromMs, toMs: untilMs, because: text }] : [];
   const setting = isStale

@@ -1,4 +1,4 @@
-import { isOf, reasonOf } from '../../log-lines.ts';
+import { isAboutResource, reasonOf } from '../../log-lines.ts';
 import type { TimelineEvent } from '../../timeline.ts';
 import { busyMs } from '../history.ts';
 import { isPrimary } from '../cluster-state.ts';
@@ -6,7 +6,7 @@ import {
   after,
   before,
   clientsStillWrite,
-  downAfter,
+  nextDownMs,
   hadService,
   isServed,
   lastMs,
@@ -49,7 +49,7 @@ function endOf({ atMs, node, subject }: TimelineEvent, run: Run): TimelineEvent 
   return after(run, atMs, ...ends, { node, resource: subject, shows: 'script-failed' });
 }
 
-/** Returns when a resource next began a start or promotion that worked, on any server. */
+/** Returns when the next successful start or promotion of a resource began, on any server. */
 export function restartedMs(subject: string, sinceMs: number, run: Run, action?: string): number {
   return nextMs(run, sinceMs, (event) => {
     if (!matches(event, { kind: 'resource-starting', subject, action: action ?? event.action })) return false;
@@ -58,8 +58,11 @@ export function restartedMs(subject: string, sinceMs: number, run: Run, action?:
   });
 }
 
-/** Returns when the takeover began that led straight to a start at `atMs`, or else `atMs`. A failure does not explain a slow takeover. */
-export function takeoverBefore(atMs: number, sinceMs: number, run: Run): number {
+/**
+ * Returns until when a failure at `sinceMs` is blamed for the wait. That is `atMs`, when the resource starts again, unless a slow
+ * takeover led up to that start. In that case it is the time of the promotion, since the failure did not cause the slowness.
+ */
+export function blamedUntilMs(atMs: number, sinceMs: number, run: Run): number {
   const last = before(run, atMs, { kind: 'promoted' }, hasFailed);
   if (last?.kind !== 'promoted' || last.atMs < sinceMs || atMs === Infinity) return atMs;
   return busyMs(run.history, last.atMs, atMs) > Math.max(longWaitMs, 0.8 * (atMs - last.atMs))
@@ -67,8 +70,8 @@ export function takeoverBefore(atMs: number, sinceMs: number, run: Run): number 
     : atMs;
 }
 
-/** Names the time limit of an operation of Pacemaker. */
-function limitOf(run: Run, resource: string, action: string, ms: number | undefined): string | undefined {
+/** Cites the timeout of a Pacemaker operation, from the settings or else from the log (`ms`). */
+function timeoutOf(run: Run, resource: string, action: string, ms: number | undefined): string | undefined {
   const own = settingNames(run, `${resource}.${action}*.timeout`);
   const logged = ms === undefined ? undefined : `timeout=${ms / 1000}s of the operation`;
   return (
@@ -76,7 +79,6 @@ function limitOf(run: Run, resource: string, action: string, ms: number | undefi
   );
 }
 
-/** Cites the `on-fail` setting that applies to an operation. */
 const onFailOf = (run: Run, resource: string, action: string): string | undefined =>
   settingOf(run, [...settingNames(run, `${resource}.${action}*.on-fail`), 'op_defaults.on-fail']);
 
@@ -100,7 +102,7 @@ function placeOf(run: Run, resource: string): string | undefined {
 const action: Teller = (begun, run) => {
   const { node, subject, atMs, kind, action = kind === 'resource-starting' ? 'start' : 'stop' } = begun;
   const isStop = kind === 'resource-stopping';
-  const downMs = downAfter(run, node, atMs);
+  const downMs = nextDownMs(run, node, atMs);
   const end = [endOf(begun, run)].find((each) => each !== undefined && each.atMs <= downMs);
   const endMs = end?.atMs ?? Math.min(downMs, run.events.at(-1)?.atMs ?? atMs);
   const [isFailed, isSlow] = [end !== undefined && hasFailed(end), endMs - atMs >= longWaitMs];
@@ -112,13 +114,13 @@ const action: Teller = (begun, run) => {
 
   const what = `the ${action.replace(/ote$/, 'otion')} of ${subject} on ${node}`;
   const all = quotesOf(run, node, [atMs, endMs + 100], { resource: subject });
-  // An agent's last line before a long wait says more than its report of success.
+  // For a slow but successful action, prefer lines from before its last second: the final success message explains nothing.
   const early = quotesOf(run, node, [atMs, endMs - 1000], { resource: subject });
   const quotes = isFailed || early.length === 0 || all.some(({ isTrouble }) => isTrouble) ? all : early;
-  // What an agent keeps repeating is what it waits for.
+  // Prefer a message that the agent repeats, because it usually says what the agent is waiting for.
   const [first] = quotes
     .toSorted((a, b) => Number(b.times > 2) - Number(a.times > 2))
-    .filter((each) => isOf(subject, each.program, each.text) && (isSlow || each.isTrouble));
+    .filter((each) => isAboutResource(subject, each.program, each.text) && (isSlow || each.isTrouble));
   const reason = first === undefined ? '' : ` (“${first.text}”)`;
   const start = { text: `${node} begins to ${action} ${subject}`, quotes, setting: placeOf(run, subject) };
   if (!isFailed) {
@@ -133,7 +135,7 @@ const action: Teller = (begun, run) => {
   }
   const text = `${what} ${end?.timedOut === true ? 'times out' : 'fails'}`;
   const because = text + reason;
-  // Pacemaker starts nothing until the server that cannot stop is fenced.
+  // After a failed stop, count the time until the server is fenced as `fence`: Pacemaker starts nothing before then.
   const fencedMs = nextMs(run, endMs, { kind: 'fence-confirmed', subject: node });
   const isFenced = isStop && fencedMs < Infinity && fencedMs <= restartedMs(subject, atMs, run);
   // If no server ever starts this resource again, the clients wait for the next takeover instead.
@@ -144,16 +146,16 @@ const action: Teller = (begun, run) => {
     { fromMs: atMs, toMs: endMs, because, phase: isStop ? 'failed-stop' : 'failed-start' },
     isFenced
       ? { fromMs: endMs, toMs: fencedMs, because, phase: 'fence' }
-      : { fromMs: endMs, toMs: takeoverBefore(retriedMs, endMs, run), because },
+      : { fromMs: endMs, toMs: blamedUntilMs(retriedMs, endMs, run), because },
   ];
   const isRetried = action === 'start' && isOff(run, 'property.start-failure-is-fatal');
   const setting = joinNotes(
     isRetried ? settingOf(run, ['property.start-failure-is-fatal']) : undefined,
-    end?.timedOut === true ? limitOf(run, subject, action, end.ms) : undefined,
+    end?.timedOut === true ? timeoutOf(run, subject, action, end.ms) : undefined,
     onFailOf(run, subject, action) ??
       (isStop && !isFenced ? settingOf(run, ['property.stonith-enabled']) : undefined),
   );
-  // A start may fail because it comes too early in its group.
+  // For a failed start, cite the resource's group: the resource may be listed before one that it depends on.
   const group = isStop
     ? undefined
     : linesWith(run, new RegExp(`^group .* ${subject.replace(/\W/g, '.')}(?: |$)`));
@@ -173,26 +175,28 @@ const action: Teller = (begun, run) => {
 };
 
 /** Reports when Pacemaker first notices a failed resource. The scheduler repeats the line with each decision. */
-const monitor: Teller = (event, run) => {
+const monitorFailed: Teller = (event, run) => {
   const { resource = '', server = '', timedOut, ms = 0, atMs: decidedMs } = event;
-  // The number of a clone's instance can change between decisions.
-  const plain = ({ text }: TimelineEvent): string => text.replace(/:\d+ on /, ' on ');
-  if (before(run, decidedMs, (each) => each.shows === event.shows && plain(each) === plain(event))) return [];
-  // The scheduler may run long after the monitor has failed.
+  // Compare the lines without the clone instance number (`:0`), which can change between decisions.
+  const keyOf = ({ text }: TimelineEvent): string => text.replace(/:\d+ on /, ' on ');
+  if (before(run, decidedMs, (each) => each.shows === event.shows && keyOf(each) === keyOf(event))) return [];
+  // If the scheduler ran long after the monitor failed, use the time of the monitor's result instead.
   const result = before(run, decidedMs, { shows: ['monitor-result', 'monitor-failed'], resource, server });
   const isLate = result?.shows === 'monitor-result' && decidedMs - result.atMs > longWaitMs;
   const atMs = isLate ? result.atMs : decidedMs;
   const sinceMs = lastTriggerMs(run, atMs);
   // The interval of the monitor only matters if the clients stopped writing between the last fault or command and now.
-  const isAwaited = !clientsStillWrite(run, atMs) && (sinceMs === 0 || clientsStillWrite(run, sinceMs));
+  const wasBlocked = !clientsStillWrite(run, atMs) && (sinceMs === 0 || clientsStillWrite(run, sinceMs));
   const text =
     timedOut === true
       ? `the monitor of ${resource} on ${server} times out`
       : `the resource ${resource} has failed on ${server}`;
-  const because = isAwaited && timedOut !== true ? `${text}, which only its next monitor finds` : text;
+  const because = wasBlocked && timedOut !== true ? `${text}, which only its next monitor finds` : text;
   const intervals = settingNames(run, `${resource}.monitor*.interval`);
   const timer =
-    timedOut === true ? limitOf(run, resource, 'monitor', ms) : settingsOf(run, isAwaited ? intervals : []);
+    timedOut === true
+      ? timeoutOf(run, resource, 'monitor', ms)
+      : settingsOf(run, wasBlocked ? intervals : []);
   // The clients were waiting for the monitor only if the cluster has reacted to nothing else since the last fault or command.
   const reactedMs = lastMs(run, atMs, ({ kind }) =>
     /^(?:resource-|token-lost|peer-dead|fence|replication-lost)/.test(kind),
@@ -220,7 +224,7 @@ const monitor: Teller = (event, run) => {
   return [...lines, { atMs: again.atMs, text: restart, weight: 'step', setting: threshold }];
 };
 
-/** Pacemaker decides nothing while any of its actions is running, even one of an unrelated resource. */
+/** Reports a late reaction to a failed monitor. Pacemaker waits for all running actions first, even of unrelated resources. */
 function lateReaction(run: Run, fromMs: number, toMs: number): Happening {
   const ended = before(run, toMs, { kind: ['resource-started', 'resource-stopped', 'resource-failed'] });
   const isBusy = ended !== undefined && toMs - ended.atMs < 1000;
@@ -235,7 +239,7 @@ function lateReaction(run: Run, fromMs: number, toMs: number): Happening {
   };
 }
 
-/** Reports that heartbeat takes a group over with other entries, or in another order, than its peer has released it. */
+/** Reports that haresources differs between the servers: the group taken over has extra or reordered entries. */
 const differentGroup: Teller = ({ node, subject, atMs, value = '' }, run) => {
   const { node: peer = node, value: released = value } =
     before(run, atMs, { kind: 'release-begun', subject }) ?? {};
@@ -246,8 +250,8 @@ const differentGroup: Teller = ({ node, subject, atMs, value = '' }, run) => {
   return [{ text: `haresources of ${node} has ${difference}, unlike that of ${peer}`, weight: 'step' }];
 };
 
-/** Reports a resource that heartbeat leaves out of a takeover, although it did not run on that server. */
-const skipped: Teller = ({ node, subject, atMs, value }, run) => {
+/** Reports a resource that heartbeat does not start during a takeover, although it was not running on that server. */
+const skippedResources: Teller = ({ node, subject, atMs, value }, run) => {
   const end = after(run, atMs, hasFailed, { node, kind: ['takeover-complete', 'takeover-failed'] });
   const server = serverAt(run, node, atMs);
   if (value === undefined || end?.node !== node || !server || isPrimary(server)) return [];
@@ -256,7 +260,7 @@ const skipped: Teller = ({ node, subject, atMs, value }, run) => {
   const scriptsIn = (group = ''): string[] => group.match(/(?<!\S)[a-z][\w.-]*/gi) ?? [];
   const own = scriptsIn(value);
   const released = scriptsIn(before(run, atMs, { kind: 'release-begun', subject })?.value);
-  // After a failure, heartbeat does not get to the remaining scripts.
+  // If a script failed, check only the scripts before it, because heartbeat never reaches the rest.
   const reached = own.slice(0, own.indexOf(end.resource ?? '') + 1);
   const isComplete = end.kind === 'takeover-complete';
   return [...new Set(isComplete ? [...own, ...released] : reached.slice(0, -1))]
@@ -287,7 +291,7 @@ const fileSystem: Teller = (event, run) => {
   if (before(run, atMs, (each) => each.shows === shows && (isMount(each) || !isMount(event))) !== undefined)
     return [];
   if (shows === 'fs-errors' && nextMs(run, atMs - 1000, { shows: 'fs-stopped' }) < atMs + 1000) return [];
-  // The kernel goes on repeating these lines, so a count of the first second would mislead.
+  // Drop the repeat counts: the kernel keeps logging these lines, so a count over this short range would be too low.
   const quotes = quotesOf(run, node, [atMs - 1000, atMs + 1000], { program: /^(?:EXT4|XFS)/ }).map(
     (each) => ({ ...each, times: 1 }),
   );
@@ -304,7 +308,7 @@ const fileSystem: Teller = (event, run) => {
 export const resourceTellers: Record<string, Teller> = {
   'resource-starting': action,
   'resource-stopping': action,
-  'monitor-failed': monitor,
+  'monitor-failed': monitorFailed,
   'probe-failed': ({ resource = '', ...event }) => [
     {
       text: `the probe of ${resource} on ${event.node} fails`,
@@ -313,7 +317,7 @@ export const resourceTellers: Record<string, Teller> = {
       resource,
     },
   ],
-  'takeover-begun': (event, run) => [...differentGroup(event, run), ...skipped(event, run)],
+  'takeover-begun': (event, run) => [...differentGroup(event, run), ...skippedResources(event, run)],
   'takeover-failed': ({ node }) => [{ text: `${node} gives up its takeover`, weight: 'trouble' }],
   'standby-requested': ({ node, subject, atMs, kind }, run) => {
     const last = before(run, atMs, { kind: ['takeover-failed', kind], node });

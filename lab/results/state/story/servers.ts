@@ -10,7 +10,7 @@ import {
   serverAt,
   stateAt,
   lastTriggerMs,
-  work,
+  managerActivity,
   isServed,
   hadService,
 } from './find-events.ts';
@@ -52,23 +52,22 @@ const fault: Teller = ({ kind, node, subject, shows, atMs, text }, run) => {
   ];
 };
 
-/** Reports an operator command. */
 const operatorCommand: Teller = (event, run) => {
   const { node, title = '', command = '' } = event;
   const line = `# ${withoutSecrets(command).replace(/\s+/g, ' ')}`;
   const quotes = [{ node, program: '', text: line, isTrouble: false, times: 1 }];
   const atMs = begunMsOf(run, event);
-  const next = after(run, atMs, work);
-  const isAwaited =
+  const next = after(run, atMs, managerActivity);
+  const unblocksCluster =
     (next?.kind === 'resource-starting' || next?.kind === 'takeover-begun') && next.atMs - atMs < longWaitMs;
-  const fromMs = before(run, atMs, work)?.atMs ?? atMs;
-  const waits = isAwaited
+  const fromMs = before(run, atMs, managerActivity)?.atMs ?? atMs;
+  const waits = unblocksCluster
     ? [{ fromMs, toMs: atMs, because: 'the cluster starts nothing until an operator acts', isRough: true }]
     : [];
   return [{ atMs, text: title, weight: 'trigger', quotes, waits }];
 };
 
-/** Returns since when a server has been silent: its last fault or fencing, or else the beginning of the run. */
+/** Estimates when a server fell silent: at the last fault, command, fencing or self-reset, or else at the start of the run. */
 const silentSince = (run: Run, atMs: number): number =>
   Math.max(lastTriggerMs(run, atMs), lastMs(run, atMs, { kind: ['fenced', 'reset-itself'] }));
 
@@ -77,20 +76,20 @@ const peerDead: Teller = ({ node, subject, atMs }, run) => {
   if (subject === node || peer === undefined || peer.declaredDead) return [];
   const fromMs = silentSince(run, atMs);
   const isTimeout = managerOf(run) === 'heartbeat' || lastMs(run, atMs, { kind: 'token-lost' }) > fromMs;
-  // heartbeat also declares a peer dead that has shut down and handed the service over long before.
+  // Detect a clean shutdown: heartbeat declares the peer dead even if it handed over the service long before.
   const hasLeft =
     lastMs(run, atMs, { kind: 'shutdown-begun', node: subject }) >
       lastMs(run, atMs, { kind: 'manager-started', node: subject }) && hadService(run, node, atMs);
   if (!isTimeout || hasLeft) return [{ text: `${subject} has left the cluster`, weight: 'detail' }];
   // Different timers apply to a peer that has not been seen since startup, so no timer is cited in that case.
   const begunMs = lastMs(run, atMs, { shows: 'manager-begun', node }, { kind: 'manager-started', node });
-  const isNew =
+  const isUnseen =
     serverAt(run, node, atMs)?.joining === 'alone' ||
     serverAt(run, subject, begunMs)?.power === 'down' ||
     (managerOf(run) === 'heartbeat' && lastMs(run, atMs, { kind: 'peer-active', node, subject }) < begunMs);
   const consensus =
     managerOf(run) === 'pacemaker' ? `then ${settingOf(run, ['consensus']) ?? 'consensus'}` : undefined;
-  const setting = isNew ? undefined : joinNotes(settingsOf(run, ['deadtime', 'token']), consensus);
+  const setting = isUnseen ? undefined : joinNotes(settingsOf(run, ['deadtime', 'token']), consensus);
   const isAlive = peer.power === 'up' && !before(run, atMs, { kind: 'shutdown-begun', node: subject });
   return [
     {
@@ -109,8 +108,8 @@ const managerBegun: Teller = ({ node, atMs, resource = '' }, run) => {
     kind: ['peer-dead', 'takeover-begun', 'became-master', 'resource-starting'],
   });
   const hasBooted = serverAt(run, node, atMs)?.joining !== null && resource !== 'keepalived';
-  const isNeeded = !isServed(run, atMs + 2 * longWaitMs) && !isServed(run, toMs);
-  if (hasBooted || toMs === Infinity || toMs - atMs < 2 * longWaitMs || !isNeeded) return [];
+  const isServiceDown = !isServed(run, atMs + 2 * longWaitMs) && !isServed(run, toMs);
+  if (hasBooted || toMs === Infinity || toMs - atMs < 2 * longWaitMs || !isServiceDown) return [];
   if (resource === 'keepalived' && after(run, atMs, { kind: 'became-master' })?.node !== node) return [];
   const text = `${resource} on ${node} has just started, and takes nothing over for ${((toMs - atMs) / 1000).toFixed(1)} s`;
   const waits = [{ fromMs: atMs, toMs, because: text, isRough: true }];
@@ -122,7 +121,7 @@ const managerBegun: Teller = ({ node, atMs, resource = '' }, run) => {
 };
 
 /** Names the delays of the fence device that acted on a server, and `fence.actSeconds` if the device is set to be slow. */
-function delayOf(run: Run, server: string, atMs: number): string | undefined {
+function fenceDelaysOf(run: Run, server: string, atMs: number): string | undefined {
   const device = before(run, atMs, { shows: 'fence-delayed', server })?.resource;
   const delays = [`${device}.pcmk_delay_base`, `${device}.pcmk_delay_max`, 'property.priority-fencing-delay'];
   const isSlow = Number(run.settings['fence.actSeconds']) > 0;
@@ -132,7 +131,7 @@ function delayOf(run: Run, server: string, atMs: number): string | undefined {
 const fenced: Teller = ({ node, subject, atMs }, run) => {
   const state = stateAt(run, atMs);
   const victim = state.servers[subject];
-  // A fault on any running server, or an operator command, may have partitioned the servers and so justify the fencing.
+  // Call the victim healthy only if no running server has a fault and no command (`order`) ran: either may cause a partition.
   const isHealthy =
     victim?.power === 'up' &&
     !victim.failed &&
@@ -145,7 +144,7 @@ const fenced: Teller = ({ node, subject, atMs }, run) => {
     {
       text: `${node} fences ${subject}${isHealthy ? ', which has no fault' : ''}`,
       weight: isHealthy ? 'serious' : 'step',
-      setting: delayOf(run, subject, atMs),
+      setting: fenceDelaysOf(run, subject, atMs),
       quotes: [
         ...(victim?.power === 'up' ? quotesOf(run, decided?.node ?? node, [fromMs, fromMs]) : []),
         ...quotesOf(run, node, [fromMs + 1, atMs], { program: /^pacemaker-fenced/ }),
@@ -167,16 +166,16 @@ const fenceFailed: Teller = ({ node, subject, atMs, timedOut }, run) => {
   const hosts = (run.twin?.statements ?? []).flatMap(
     ({ text }) => /pcmk_host_(?:list|map)=(?:"[^"]*"|\S+)/.exec(text) ?? [],
   );
-  // A device without such a list may still fence the server, so the audit has to agree.
+  // Blame the host lists only if the audit found `no-fencing` too, because a device without a list may cover the server.
   const hasNoDevice = run.twin?.findings?.some(({ id }) => id === 'no-fencing') === true;
   const isUnlisted = hasNoDevice && hosts.length > 0 && !hosts.join().includes(subject);
   const unlisted = isUnlisted ? `${subject} is not in ${[...new Set(hosts)].join(' or ')}` : undefined;
-  const setting = joinNotes(limit, delayOf(run, subject, atMs), unlisted);
+  const setting = joinNotes(limit, fenceDelaysOf(run, subject, atMs), unlisted);
   const quotes = quotesOf(run, node, [fromMs + 1, atMs], { program: /fence|stonith/i });
   return [{ text, weight: 'serious', setting, quotes, waits: [{ fromMs, toMs, because: text }] }];
 };
 
-/** With SBD, no power switch reports the fencing, so only this event shows it. */
+/** Reports that Pacemaker considers a server fenced. With SBD, this is the only evidence: there is no `fenced` event. */
 const fenceConfirmed: Teller = ({ subject, atMs }, run) => {
   const last = before(run, atMs, { kind: ['fenced', 'fence-confirmed'], subject });
   if (last !== undefined && atMs - last.atMs < 1000) return [];

@@ -12,7 +12,7 @@ import {
   quotesOf,
   stateAt,
   lastTriggerMs,
-  work,
+  managerActivity,
   after,
 } from './find-events.ts';
 import { longWaitMs, type Happening, type Run } from './happening.ts';
@@ -30,14 +30,14 @@ import {
 
 type TimeRange = Pick<Stall, 'startMs' | 'endMs'>;
 
-const refuses = 'refuses connections';
+const refusalText = 'refuses connections';
 
 /** Returns true if a client's error is a server's reply rather than a timeout. EIO is excluded: soft NFS mounts return it on timeout. */
-export const isAnswer = (error: string | null | undefined): error is string =>
+export const isServerError = (error: string | null | undefined): error is string =>
   typeof error === 'string' && !/^E(?:TIMEDOUT|HOSTUNREACH|NETUNREACH|IO)$/.test(error);
 
 /** Returns how most requests of a client failed, e.g. `refuses connections`; undefined if they only timed out. */
-function answersOf(
+function commonestFailure(
   run: Run,
   server: string,
   client: string,
@@ -46,22 +46,22 @@ function answersOf(
   const { error = [], endMs: ends = [] } = run.clients.find(({ name }) => name === client)?.samples ?? {};
   const errors = error.filter((_, n) => (ends[n] ?? 0) > startMs && (ends[n] ?? 0) < endMs).sort();
   const commonest = errors[Math.floor(errors.length / 2)];
-  if (isAnswer(commonest) && errors.filter((each) => each === commonest).length > errors.length / 2)
-    return commonest === 'ECONNREFUSED' ? refuses : `writes fail with ${commonest}`;
+  if (isServerError(commonest) && errors.filter((each) => each === commonest).length > errors.length / 2)
+    return commonest === 'ECONNREFUSED' ? refusalText : `writes fail with ${commonest}`;
   // An NFS client hides a refused connection from the application and retries every 3 s, so look at the network events.
   const refused = { kind: 'connection-refused', node: server, subject: client } as const;
   const isRefused =
     nextMs(run, startMs, refused) < startMs + longWaitMs && lastMs(run, endMs, refused) > endMs - longWaitMs;
-  return isRefused ? refuses : undefined;
+  return isRefused ? refusalText : undefined;
 }
 
 /** The approximate maximum of sequential disk requests per write: data, journal, DRBD metadata and their flushes, for two clients. */
-const mostRequests = 15;
+const maxRequests = 15;
 
 /** Returns the machine with a `slow-disk` fault, if its disk was in use throughout the wait and its latency can explain the wait. */
 function slowDiskIn(run: Run, { startMs, endMs }: TimeRange): string | undefined {
   const fault = before(run, startMs + 1000, { kind: 'fault-injected', subject: 'slow-disk' });
-  if (fault?.node === undefined || !(endMs - startMs <= mostRequests * Number(fault.value))) return undefined;
+  if (fault?.node === undefined || !(endMs - startMs <= maxRequests * Number(fault.value))) return undefined;
   const { node, atMs, subject } = fault;
   const server = stateAt(run, endMs - 1000).servers[node];
   const isUsed = server === undefined || isActive(server) || Object.values(server.replicas).some(isInSync);
@@ -90,19 +90,20 @@ function blindSpotOf(run: Run, { startMs, endMs }: TimeRange, isHanging: boolean
     before(run, endMs, { shows: ['monitor-failed', 'monitor-result', 'check-failed'] })
   )
     return undefined;
-  if (before(run, endMs - 1000, work, { shows: 'unmanaged' })?.shows === 'unmanaged')
+  if (before(run, endMs - 1000, managerActivity, { shows: 'unmanaged' })?.shows === 'unmanaged')
     return 'possibly maintenance mode, in which no monitor runs';
-  // A rare monitor is only a suspect if the logs mention its agent or unit, or if its address has gone.
+  // Suspect a monitor whose interval exceeds the outage, but only if the logs mention its agent. A lost address implies IPaddr2.
   const clues = run.events
     .filter(({ atMs }) => Math.abs(atMs - startMs) < longWaitMs)
     .map(({ kind, text }) => (kind === 'address-removed' ? 'IPaddr2' : text))
     .join();
-  const rare = settingNames(run, '*.monitor.interval').filter((name) => {
+  const rareMonitors = settingNames(run, '*.monitor.interval').filter((name) => {
     const id = name.replace(/\..*/, '');
     const agent = agentPattern.exec(definitionOf(run, id)?.text ?? '')?.[1];
     return msOf(name, run.settings[name]) > endMs - startMs && agent !== undefined && clues.includes(agent);
   });
-  if (rare.length === 1 && !isHanging) return `no monitor fails; possibly ${settingOf(run, rare) ?? ''}`;
+  if (rareMonitors.length === 1 && !isHanging)
+    return `no monitor fails; possibly ${settingOf(run, rareMonitors) ?? ''}`;
   const hasUnits = isHanging && linesWith(run, / systemd:/) !== undefined;
   return {
     heartbeat: 'heartbeat monitors no resource',
@@ -117,7 +118,7 @@ function lastingFault(
   outage: Outage,
   time: TimeRange,
   server: string,
-): { harm: string; toMs: number; setting: string | undefined } | undefined {
+): { text: string; toMs: number; setting: string | undefined } | undefined {
   const fault = [time, outage]
     .map(({ startMs }) =>
       after(run, startMs - 1500, (each) => each.kind === 'fault-injected' && each.atMs < startMs + 1000),
@@ -127,7 +128,7 @@ function lastingFault(
   const { node, subject, atMs } = fault;
   const toMs = nextMs(run, atMs, { kind: 'fault-lifted', node, subject });
   const cutsOffServer = node === server && ['link-cut', 'interface-down'].includes(subject ?? '');
-  // After a cut link, the back-off of TCP can keep the clients waiting for as long again.
+  // After a cut link, let the outage outlast the fault by up to the fault's own length, because of TCP back-off.
   const isCause = cutsOffServer
     ? toMs > time.endMs - 1500 && outage.endMs > toMs && outage.endMs - toMs < toMs - atMs + longWaitMs
     : atMs > time.startMs - 1500 && Math.abs(toMs - time.endMs) < 1500;
@@ -136,7 +137,7 @@ function lastingFault(
     : subject === 'disk-stall' && node === server
       ? (settingOf(run, ['drbd.disk-timeout']) ?? 'without disk-timeout, DRBD waits for its disk for ever')
       : undefined;
-  return isCause ? { harm: `the fault lasts for ${inSeconds(toMs - atMs)}`, toMs, setting } : undefined;
+  return isCause ? { text: `the fault lasts for ${inSeconds(toMs - atMs)}`, toMs, setting } : undefined;
 }
 
 /** Lists the actions that the cluster manager ran one after the other during a wait; undefined if it was idle for over a fifth of it. */
@@ -162,11 +163,11 @@ function actionsIn(run: Run, { startMs, endMs }: TimeRange): string | undefined 
 export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplainedMs: number): Happening {
   const { startMs, endMs } = time;
   const length = inSeconds(endMs - startMs);
-  // If a command or a fault came just before the wait, quote from there.
+  // If a command or a fault came just before the wait, quote the logs from that moment on.
   const triggerMs = lastTriggerMs(run, startMs + 1);
-  const quoted = [triggerMs > startMs - longWaitMs ? triggerMs : startMs, endMs] as const;
-  const logged = quotesOf(run, undefined, quoted);
-  // If nothing reports trouble now, the command before may have broken something that is only needed now.
+  const quoteRange = [triggerMs > startMs - longWaitMs ? triggerMs : startMs, endMs] as const;
+  const logged = quotesOf(run, undefined, quoteRange);
+  // If there is nothing to quote, use the logs of the previous operator command (`order`): its damage may only show now.
   const previous = before(run, triggerMs, { kind: 'order' });
   const quotes =
     logged.length > 0 || previous === undefined || previous.atMs < startMs - 6 * longWaitMs
@@ -186,16 +187,16 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
     stateAt(run, endMs - 1000),
     (each) => isActive(each) || (isPrimary(each) && hasAddress(each)),
   );
-  const isPartly = unexplainedMs < endMs - startMs;
-  // The last steps of a takeover may reach into the beginning of the wait.
-  const graceMs = unexplainedMs > 2 * longWaitMs ? longWaitMs : Number(isPartly) * 1000;
+  const isPartlyExplained = unexplainedMs < endMs - startMs;
+  // When testing whether the manager was idle, ignore the start of the wait, where a takeover may still be finishing.
+  const graceMs = unexplainedMs > 2 * longWaitMs ? longWaitMs : Number(isPartlyExplained) * 1000;
   const isIdle =
     server !== undefined &&
     other === undefined &&
     nextMs(
       run,
       endMs - unexplainedMs + graceMs,
-      (each) => matches(each, work) && !each.kind.startsWith('link-'),
+      (each) => matches(each, managerActivity) && !each.kind.startsWith('link-'),
     ) >
       endMs - 1000;
   const clients = run.clients.filter(({ service }) => service === outage.service);
@@ -207,22 +208,23 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
     : joinNotes(possibly(linesWith(run, 'vrrp_strict', server)), blindSpotOf(run, outage, true));
   const setting = timerOfWait(run, startMs, endMs) ?? (isIdle ? suspects : undefined);
   const unknown = { ...line, text, setting, isUnnoticed: isIdle };
-  // If a command starts the wait and nothing reports trouble, any program's progress is a clue, e.g. that of a backup.
+  // If an operator command ran, the manager was idle and no problem was logged, quote progress messages, e.g. of a backup.
   const isAfterCommand = nextMs(run, startMs - longWaitMs, { kind: 'order' }) <= endMs;
-  if (isAfterCommand && quotes.length === 0 && nextMs(run, quoted[0], work) > endMs)
-    unknown.quotes = quotesOf(run, undefined, quoted, { resource: 'any' });
+  if (isAfterCommand && quotes.length === 0 && nextMs(run, quoteRange[0], managerActivity) > endMs)
+    unknown.quotes = quotesOf(run, undefined, quoteRange, { resource: 'any' });
   const state = stateAt(run, endMs - 1000);
   const [primary] = serversThat(state, isPrimary);
   const [holder, ...further] = serversThat(state, hasAddress);
-  const isApart = holder && further.length === 0 && !serversThat(state, isPrimary).includes(holder);
-  const isQuiet = primary !== undefined && nextMs(run, startMs + 1000, work) > endMs - 1000;
-  if (isApart && isQuiet) {
+  const lacksData = holder && further.length === 0 && !serversThat(state, isPrimary).includes(holder);
+  const isQuiet = primary !== undefined && nextMs(run, startMs + 1000, managerActivity) > endMs - 1000;
+  if (lacksData && isQuiet) {
     const apart = explained(`${holder} has the service address, but ${primary} has the data`);
     return { ...apart, setting: possibly(linesWith(run, /^colocation \S+ \d/)), isUnnoticed: true };
   }
   const removed = before(run, endMs - 1000, { kind: ['address-added', 'address-removed'] });
-  // If the cluster manager has done nothing, something else has removed the address.
-  const hasVanished = isQuiet && lastMs(run, startMs + 1000, work) < (removed?.atMs ?? 0) - longWaitMs;
+  // If the cluster manager was idle when the address disappeared, another program must have removed it.
+  const hasVanished =
+    isQuiet && lastMs(run, startMs + 1000, managerActivity) < (removed?.atMs ?? 0) - longWaitMs;
   if (removed?.kind === 'address-removed' && holder === undefined && (isIdle || hasVanished)) {
     const gone = explained(`no server has the service address ${removed.subject ?? ''}`);
     return { ...gone, setting: hasVanished ? blindSpotOf(run, outage, false) : undefined, isUnnoticed: true };
@@ -230,33 +232,33 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
   if (!isIdle) return unknown;
 
   const noReaction = 'the cluster neither restarts nor moves the service';
-  const [answers, fault] = [
-    answersOf(run, server, outage.client, time),
+  const [failure, fault] = [
+    commonestFailure(run, server, outage.client, time),
     lastingFault(run, outage, time, server),
   ];
-  if (answers !== undefined) {
+  if (failure !== undefined) {
     const blindSpot = servesOthers ? `check the rules for ${outage.client}` : blindSpotOf(run, outage, false);
-    const isOfExport = /ESTALE|EACCES|EPERM|EROFS/.test(answers) && 'nfs.mountOptions' in run.settings;
-    const suspect = isOfExport
+    const isExportError = /ESTALE|EACCES|EPERM|EROFS/.test(failure) && 'nfs.mountOptions' in run.settings;
+    const suspect = isExportError
       ? `check ${linesWith(run, /^\/\S* \S*\(|[ :]exportfs .*directory=/, server) ?? `the export and its file system on ${server}`}`
       : blindSpot;
-    // The wait may begin while the server is still starting the service.
+    // Date the line from when the service was up, because the server may still have been starting it when the wait began.
     const servingMs = lastMs(run, startMs + longWaitMs, { kind: ['serving', 'first-reply'], node: server });
     const atMs = Math.max(startMs, servingMs);
     const during = outage.endMs - endMs > longWaitMs ? `for ${inSeconds(endMs - atMs)} ` : '';
     return {
       ...explained(
-        `${server} ${servesOthers ? `serves other clients, but ${answers} for ${outage.client}` : `has the service but ${answers}`}, and ${during}${noReaction}`,
+        `${server} ${servesOthers ? `serves other clients, but ${failure} for ${outage.client}` : `has the service but ${failure}`}, and ${during}${noReaction}`,
       ),
       atMs,
       setting: fault?.setting ?? suspect,
       isUnnoticed: true,
-      isRefusing: answers === refuses && !servesOthers,
+      isRefusing: failure === refusalText && !servesOthers,
     };
   }
   if (fault !== undefined)
     return {
-      ...explained(`${fault.harm}, and ${noReaction}`, fault.toMs),
+      ...explained(`${fault.text}, and ${noReaction}`, fault.toMs),
       setting: fault.setting,
       isUnnoticed: true,
     };

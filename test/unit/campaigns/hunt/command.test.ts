@@ -77,7 +77,7 @@ describe('a scenario in YAML', () => {
     ['{ do: run, on: active }', 'line 1: run takes a command'],
     ['{ do: halt, on: active, command: ls }', 'line 1: only run takes command'],
     ['{ do: run, on: nfs03, command: ls }', "unknown machine 'nfs03'"],
-    ['{ do: halt, on: sv01 }', 'sv01 is no server'],
+    ['{ do: halt, on: sv01 }', 'sv01 is not a server'],
     ['{ do: slow-disk, on: nfs01, with: { path: / } }', 'only on the disks of /data'],
     ['{ do: disk-full, on: nfs01, with: { path: var } }', 'must begin with /'],
   ] as const)
@@ -277,7 +277,7 @@ describe('lab hunt --merge', () => {
       const { code, stdout } = await merge(cwd, {}, {});
       expect(stdout)
         .to.include('No finding.')
-        .and.include('Never tried: freeze. No step came during a takeover');
+        .and.include('Never tried: freeze. No step was tried during a takeover');
       expect(code).to.equal(0);
     }));
 

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { readHunt, saveHunt } from '../../../../lab/cli/hunts/hunt-folder.ts';
-import { fits } from '../../../../lab/campaigns/hunt/actions.ts';
+import { canBeNextStep } from '../../../../lab/campaigns/hunt/actions.ts';
 import { remediesFor } from '../../../../lab/campaigns/hunt/findings.ts';
 import { gapsOf, headlineOf, summaryOf } from '../../../../reports/hunt/words.ts';
 import { inFolder } from '../../cli/run-lab.ts';
@@ -54,7 +54,7 @@ describe('hunt.json of an older release', () => {
       expect(summaryOf(hunt)).to.include('reached 3 states');
       expect(gapsOf(hunt).join()).to.include('during a takeover').and.not.include('resync');
       const fitting = (action: string, on: 'active' | 'standby') =>
-        hunt.runs['key']?.moments.map((each) => fits({ do: action, on }, [], each));
+        hunt.runs['key']?.moments.map((each) => canBeNextStep({ do: action, on }, [], each));
       expect(fitting('reattach', 'standby')).to.deep.equal([true, false, false]);
       expect(fitting('reattach', 'active')).to.deep.equal([false, false, false]);
       expect(fitting('move', 'active')).to.deep.equal([true, false, false]);

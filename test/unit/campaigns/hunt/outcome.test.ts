@@ -4,7 +4,7 @@ import { fenceDevice } from '../../../../lab/faults/fence-device.ts';
 import { servedWhenOwed, stallWhenOwed, stepsTaken } from '../../../../lab/campaigns/hunt/checks.ts';
 import { outcomeOf } from '../../../../lab/campaigns/hunt/outcome.ts';
 import { withDetails } from '../../../../lab/results/event-details.ts';
-import { olderEvents } from '../../../../lab/results/older-details.ts';
+import { migrateEvents } from '../../../../lab/results/older-details.ts';
 import { addMissingServers } from '../../../../lab/results/hunt-ids.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import type { TimelineEvent } from '../../../../lab/results/timeline.ts';
@@ -207,7 +207,7 @@ describe('the outcome of a try', () => {
   it('tells a moment that never came from a run that broke, and from a step that hung', () => {
     const waitedFor = (what: string) =>
       outcome(
-        olderEvents({
+        migrateEvents({
           events: [event(50, '', 'not-recovered', undefined, new TimeoutError(what, 1000, '').message)],
           faults: [],
         }),

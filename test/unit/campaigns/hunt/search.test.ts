@@ -1,9 +1,9 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect } from 'chai';
-import { findingsIn, shrunk } from '../../../../lab/campaigns/hunt/findings.ts';
-import { actions, actionsFor, fits } from '../../../../lab/campaigns/hunt/actions.ts';
+import { findingsIn, minimiseFinding } from '../../../../lab/campaigns/hunt/findings.ts';
+import { actions, actionsFor, canBeNextStep } from '../../../../lab/campaigns/hunt/actions.ts';
 import { namedFaults } from '../../../../lab/faults/parts/catalogue.ts';
-import { suspectsOf } from '../../../../lab/campaigns/hunt/openings.ts';
+import { scenariosExpectedToFail } from '../../../../lab/campaigns/hunt/openings.ts';
 import { search, type Setup } from '../../../../lab/campaigns/hunt/search.ts';
 import type { Step } from '../../../../lab/results/hunt-steps.ts';
 import type { Try } from '../../../../lab/results/hunt.ts';
@@ -19,7 +19,7 @@ async function hunt(most: number, changes: Partial<Setup> = {}, run = quickly): 
   const tries: Try[] = [];
   await search(
     { ...setup, ...changes },
-    { run, goesOn: (_, number) => Promise.resolve(number <= most) },
+    { run, shouldContinue: (_, number) => Promise.resolve(number <= most) },
     tries,
   );
   return tries;
@@ -76,7 +76,11 @@ describe('the search of a hunt, on a simulated cluster', () => {
   });
 
   it('begins with what the audit suspects, then keeps the mount busy, and repeats neither', async () => {
-    const suspects = suspectsOf([{ id: 'stale-takeover' }, { id: 'unwatched' }, { id: 'no-fencing' }]);
+    const suspects = scenariosExpectedToFail([
+      { id: 'stale-takeover' },
+      { id: 'unwatched' },
+      { id: 'no-fencing' },
+    ]);
     const tries = await hunt(60, { suspects });
     const words = tries.map(({ steps }) => steps.map((step) => step.do).join(', '));
     expect(words.slice(0, 3)).to.deep.equal(['port-cut, power-off', 'partition', 'busy-mount, move']);
@@ -106,9 +110,9 @@ describe('the search of a hunt, on a simulated cluster', () => {
       { do: 'heal', on: 'active' },
     ];
     expect([
-      fits({ do: 'reattach', on: 'active' }, steps, moment),
-      fits({ do: 'reattach', on: 'active' }, steps.slice(0, 1), moment),
-      fits({ do: 'reattach', on: 'standby' }, steps, moment),
+      canBeNextStep({ do: 'reattach', on: 'active' }, steps, moment),
+      canBeNextStep({ do: 'reattach', on: 'active' }, steps.slice(0, 1), moment),
+      canBeNextStep({ do: 'reattach', on: 'standby' }, steps, moment),
     ]).to.deep.equal([true, false, false]);
   });
 
@@ -124,7 +128,7 @@ describe('the search of a hunt, on a simulated cluster', () => {
     const run = (steps: Step[]) =>
       steps[0]?.do === 'port-cut' ? Promise.reject(new Error('stop')) : quickly(steps);
     expect(
-      await failureOf(search(setup, { run, goesOn: () => Promise.resolve(true) }, tries)),
+      await failureOf(search(setup, { run, shouldContinue: () => Promise.resolve(true) }, tries)),
     ).to.have.property('message', 'stop');
     expect(tries.slice(0, 2).map(({ steps }) => steps[0]?.do)).to.deep.equal(['busy-mount', 'slow-disk']);
   });
@@ -154,7 +158,7 @@ describe('a finding', () => {
   });
 
   it('loses the steps that it does not need, and knows how late the others may come', async () => {
-    const { steps, windows } = await shrunk(
+    const { steps, windows } = await minimiseFinding(
       findingsIn([tryOf(long)])[0] ?? expect.fail('no finding'),
       quickly,
     );

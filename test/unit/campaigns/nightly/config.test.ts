@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { scenarios, stacks } from '../../../../lab/cli/registry.ts';
 import { UsageError } from '../../../../lab/util/errors.ts';
 import { defaultNight, parseNightConfig } from '../../../../lab/campaigns/nightly/config.ts';
-import { durationSeconds, spoken } from '../../../../lab/util/duration.ts';
+import { durationSeconds, formatDuration } from '../../../../lab/util/duration.ts';
 import { nightMatrix } from '../../../../lab/campaigns/nightly/matrix.ts';
 import { capabilities } from '../../../../lab/provider.ts';
 import { complaintOf, expectGolden } from '../../../golden.ts';
@@ -90,7 +90,7 @@ describe('a time', () => {
     });
 
   it('is spoken of as people do', () => {
-    expect([0, 45, 90, 3600, 3900, 7200].map(spoken)).to.deep.equal([
+    expect([0, 45, 90, 3600, 3900, 7200].map(formatDuration)).to.deep.equal([
       '0 s',
       '45 s',
       '2 min',

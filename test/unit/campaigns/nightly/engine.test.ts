@@ -53,11 +53,11 @@ function rig(
         ? Promise.reject(result)
         : Promise.resolve({ ...good, run: `run-${runs}`, ...result });
     },
-    endLab: (lab) => {
+    stopLab: (lab) => {
       done.push(`end ${lab}`);
       return Promise.resolve();
     },
-    keep: (night) => {
+    save: (night) => {
       kept.push(structuredClone(night));
       return Promise.resolve();
     },
@@ -249,7 +249,7 @@ describe('a night', () => {
     const { done, run } = rig(
       {},
       {
-        keep: () => {
+        save: () => {
           calls += 1;
           return calls === 1 ? Promise.resolve() : Promise.reject(new HostError('the disk is full'));
         },

@@ -3,7 +3,7 @@ import {
   durationKeys,
   estimateOf,
   typicalSeconds,
-  type TimesKnown,
+  type MeasuredTimes,
 } from '../../../../lab/campaigns/nightly/estimate.ts';
 import { exampleSummary } from '../../../fixtures/runs.ts';
 
@@ -15,7 +15,7 @@ const cell = {
   all: { deadtime: 10 },
 };
 
-function known(changes: Partial<TimesKnown>, storedMs: Record<string, number> = {}): TimesKnown {
+function known(changes: Partial<MeasuredTimes>, storedMs: Record<string, number> = {}): MeasuredTimes {
   const durations = { expectedMs: (key: string) => storedMs[key] };
   return { runs: [], durations, isVirtual: false, isFrozen: () => false, ...changes };
 }

@@ -3,19 +3,19 @@ import { scenarios, stacks } from '../../../../lab/cli/registry.ts';
 import { HostError, UsageError } from '../../../../lab/util/errors.ts';
 import { parseNightConfig } from '../../../../lab/campaigns/nightly/config.ts';
 import { labNameOf, variantNameOf } from '../../../../lab/campaigns/nightly/lab-name.ts';
-import type { NightChoice } from '../../../../lab/campaigns/nightly/matrix.ts';
+import type { NightOverrides } from '../../../../lab/campaigns/nightly/matrix.ts';
 import { nightMatrix } from '../../../../lab/campaigns/nightly/matrix.ts';
 import { capabilities, type Capability } from '../../../../lab/provider.ts';
 import { complaintOf, expectGolden } from '../../../golden.ts';
 
 const all: ReadonlySet<Capability> = new Set(capabilities);
 
-function matrixOf(text: string, choice: NightChoice = {}, can: ReadonlySet<Capability> = all) {
+function matrixOf(text: string, choice: NightOverrides = {}, can: ReadonlySet<Capability> = all) {
   const provider = { name: 'qemu' as const, capabilities: can };
   return nightMatrix(parseNightConfig(text), choice, { stacks, scenarios, provider });
 }
 
-function keysOf(text: string, choice: NightChoice = {}): string[] {
+function keysOf(text: string, choice: NightOverrides = {}): string[] {
   return matrixOf(text, choice).cells.map(({ cell }) => cell.key);
 }
 
@@ -87,7 +87,7 @@ describe('the matrix of a night', () => {
     const text =
       'stacks:\n  - pacemaker-centos7\n  - heartbeat-sarge\n  - {stack: heartbeat-sarge, label: own, settings: {deadtime: 20}}\nscenarios: [hard-halt]\n' +
       'settings: {deadtime: 15}\n';
-    const asked = (choice: NightChoice) => matrixOf(text, choice).cells.map(({ cell }) => cell.settings);
+    const asked = (choice: NightOverrides) => matrixOf(text, choice).cells.map(({ cell }) => cell.settings);
     expect(asked({})).to.deep.equal([{}, { deadtime: 15 }, { deadtime: 20 }]);
     expect(asked({ set: { deadtime: '25' } })).to.deep.equal([{}, { deadtime: 25 }, { deadtime: 25 }]);
   });
@@ -115,7 +115,7 @@ describe('the matrix of a night', () => {
   });
 
   it('refuses mistakes with their place, as in the golden file', () => {
-    const mistakes: [string, NightChoice?][] = [
+    const mistakes: [string, NightOverrides?][] = [
       ['stacks:\n  - heartbeat-sarg\n'],
       ['scenarios:\n  - hard-halt\n  - hard-hal\n'],
       ['stacks:\n  - heartbeat-sarge\n  - {stack: heartbeat-sarge, settings: {deadtime: 30}}\n'],

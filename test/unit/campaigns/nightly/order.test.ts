@@ -1,14 +1,14 @@
 import { expect } from 'chai';
-import type { CellPast } from '../../../../lab/campaigns/nightly/order.ts';
+import type { CellHistory } from '../../../../lab/campaigns/nightly/order.ts';
 import { isConspicuous, tasksInOrder } from '../../../../lab/campaigns/nightly/order.ts';
 import { exampleSummary } from '../../../fixtures/runs.ts';
 import { exampleCell } from '../../../fixtures/night-plans.ts';
 
-const fine = (lastRun: number): CellPast => ({ conspicuous: false, lastRun });
-const bad = (lastRun: number): CellPast => ({ conspicuous: true, lastRun });
-const never: CellPast = { conspicuous: false, lastRun: null };
+const fine = (lastRun: number): CellHistory => ({ conspicuous: false, lastRun });
+const bad = (lastRun: number): CellHistory => ({ conspicuous: true, lastRun });
+const never: CellHistory = { conspicuous: false, lastRun: null };
 
-function orderOf(pasts: Record<string, CellPast>, repeats = 1): string[] {
+function orderOf(pasts: Record<string, CellHistory>, repeats = 1): string[] {
   const cells = Object.keys(pasts).map((key) => {
     const [stack = '', scenario = ''] = key.split('/');
     return exampleCell(stack, scenario, { repeats });

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { nextAttempt, outcomeOf, withFoundRuns } from '../../../../lab/campaigns/nightly/outcome.ts';
+import { nextAttempt, outcomeOf, withUnlistedRuns } from '../../../../lab/campaigns/nightly/outcome.ts';
 import { exampleCell, exampleNight } from '../../../fixtures/night-plans.ts';
 
 const passed = { id: 'r1', verdict: 'pass' as const, broken: null, failed: [] };
@@ -46,20 +46,20 @@ describe('runs that a killed night has not noted', () => {
   const night = exampleNight([cell, exampleCell('a', 'x', { label: 'slow', repeats: 2 })]);
 
   it('are taken for the repeat that their record names, and not run again', () => {
-    const { attempts } = withFoundRuns(night, [{ run: passed, cells: ['a/x'], repeat: 2 }]);
+    const { attempts } = withUnlistedRuns(night, [{ run: passed, cells: ['a/x'], repeat: 2 }]);
     expect(attempts).to.deep.equal([{ cell: 'a/x', repeat: 2, attempt: 1, run: 'r1', outcome: 'measured' }]);
     expect(nextAttempt({ attempts }, 'a/x', 2)).to.equal(null);
     expect(nextAttempt({ attempts }, 'a/x', 1)).to.equal(1);
   });
 
   it('are taken once', () => {
-    const once = withFoundRuns(night, [{ run: passed, cells: ['a/x'], repeat: 1 }]);
-    expect(withFoundRuns(once, [{ run: passed, cells: ['a/x'], repeat: 1 }]).attempts).to.have.length(1);
+    const once = withUnlistedRuns(night, [{ run: passed, cells: ['a/x'], repeat: 1 }]);
+    expect(withUnlistedRuns(once, [{ run: passed, cells: ['a/x'], repeat: 1 }]).attempts).to.have.length(1);
   });
 
   it('broke before that was drawn: then they are attempts of what comes next', () => {
     const broken = { ...passed, id: 'r0', verdict: 'unknown' as const, broken: 'the lab did not come up' };
-    const { attempts } = withFoundRuns(night, [
+    const { attempts } = withUnlistedRuns(night, [
       { run: broken, cells: ['a/x'], repeat: null },
       { run: passed, cells: ['a/x'], repeat: 1 },
     ]);
@@ -71,7 +71,7 @@ describe('runs that a killed night has not noted', () => {
 
   it('fill the second of two variants that nothing tells apart when the first has its own', () => {
     const both = ['a/x', 'a+slow/x'];
-    const { attempts } = withFoundRuns(night, [
+    const { attempts } = withUnlistedRuns(night, [
       { run: passed, cells: both, repeat: 1 },
       { run: { ...passed, id: 'r2' }, cells: both, repeat: 1 },
     ]);
@@ -84,6 +84,6 @@ describe('runs that a killed night has not noted', () => {
       { run: passed, cells: ['a/x'], repeat: 9 },
       { run: passed, cells: ['b/x'], repeat: 1 },
     ];
-    expect(withFoundRuns(night, found).attempts).to.deep.equal([]);
+    expect(withUnlistedRuns(night, found).attempts).to.deep.equal([]);
   });
 });

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import {
   ensureSameHost,
   failedCells,
-  resumable,
+  nightToResume,
   seedOfNight,
 } from '../../../../lab/campaigns/nightly/prepare-night.ts';
 import { HostError, UsageError } from '../../../../lab/util/errors.ts';
@@ -16,14 +16,14 @@ describe('the night that is resumed', () => {
   ];
 
   it('is the newest that is unfinished, or the one that is named', () => {
-    expect(resumable(nights, undefined).id).to.equal('night-2');
-    expect(resumable(nights, 'night-3').id).to.equal('night-3');
+    expect(nightToResume(nights, undefined).id).to.equal('night-2');
+    expect(nightToResume(nights, 'night-3').id).to.equal('night-3');
   });
 
   it('is none where all are finished, or none has that name', () => {
-    expect(() => resumable(nights.slice(2), undefined)).to.throw(UsageError);
-    expect(() => resumable(nights, 'night-9')).to.throw(UsageError, 'night-9');
-    expect(() => resumable([], 'night-9')).to.throw(UsageError);
+    expect(() => nightToResume(nights.slice(2), undefined)).to.throw(UsageError);
+    expect(() => nightToResume(nights, 'night-9')).to.throw(UsageError, 'night-9');
+    expect(() => nightToResume([], 'night-9')).to.throw(UsageError);
   });
 
   it('goes on where it was begun, or anywhere as long as it has run nothing', () => {

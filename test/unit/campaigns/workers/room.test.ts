@@ -1,9 +1,9 @@
 import { expect } from 'chai';
-import { jobsThatFit, type HostRoom } from '../../../../lab/campaigns/workers/room.ts';
+import { jobsThatFit, type FreeResources } from '../../../../lab/campaigns/workers/room.ts';
 import { heartbeatSarge } from '../../../../provisioners/heartbeat-sarge.ts';
 
 const clusters = [heartbeatSarge.topology('current')];
-const virtual: HostRoom = {
+const virtual: FreeResources = {
   memoryMib: 64_000,
   diskMib: 100_000,
   cores: 8,

@@ -1,6 +1,6 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect } from 'chai';
-import { sideBySide } from '../../../../lab/campaigns/workers/side-by-side.ts';
+import { runInParallel } from '../../../../lab/campaigns/workers/side-by-side.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 
 describe('tasks side by side', () => {
@@ -8,7 +8,7 @@ describe('tasks side by side', () => {
 
   it('are never more than the jobs, and begin in their order', async () => {
     const [begun, atOnce, running] = [[] as number[], [] as number[], new Set<number>()];
-    await sideBySide([1, 2, 3, 4, 5], schedule, async (task) => {
+    await runInParallel([1, 2, 3, 4, 5], schedule, async (task) => {
       begun.push(task);
       atOnce.push(running.add(task).size);
       await turn();
@@ -23,7 +23,7 @@ describe('tasks side by side', () => {
   it('end what is under way after a failure, and begin nothing more', async () => {
     const ended: number[] = [];
     const error = new Error('the disk is full');
-    const all = sideBySide([1, 2, 3], schedule, async (task) => {
+    const all = runInParallel([1, 2, 3], schedule, async (task) => {
       if (task === 1) throw error;
       await turn();
       ended.push(task);

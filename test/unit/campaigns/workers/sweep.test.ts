@@ -23,7 +23,7 @@ function rig(changes: Partial<SweepWork> = {}) {
       done.push(`run ${String(at['deadtime'])} ${run}/${of} seed ${seed}`);
       return Promise.resolve(exampleRecord());
     },
-    end: ({ at }) => {
+    removeLab: ({ at }) => {
       done.push(`end ${String(at['deadtime'])}`);
       return Promise.resolve();
     },
@@ -87,14 +87,14 @@ describe('a sweep', () => {
   });
 
   it('ends at the first run whose lab is kept', async () => {
-    const { done, run } = rig({ keeps: () => true });
+    const { done, run } = rig({ shouldKeepLab: () => true });
     expect(await run()).to.equal(true);
     expect(done).to.deep.equal(['run 3 1/2 seed 7']);
-    expect(await rig({ keeps: () => false }).run()).to.equal(false);
+    expect(await rig({ shouldKeepLab: () => false }).run()).to.equal(false);
   });
 
   it('continues if a lab cannot be removed', async () => {
-    const { done, run, progress } = rig({ end: () => Promise.reject(new HostError('it is locked')) });
+    const { done, run, progress } = rig({ removeLab: () => Promise.reject(new HostError('it is locked')) });
     await run();
     expect(done).to.have.length(4);
     expect(progress.notes).to.have.length(2);

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 import { scenarios } from '../../../../lab/cli/registry.ts';
-import { unknownStageWords } from '../../../../lab/cli/load/stage-words.ts';
+import { unknownStageMembers } from '../../../../lab/cli/load/stage-words.ts';
 import type { Scenario } from '../../../../lab/scenario.ts';
 import { inFolder, runLab } from '../run-lab.ts';
 
@@ -53,10 +53,10 @@ export const scenario = { ...good, name: 'mine', async run({ basline, active }) 
 
 describe('the words of a stage', () => {
   const wordsIn = (run: unknown): string[] =>
-    unknownStageWords({ run: run as Scenario['run'] }).map((each) => /'(.+?)'/.exec(each)?.[1] ?? '');
+    unknownStageMembers({ run: run as Scenario['run'] }).map((each) => /'(.+?)'/.exec(each)?.[1] ?? '');
 
   it('are all known in the built-in scenarios', () => {
-    for (const scenario of scenarios) expect(unknownStageWords(scenario), scenario.name).to.deep.equal([]);
+    for (const scenario of scenarios) expect(unknownStageMembers(scenario), scenario.name).to.deep.equal([]);
   });
 
   it('are found however the function is written', () => {

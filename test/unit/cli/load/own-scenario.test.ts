@@ -29,7 +29,7 @@ const faulty: [string, string, RegExp][] = [
   ['a file that exports nothing', 'export {};\n', /does not export 'scenario'; it exports nothing/],
   ['a default export', 'export default {};\n', /does not export 'scenario'; it exports default/],
   ['no object', 'export const scenario = 3;\n', /not a valid scenario/],
-  ['no run', source({ run: undefined }), /run: expected a function: what happens, with a stage/],
+  ['no run', source({ run: undefined }), /run: expected a function: it performs the steps of the scenario/],
   ['no question', source({ question: undefined }), /question: /],
   [
     'a need that nothing has',

@@ -52,7 +52,7 @@ const faulty: [string, string, RegExp][] = [
   [
     'a client that should serve',
     variant("preferredActive: () => 'sv01'"),
-    /sv01 is none of the servers nfs01, nfs02/,
+    /sv01 is not one of the servers nfs01, nfs02/,
   ],
   [
     'an impossible value',

@@ -1,7 +1,11 @@
 import { readdir, utimes } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { whyInMachine, withMachineTools, type WithMachine } from '../../../../lab/cli/load/tools-machine.ts';
+import {
+  whyToolsNeedVm,
+  withMachineTools,
+  type WithMachine,
+} from '../../../../lab/cli/load/tools-machine.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { fakeLab, type FakeShell } from '../../../fakes/lab.ts';
 import { inFolder } from '../run-lab.ts';
@@ -29,10 +33,12 @@ describe('the machine of the audit', () => {
       ['linux', 'arm64'],
       ['linux', 'x64'],
     ] as const;
-    expect(hosts.map(([platform, arch]) => whyInMachine({ platform, arch }, {}) !== undefined)).to.deep.equal(
-      [true, true, true, false],
+    expect(
+      hosts.map(([platform, arch]) => whyToolsNeedVm({ platform, arch }, {}) !== undefined),
+    ).to.deep.equal([true, true, true, false]);
+    expect(whyToolsNeedVm({ platform: 'linux', arch: 'x64' }, { LAB_AUDIT_MACHINE: 'on' })).to.include(
+      'is on',
     );
-    expect(whyInMachine({ platform: 'linux', arch: 'x64' }, { LAB_AUDIT_MACHINE: 'on' })).to.include('is on');
   });
 
   it('starts once for all new questions, and not for those that it has answered', () =>

@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path';
 import type { CliContext, GlobalOptions } from '../../../../lab/cli/program.ts';
 import { finishNight, mergeAndPrint } from '../../../../lab/cli/nights/print-night.ts';
 import type { MergeRequest } from '../../../../lab/campaigns/nightly/conclude-night.ts';
-import { keepJudgement } from '../../../../lab/campaigns/nightly/regressions/read-nights.ts';
+import { saveJudgement } from '../../../../lab/campaigns/nightly/regressions/read-nights.ts';
 import { Rules, type Judgement } from '../../../../lab/results/judgement.ts';
 import { readNights } from '../../../../lab/results/store/night-files.ts';
 import { failureOf } from '../../../fakes/failure.ts';
@@ -196,15 +196,15 @@ describe('a night that was run in shards', () => {
         cells: [],
         rules: { ...rules, shiftShare },
       });
-      await keepJudgement(paths[0] ?? '', judgement(1, 0.3));
-      await keepJudgement(paths[1] ?? '', judgement(2, 0.3));
+      await saveJudgement(paths[0] ?? '', judgement(1, 0.3));
+      await saveJudgement(paths[1] ?? '', judgement(2, 0.3));
       await merge(folder, folders);
       const kept = (): Judgement =>
         JSON.parse(
           readFileSync(join(folder, 'merged', 'nights', whole, 'judgement.json'), 'utf8'),
         ) as Judgement;
       expect(kept().rules.shiftShare).to.equal(0.3);
-      await keepJudgement(paths[1] ?? '', judgement(2, 0.5));
+      await saveJudgement(paths[1] ?? '', judgement(2, 0.5));
       const out = join(folder, 'other');
       expect((await failureOf(merge(folder, folders, { out }))).message).to.contain('different rules');
       expect(readdirSync(folder)).not.to.contain('other');

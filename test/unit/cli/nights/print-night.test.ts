@@ -6,7 +6,7 @@ import type { CliContext, GlobalOptions } from '../../../../lab/cli/program.ts';
 import { finishNight, nightParts, type NightParts } from '../../../../lab/cli/nights/print-night.ts';
 import type { FinishRequest, FinishedNight } from '../../../../lab/campaigns/nightly/conclude-night.ts';
 import { Rules } from '../../../../lab/results/judgement.ts';
-import { keepNight } from '../../../../lab/results/store/night-files.ts';
+import { saveNight } from '../../../../lab/results/store/night-files.ts';
 import type { NightDocument } from '../../../../reports/night/json.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { keepNightText, keepWhole, nightOf, type NightRun } from '../../../fixtures/night-folders.ts';
@@ -234,7 +234,7 @@ describe('the end of a night', () => {
     it('refuses a night that there is not, or that leads out of the folder, with the nearest', () =>
       inFolder(async (folder) => {
         const out = join(folder, 'results');
-        await keepNight(out, nightOf([], { id: 'night-1' }).night);
+        await saveNight(out, nightOf([], { id: 'night-1' }).night);
         await keepNightText(join(folder, 'outside'), 'x', JSON.stringify(nightOf([], { id: 'x' }).night));
         for (const id of ['night-2', '../../outside/nights/x', '..', ''])
           expect((await failureOf(finish(out, id))).message).to.contain(`'${id}'`);
@@ -255,7 +255,7 @@ describe('the end of a night', () => {
         ];
         for (const [id, seconds, startedAt] of nights)
           await finish(out, await kept(out, id, seconds, startedAt));
-        const last = await finish(out, 'night-20261121T010000Z', { again: true, accept: 'never' });
+        const last = await finish(out, 'night-20261121T010000Z', { reportsOnly: true, accept: 'never' });
         expect(last.judgement.cells[0]?.before).to.deep.equal([20, 20.25, 20.5, 20.75, 20.25, 20.5]);
         const trend = last.report.trend.get('a/hard-halt') ?? [];
         expect(trend.map(({ night, medianSeconds }) => [night, medianSeconds])).to.deep.equal(
@@ -274,7 +274,7 @@ describe('the end of a night', () => {
         await finish(out, await kept(out, 'night-1', 20));
         const then = await finish(out, await kept(out, 'night-2', 20.3));
         await finish(out, await kept(out, 'night-3', 20.1));
-        const now = await finish(out, 'night-2', { again: true, accept: 'never' });
+        const now = await finish(out, 'night-2', { reportsOnly: true, accept: 'never' });
         expect(now.judgement).to.deep.equal(then.judgement);
         expect(now.report).to.deep.equal(then.report);
       }));
@@ -284,7 +284,7 @@ describe('the end of a night', () => {
         await finish(out, await kept(out, 'night-1', 20));
         await finish(out, await kept(out, 'night-2', 30));
         rmSync(join(out, 'baseline.json'));
-        const again = await finish(out, 'night-2', { again: true, accept: 'never' });
+        const again = await finish(out, 'night-2', { reportsOnly: true, accept: 'never' });
         expect(again.judgement.verdict).to.equal('first-night');
         const third = await finish(out, await kept(out, 'night-3', 30));
         expect(third.report.trend.get('a/hard-halt')?.map(({ judged }) => judged)).to.deep.equal([
@@ -337,7 +337,7 @@ describe('the end of a night', () => {
         const { judgement } = await finish(out, 'night-2', { accept: 'never' });
         expect(judgement.cells[0]?.suspects).to.deep.equal(['package drbd-utils on nfs01: 9.22 -> 9.30']);
         for (const run of ['1-a-hard-halt-2', '1-a-hard-halt-1']) rmSync(join(out, run, 'samples.json.gz'));
-        const again = await finish(out, 'night-2', { again: true, accept: 'never' });
+        const again = await finish(out, 'night-2', { reportsOnly: true, accept: 'never' });
         expect(again.judgement.cells[0]?.suspects).to.have.length(1);
         expect(again.judgement.cells[0]?.suspects[0]).not.to.contain('9.30');
         expect(again.judgement.cells[1]?.suspects).to.have.length(1);

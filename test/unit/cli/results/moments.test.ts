@@ -36,15 +36,15 @@ describe('a moment of a recorded run', () => {
   });
 
   const refused: Record<string, RegExp> = {
-    promotion: /^nothing in .* is called 'promotion'$/,
-    'promoted:3': /has promoted only 2 times$/,
-    'promoted:0': /'promoted:0' is not a moment$/,
-    promoted50ms: /is not a moment$/,
-    'promoted-50m': /is not a moment$/,
-    'promoted -50ms': /is not a moment$/,
-    '1:2': /is not a moment$/,
-    '': /is not a moment$/,
-    'promoted-1m': /is not a moment$/,
+    promotion: /^run .* has no event 'promotion' after its first fault$/,
+    'promoted:3': /event promoted occurs only 2 times$/,
+    'promoted:0': /'promoted:0' is not a valid event or time$/,
+    promoted50ms: /is not a valid event or time$/,
+    'promoted-50m': /is not a valid event or time$/,
+    'promoted -50ms': /is not a valid event or time$/,
+    '1:2': /is not a valid event or time$/,
+    '': /is not a valid event or time$/,
+    'promoted-1m': /is not a valid event or time$/,
     '2:00': /^'2:00' is at 2:00.000, but the run lasted 1:54.631$/,
     'promoted-9s': /is at -0:00.125, but the run lasted/,
   };

@@ -210,7 +210,7 @@ describe("the fabric's configuration", () => {
       { ...good, powerSwitch: [{ node: 'a', channel: 'a.fence', monitor: 'a.fence' }] },
       'socket a.fence is used twice',
     ],
-    ['a path that no socket can have', { ...good, directory: `/${'x'.repeat(120)}` }, 'bytes, 1'],
+    ['a path that no socket can have', { ...good, directory: `/${'x'.repeat(120)}` }, 'the limit is 1'],
     ['an unknown key', { ...good, colour: 'red' }, 'colour'],
     ['nothing at all', undefined, 'not valid'],
   ] as const)

@@ -60,7 +60,7 @@ describe("the fabric's rules", () => {
     await eventually('the end of the rule', async () => (await control.rules()).length === 0);
     a.send(frame(1, 255, 'healed'));
     expect((await b.received(1)).map(textOf)).to.deep.equal(['healed']);
-    expect(rig.log.join('\n')).to.include('its time was over');
+    expect(rig.log.join('\n')).to.include('its time to live expired');
   });
 
   it('stay when the client that asked dies, until their time is over', async () => {

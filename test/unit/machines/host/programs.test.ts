@@ -9,7 +9,11 @@ import {
   thisHost,
   versionOf,
 } from '../../../../lab/machines/host/programs.ts';
-import { mendCommand, packageManagerOf, requirements } from '../../../../lab/machines/host/requirements.ts';
+import {
+  installRequirementsCommand,
+  packageManagerOf,
+  requirements,
+} from '../../../../lab/machines/host/requirements.ts';
 import type { Requirement } from '../../../../lab/machines/host/requirements.ts';
 import { debian, fedora, inFakeHost, mint } from './fake-host.ts';
 
@@ -89,11 +93,11 @@ describe('the command that brings what is missing', () => {
     expect(packageManagerOf(fedora, 'linux')).to.equal('dnf');
     expect(packageManagerOf('ID=void\n', 'linux')).to.equal('unknown');
     expect(packageManagerOf('', 'darwin')).to.equal('homebrew');
-    expect(mendCommand(two, 'apt', { root: true })).to.equal(
+    expect(installRequirementsCommand(two, 'apt', { root: true })).to.equal(
       'apt-get install -y --no-install-recommends a-package b-package',
     );
-    expect(mendCommand(two, 'apt', { root: false })).to.match(/^sudo apt-get install /);
-    expect(mendCommand(two, 'homebrew', { root: false })).to.contain('Homebrew has no a, b');
-    expect(mendCommand(two, 'unknown', { root: true })).to.contain('a-package, b-package');
+    expect(installRequirementsCommand(two, 'apt', { root: false })).to.match(/^sudo apt-get install /);
+    expect(installRequirementsCommand(two, 'homebrew', { root: false })).to.contain('Homebrew has no a, b');
+    expect(installRequirementsCommand(two, 'unknown', { root: true })).to.contain('a-package, b-package');
   });
 });

@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { chooseAccelerator, expectedTime } from '../../../../lab/providers/qemu/choose-accelerator.ts';
 import { findProgram } from '../../../../lab/machines/host/programs.ts';
 import { ensureQemuParts } from '../../../../lab/machines/host/qemu-versions.ts';
-import { proveGate } from '../../../../lab/providers/qemu/virtual-time/prove.ts';
+import { testClockPlugin } from '../../../../lab/providers/qemu/virtual-time/prove.ts';
 import type { Progress } from '../../../../lab/util/progress.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 
@@ -47,7 +47,7 @@ describe('the time of new machines', () => {
     install('7.2.22');
     process.env['PATH'] = folder;
     expect(await expectedTime()).to.equal(undefined);
-    expect(await proveGate()).to.deep.equal({ why: 'its plugin cannot be built without gcc' });
+    expect(await testClockPlugin()).to.deep.equal({ why: 'its plugin cannot be built without gcc' });
   });
 
   it('is chosen by a kernel that gets as far as its root, not by one that crashes', async () => {

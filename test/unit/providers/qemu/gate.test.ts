@@ -7,7 +7,7 @@ import {
   pluginFolder,
   pluginSources,
 } from '../../../../lab/providers/qemu/virtual-time/plugin.ts';
-import { proveGate } from '../../../../lab/providers/qemu/virtual-time/prove.ts';
+import { testClockPlugin } from '../../../../lab/providers/qemu/virtual-time/prove.ts';
 import { hasHostWork } from '../../../../lab/util/lab-clock.ts';
 import { inFolder } from '../../cli/run-lab.ts';
 
@@ -24,7 +24,7 @@ const provenWith = (file = 'gate.c', from = '', to = '', ...more: (readonly [str
     }
     await writeFile(join(folder, file), text);
     await buildPlugin(folder, folder, ...(from === '' ? ['-Werror'] : []));
-    return await proveGate(folder);
+    return await testClockPlugin(folder);
   });
 
 describe('the test of virtual time', function () {
@@ -56,7 +56,7 @@ describe('the test of virtual time', function () {
     [
       'a plugin that refuses to start',
       ...['gate.c', 'if (!start_watch())', 'if (true)'],
-      'QEMU ends with the plugin',
+      'QEMU exits when run with the plugin',
     ],
   ])
     it(`finds ${flaw ?? ''}`, async () => {
@@ -86,7 +86,7 @@ describe('the plugin for virtual time', function () {
           ],
           ...more,
         ),
-      ).includes('QEMU ends');
+      ).includes('QEMU exits');
     expect([await endsQemu(), await endsQemu(['is_due || is_open', 'true'])]).to.deep.equal([false, true]);
   });
 

@@ -3,7 +3,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LabRequest } from '../../../../lab/provider.ts';
 import { debian12 } from '../../../../lab/machines/platforms/debian-12.ts';
-import { keepMachines, readMachines } from '../../../../lab/providers/qemu/kept-machines.ts';
+import { writeMachines, readMachines } from '../../../../lab/providers/qemu/kept-machines.ts';
 import type { WantedMachines } from '../../../../lab/providers/qemu/kept-machines.ts';
 import type { Machines } from '../../../../lab/providers/qemu/place.ts';
 import { fakeTopology } from '../../../fakes/lab.ts';
@@ -29,7 +29,7 @@ async function kept(
   let found: Machines | undefined;
   await inFolder(async (home) => {
     mkdirSync(join(home, request.name));
-    await keepMachines(join(home, request.name), {
+    await writeMachines(join(home, request.name), {
       stateVersion,
       kernel,
       initrd,

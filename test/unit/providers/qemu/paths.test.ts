@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { HostError } from '../../../../lab/util/errors.ts';
 import {
-  isOurs,
+  isOwnFolder,
   machineSockets,
   makePrivateFolder,
   nicSocket,
@@ -71,11 +71,11 @@ describe('a private folder', () => {
   it('is not a link that somebody left there', async () => {
     mkdirSync(join(folder, 'target'));
     symlinkSync(join(folder, 'target'), join(folder, 'link'));
-    expect(isOurs(join(folder, 'link'))).to.equal(false);
+    expect(isOwnFolder(join(folder, 'link'))).to.equal(false);
     expect(await failureOf(makePrivateFolder(join(folder, 'link')))).to.be.instanceOf(HostError);
   });
 
   it('is not ours when it is not there', () => {
-    expect(isOurs(join(folder, 'none'))).to.equal(false);
+    expect(isOwnFolder(join(folder, 'none'))).to.equal(false);
   });
 });

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { hasEnded, killNow, livingProcess, strayProcesses } from '../../../../lab/providers/qemu/process.ts';
+import { hasEnded, killNow, runningPid, strayProcesses } from '../../../../lab/providers/qemu/process.ts';
 
 describe('the process of a machine', () => {
   const folder = mkdtempSync(join(tmpdir(), 'lab-process-test-'));
@@ -16,14 +16,14 @@ describe('the process of a machine', () => {
 
   it('is the one of its pid file only while its own mark stands on the command line', async () => {
     writeFileSync(pidFile, `${process.pid}\n`);
-    expect(await livingProcess(pidFile, process.argv[1] ?? 'mocha')).to.equal(process.pid);
-    expect(await livingProcess(pidFile, join(folder, 'nfs01.qmp'))).to.equal(undefined);
+    expect(await runningPid(pidFile, process.argv[1] ?? 'mocha')).to.equal(process.pid);
+    expect(await runningPid(pidFile, join(folder, 'nfs01.qmp'))).to.equal(undefined);
   });
 
   for (const text of ['', 'no number', '0', '1', '-5', '1.5'])
     it(`is nobody for a pid file with ${JSON.stringify(text)}`, async () => {
       writeFileSync(pidFile, text);
-      expect(await livingProcess(pidFile, '')).to.equal(undefined);
+      expect(await runningPid(pidFile, '')).to.equal(undefined);
     });
 
   it('is gone when killNow returns, even one that ignores signals; twice is harmless', async () => {
@@ -65,11 +65,11 @@ describe('the process of a machine', () => {
     const parent = spawn(process.execPath, ['-e', script], { stdio: ['ignore', 'pipe', 'ignore'] });
     const [chunk] = (await once(parent.stdout, 'data')) as [Buffer];
     writeFileSync(pidFile, chunk);
-    expect(await livingProcess(pidFile, 'sleep')).to.equal(Number(chunk.toString()));
+    expect(await runningPid(pidFile, 'sleep')).to.equal(Number(chunk.toString()));
     parent.kill('SIGKILL');
     await once(parent, 'exit');
     const deadline = performance.now() + 2000;
-    while ((await livingProcess(pidFile, 'sleep')) !== undefined && performance.now() < deadline);
-    expect(await livingProcess(pidFile, 'sleep')).to.equal(undefined);
+    while ((await runningPid(pidFile, 'sleep')) !== undefined && performance.now() < deadline);
+    expect(await runningPid(pidFile, 'sleep')).to.equal(undefined);
   });
 });

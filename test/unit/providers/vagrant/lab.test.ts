@@ -270,7 +270,7 @@ describe('a lab on machines that Vagrant made', () => {
     const lab = open(fake, { checkEveryMs: 10 });
     await eventually('several looks', () => (fake.looks.get('id-nfs02') ?? 0) > 3);
     await lock.release();
-    expect((await failureOf(lab.broken)).message).to.equal('the process that fences has ended');
+    expect((await failureOf(lab.broken)).message).to.equal('the fence server has ended');
   });
 
   it('reaches nothing after it is closed', async () => {

@@ -2,8 +2,8 @@ import { expect } from 'chai';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { diagnoseVirtualbox, judge } from '../../../../lab/providers/virtualbox/diagnose.ts';
-import { acceptedSeries, refusedBy } from '../../../../lab/providers/virtualbox/releases.ts';
+import { diagnoseVirtualbox, diagnoseVersion } from '../../../../lab/providers/virtualbox/diagnose.ts';
+import { acceptedSeries, versionConflict } from '../../../../lab/providers/virtualbox/releases.ts';
 import { parseVersion } from '../../../../lab/providers/virtualbox/tools.ts';
 
 const warning = `WARNING: The character device /dev/vboxdrv does not exist.
@@ -40,7 +40,7 @@ describe('a Vagrant and a VirtualBox', () => {
     ['7.3.0r1', '2.5.0'],
   ] as const)
     it(`go together: ${vagrant} and ${virtualbox}`, () => {
-      expect(refusedBy(virtualbox, vagrant)).to.equal(undefined);
+      expect(versionConflict(virtualbox, vagrant)).to.equal(undefined);
     });
 
   for (const [virtualbox, vagrant, hint] of [
@@ -52,7 +52,7 @@ describe('a Vagrant and a VirtualBox', () => {
     ['5.2.44r139111', '2.4.9', 'VirtualBox 7.2'],
   ] as const)
     it(`do not: ${vagrant} and ${virtualbox}`, () => {
-      const refusal = refusedBy(virtualbox, vagrant);
+      const refusal = versionConflict(virtualbox, vagrant);
       expect(refusal?.why).to.contain(virtualbox.slice(0, 3));
       expect(refusal?.hint).to.contain(hint);
     });
@@ -68,7 +68,7 @@ describe('a Vagrant and a VirtualBox', () => {
 
 describe('the diagnosis of VirtualBox', () => {
   it('is content with one that Vagrant accepts', () => {
-    expect(judge('/usr/bin/VBoxManage', '7.0.20r163906\n', '2.3.4')).to.deep.equal({
+    expect(diagnoseVersion('/usr/bin/VBoxManage', '7.0.20r163906\n', '2.3.4')).to.deep.equal({
       found: '/usr/bin/VBoxManage',
       version: '7.0.20r163906',
       usable: true,
@@ -78,20 +78,20 @@ describe('the diagnosis of VirtualBox', () => {
   });
 
   it('names a kernel module that is not loaded', () => {
-    const diagnosis = judge('VBoxManage', `${warning}\n7.0.20\n`, '2.3.4');
+    const diagnosis = diagnoseVersion('VBoxManage', `${warning}\n7.0.20\n`, '2.3.4');
     expect(diagnosis).to.include({ usable: false, version: '7.0.20' });
     expect(diagnosis.why).to.contain('kernel module of VirtualBox is not loaded');
     expect(diagnosis.hint).to.contain('modprobe vboxdrv').and.to.contain('/sbin/vboxconfig');
   });
 
   it('names a Vagrant that refuses it', () => {
-    expect(judge('VBoxManage', '7.2.22_Debianr175245\n', '2.3.4').why).to.equal(
+    expect(diagnoseVersion('VBoxManage', '7.2.22_Debianr175245\n', '2.3.4').why).to.equal(
       'Vagrant 2.3.4 does not support VirtualBox 7.2',
     );
   });
 
   it('does not believe a program that tells no version', () => {
-    expect(judge('VBoxManage', 'hello\n', '2.4.9')).to.include({ usable: false });
+    expect(diagnoseVersion('VBoxManage', 'hello\n', '2.4.9')).to.include({ usable: false });
   });
 
   describe('of programs', () => {
@@ -126,8 +126,8 @@ describe('the diagnosis of VirtualBox', () => {
 
 describe('VirtualBox on ARM', () => {
   it('has to be 7.1.6 or newer', () => {
-    expect(judge('VBoxManage', '7.1.4r165100\n', '2.4.9', 'arm64').why).to.include('needs 7.1.6');
-    expect(judge('VBoxManage', '7.1.10r169112\n', '2.4.9', 'arm64').usable).to.equal(true);
-    expect(judge('VBoxManage', '7.1.4r165100\n', '2.4.9', 'x64').usable).to.equal(true);
+    expect(diagnoseVersion('VBoxManage', '7.1.4r165100\n', '2.4.9', 'arm64').why).to.include('needs 7.1.6');
+    expect(diagnoseVersion('VBoxManage', '7.1.10r169112\n', '2.4.9', 'arm64').usable).to.equal(true);
+    expect(diagnoseVersion('VBoxManage', '7.1.4r165100\n', '2.4.9', 'x64').usable).to.equal(true);
   });
 });

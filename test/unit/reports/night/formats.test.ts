@@ -4,7 +4,7 @@ import { NightDocument, renderNightJson } from '../../../../reports/night/json.t
 import { renderNightMarkdown } from '../../../../reports/night/markdown.ts';
 import { renderNightText } from '../../../../reports/night/text.ts';
 import { field } from '../../../../reports/shared/csv.ts';
-import { plain } from '../../../../reports/shared/markdown.ts';
+import { escapeMarkdown } from '../../../../reports/shared/markdown.ts';
 import { exampleNight, hostile, nightReport, poisonedNight } from '../../../fixtures/night.ts';
 import { expectGolden } from '../../../golden.ts';
 
@@ -110,14 +110,14 @@ describe('Markdown of a night', () => {
   });
 
   it('keeps what a guest said from being Markdown, HTML, a mention or a link', () => {
-    const written = plain(hostile);
+    const written = escapeMarkdown(hostile);
     expect(written).not.to.match(/[<>]|(?<!\\)[`|[\]()*_~!$]/);
     expect(written).not.to.match(/@\w|#\d|:\/\/|\n/);
-    expect(plain('www.example.org GH-12 https://x')).not.to.match(/www\.|GH-|:\/\//);
-    expect(plain('- x')).to.equal('\\- x');
-    expect(plain('1. x')).to.equal('\\1. x');
-    expect(plain('a `b` | *c*')).to.equal('a \\`b\\` \\| \\*c\\*');
-    expect(plain('&lt;b&gt;')).to.equal('&amp;lt;b&amp;gt;');
+    expect(escapeMarkdown('www.example.org GH-12 https://x')).not.to.match(/www\.|GH-|:\/\//);
+    expect(escapeMarkdown('- x')).to.equal('\\- x');
+    expect(escapeMarkdown('1. x')).to.equal('\\1. x');
+    expect(escapeMarkdown('a `b` | *c*')).to.equal('a \\`b\\` \\| \\*c\\*');
+    expect(escapeMarkdown('&lt;b&gt;')).to.equal('&amp;lt;b&amp;gt;');
   });
 
   it('has rows of as many cells as the head, whatever is in them', () => {

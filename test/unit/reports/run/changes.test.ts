@@ -1,7 +1,7 @@
 import { expect } from 'chai';
-import { soonerRepeated } from '../../../../lab/results/tuning.ts';
+import { timeoTuning } from '../../../../lab/results/tuning.ts';
 import { parseRecord, type RunRecord } from '../../../../lab/results/record.ts';
-import { changesOf, ungovernedIn } from '../../../../reports/run/changes.ts';
+import { changesOf, phasesWithoutAdvice } from '../../../../reports/run/changes.ts';
 import { recordWithOpenStall } from '../../../fixtures/bad-records.ts';
 import { keptRecord } from '../../../fixtures/kept-records.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
@@ -101,7 +101,7 @@ describe('what could be changed', () => {
   });
 
   it('knows when a client repeats its request with that timeo', () => {
-    const times = (options: string) => soonerRepeated({ 'nfs.mountOptions': options })?.repeatedAfterSeconds;
+    const times = (options: string) => timeoTuning({ 'nfs.mountOptions': options })?.repeatedAfterSeconds;
     expect(times('hard,timeo=700')).to.deep.equal([10, 30, 40, 60, 70]);
     expect(times('hard,timeo=1200,retrans=5')).to.deep.equal([10, 30, 60, 70, 90, 120]);
     expect(times('timeo=300,retrans=0')).to.deep.equal([10, 20, 30]);
@@ -128,7 +128,7 @@ describe('what could be changed', () => {
       option: null,
       trial: null,
     });
-    expect(ungovernedIn({ ...record, windows }).phases).not.to.include('thaw');
+    expect(phasesWithoutAdvice({ ...record, windows }).phases).not.to.include('thaw');
   });
 
   it('has what shortens the time without file locks', () => {

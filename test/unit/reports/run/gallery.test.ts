@@ -74,8 +74,8 @@ describe('the gallery of real failures', () => {
         { ...record, checks: [] },
       ].map((each) => verdictSentences(each).at(-1)),
     ).to.deep.equal([
-      'The limit for a stall is 60.0 s (--max-stall), while a server can serve.',
-      'This scenario has no limit for a stall; add the check stallWithinBudget for one.',
+      'The limit for a stall is 60.0 s (--max-stall), not counting time when no server could safely run the service.',
+      'This scenario has no limit for a stall; to set one, add the check stallWithinBudget.',
     ]);
   });
 

@@ -16,7 +16,7 @@ import { historyOf } from '../../../../lab/results/state/history.ts';
 import { isTrouble } from '../../../../lab/results/state/story/happening.ts';
 import { happeningsOf } from '../../../../lab/results/state/story/happenings.ts';
 import { preventionSentence } from '../../../../reports/run/findings.ts';
-import { blamelessSentence, verdictSentence } from '../../../../reports/run/verdict.ts';
+import { unavoidableStallSentence, verdictSentence } from '../../../../reports/run/verdict.ts';
 import { changesOf } from '../../../../reports/run/changes.ts';
 import { explain, lateHeartbeats } from '../../../../reports/run/explain.ts';
 import { renderExplanation } from '../../../../reports/run/explain/text.ts';
@@ -114,7 +114,7 @@ describe('a stall with several faults', () => {
         record.stallSeconds ?? 0,
         1e-6,
       );
-      expect(blamelessSentence(record.windows[0], record)).to.equal(
+      expect(unavoidableStallSentence(record.windows[0], record)).to.equal(
         blameless && `For ${blameless} s of it, no server could have served safely.`,
       );
       expect(

@@ -15,7 +15,7 @@ import { join } from 'node:path';
 import { HostError, UsageError } from '../../../../lab/util/errors.ts';
 import { copyRun, filesOfRun } from '../../../../lab/results/store/copy-run.ts';
 import { mergeFolders } from '../../../../lab/results/store/merge-folders.ts';
-import { keepNight, readNights } from '../../../../lab/results/store/night-files.ts';
+import { saveNight, readNights } from '../../../../lab/results/store/night-files.ts';
 import { openStore } from '../../../../lab/results/store/open-store.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { keepNightText, keepSharded, keepWhole, nightOf } from '../../../fixtures/night-folders.ts';
@@ -249,7 +249,7 @@ describe('merging results folders', () => {
 
   it('refuses shards of different seeds', async () => {
     const [night] = (await readNights(shards[1] ?? '')).nights;
-    if (night !== undefined) await keepNight(shards[1] ?? '', { ...night, seed: 8 });
+    if (night !== undefined) await saveNight(shards[1] ?? '', { ...night, seed: 8 });
     expect((await failureOf(mergeFolders(into, shards))).message).to.contain('their seed is 7 and 8');
     expect(existsSync(into)).to.equal(false);
   });

@@ -122,7 +122,7 @@ describe('a record on disk', () => {
         const text = readFileSync(file, 'utf8');
         writeFileSync(file, text.replace(`"schema":${recordSchema}`, '"schema":999'));
       },
-      /schema 999 is newer than this lab reads/,
+      /schema 999 is newer than this version of lab supports/,
     ],
   ];
   for (const [what, spoil, says] of spoilings)

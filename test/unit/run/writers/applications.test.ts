@@ -189,7 +189,7 @@ describe('an application on the clients', function () {
     it(`writes as much as it reports, as the load ${load}`, async () => {
       const { running } = applications({ load, 'load.rate': 100_000 });
       await running.start(signal);
-      await running.intoWrites(signal);
+      await running.untilMidWrite(signal);
       const [{ bytes, samples } = expect.fail()] = await running.stop();
       expect([bytes, ...new Set(samples.error)]).to.deep.equal([size(), null]);
     });

@@ -20,8 +20,8 @@ function sourcesOf(
     nights: nights.map(({ night }) => night),
     baseline: { schema: 1, cells: {} },
     setAside: [],
-    judged: new Map(),
-    drawn: new Set(),
+    earlierVerdicts: new Map(),
+    runsWithReport: new Set(),
     ...changes,
   };
 }
@@ -131,11 +131,11 @@ describe('what the reports of a night are drawn from', () => {
 
   it('has its own verdicts as the last points of the trend', () => {
     const nights = [nightOf([once(1)], { id: 'night-1' }), nightOf([once(2)], { id: 'night-2' })];
-    const judged: NightSources['judged'] = new Map([
+    const judged: NightSources['earlierVerdicts'] = new Map([
       ['night-1', new Map<string, CellJudgement['verdict']>([['a/hard-halt', 'first-night']])],
       ['night-2', new Map<string, CellJudgement['verdict']>([['a/hard-halt', 'unknown']])],
     ]);
-    const gathered = gatherNight('night-2', sourcesOf(nights, { judged }), rules);
+    const gathered = gatherNight('night-2', sourcesOf(nights, { earlierVerdicts: judged }), rules);
     const judgement: Judgement = { night: 'night-2', verdict: 'regressed', sentence: '', rules, cells: [] };
     const cell = { findings: [], now: [], before: [], shift: null, phase: null, suspects: [] };
     const cells = [{ ...cell, cell: 'a/hard-halt', verdict: 'regressed' as const }];

@@ -6,9 +6,9 @@ import {
   type NightFinding,
 } from '../../../../../lab/results/judgement.ts';
 import {
-  confirmations,
+  extraRunsNeeded,
   judgeNight,
-  type Judged,
+  type JudgeInput,
 } from '../../../../../lab/campaigns/nightly/regressions/judge-night.ts';
 import { runsWithOtherVersions } from '../../../../../lab/campaigns/nightly/regressions/suspects.ts';
 import type { RunSummary } from '../../../../../lab/results/run-summary.ts';
@@ -18,13 +18,13 @@ import { key, nightOf, nightWith, runsOf, usualStalls } from './night-of.ts';
 const asBefore = [28.2, 28.7, 27.8, 28.5, 28.1];
 const slower = [38.2, 38.9, 37.8, 38.5, 38.1];
 
-function cellOf(judged: Judged): CellJudgement {
+function cellOf(judged: JudgeInput): CellJudgement {
   const [cell] = judgeNight(judged).cells;
   if (cell === undefined) throw new Error('no cell was judged');
   return cell;
 }
 
-function finding(judged: Judged, kind: NightFinding['kind']): NightFinding | undefined {
+function finding(judged: JudgeInput, kind: NightFinding['kind']): NightFinding | undefined {
   return cellOf(judged).findings.find((each) => each.kind === kind);
 }
 
@@ -101,7 +101,7 @@ describe('a stall that has shifted', () => {
   });
 
   it('is found with two runs against two where it is large', () => {
-    const judged = (stalls: number[]): Judged =>
+    const judged = (stalls: number[]): JudgeInput =>
       nightWith(runsOf('tonight', stalls), { history: new Map([[key, runsOf('before', [28.1, 28.9])]]) });
     expect(cellOf(judged([48.3, 48.9])).verdict).to.equal('regressed');
     expect(cellOf(judged([28.3, 29.4])).verdict).to.equal('unchanged');
@@ -235,7 +235,7 @@ describe('verdicts, errors and losses', () => {
       harm: Partial<RunSummary>,
       names: string[],
       history: Partial<RunSummary> = harm,
-    ): Judged =>
+    ): JudgeInput =>
       nightWith(
         runsOf('tonight', asBefore, {
           ...harm,
@@ -302,7 +302,7 @@ describe('a night that is not whole', () => {
   });
 
   it('is incomplete where it was killed, and regressed all the same', () => {
-    const judged = (stalls: number[]): Judged => {
+    const judged = (stalls: number[]): JudgeInput => {
       const tonight = runsOf('tonight', stalls);
       return nightWith(tonight, { night: { ...nightOf(tonight), endedAt: null } });
     };
@@ -376,16 +376,16 @@ describe('confirmations', () => {
   const mild = [30.4, 31.3, 30.9, 29.5, 31.6];
 
   it('are asked for where it is suspicious and not certain', () => {
-    expect(confirmations(nightWith(runsOf('tonight', mild)))).to.deep.equal([{ cell: key, repeats: 5 }]);
-    expect(confirmations(nightWith(runsOf('tonight', asBefore)))).to.deep.equal([]);
-    expect(confirmations(nightWith(runsOf('tonight', [68, 69, 68, 70, 68])))).to.deep.equal([]);
+    expect(extraRunsNeeded(nightWith(runsOf('tonight', mild)))).to.deep.equal([{ cell: key, repeats: 5 }]);
+    expect(extraRunsNeeded(nightWith(runsOf('tonight', asBefore)))).to.deep.equal([]);
+    expect(extraRunsNeeded(nightWith(runsOf('tonight', [68, 69, 68, 70, 68])))).to.deep.equal([]);
   });
 
   it('end with what the rules allow', () => {
     const tonight = runsOf('tonight', [...mild, ...mild, ...mild]);
     const judged = nightWith(tonight, { night: nightOf(tonight, 5) });
     const allowing = (confirmRepeats: number): number | undefined =>
-      confirmations({ ...judged, rules: Rules.parse({ confirmRepeats }) })[0]?.repeats;
+      extraRunsNeeded({ ...judged, rules: Rules.parse({ confirmRepeats }) })[0]?.repeats;
     expect([allowing(0), allowing(10), allowing(12), allowing(40)]).to.deep.equal([
       undefined,
       undefined,
@@ -408,12 +408,12 @@ describe('the words of a judgement', () => {
     verdict: 'fail',
     failed: [{ name: 'never-two-active', verdict: 'fail', message: 'two' }],
   };
-  const first = (changes: Partial<RunSummary>): Judged =>
+  const first = (changes: Partial<RunSummary>): JudgeInput =>
     nightWith(runsOf('tonight', asBefore).map((run, i) => (i === 0 ? { ...run, ...changes } : run)));
   const faster = asBefore.map((stall) => stall - 10);
   const deadtime = { ...runsOf('', [1])[0]?.settings, deadtime: 30 };
   const skipped = { ...nightOf([]), leftOut: [{ cell: key, repeats: 5, why: 'no time left' }] };
-  const nights: Record<string, Judged> = {
+  const nights: Record<string, JudgeInput> = {
     'as before': nightWith(runsOf('tonight', asBefore)),
     slower: nightWith(
       withPhases(runsOf('tonight', slower), 20).map((run) => ({ ...run, settings: deadtime })),

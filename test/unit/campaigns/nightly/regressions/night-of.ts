@@ -1,5 +1,5 @@
 import { Rules } from '../../../../../lab/results/judgement.ts';
-import type { Judged } from '../../../../../lab/campaigns/nightly/regressions/judge-night.ts';
+import type { JudgeInput } from '../../../../../lab/campaigns/nightly/regressions/judge-night.ts';
 import { cellKey, type Night } from '../../../../../lab/results/night.ts';
 import type { RunSummary } from '../../../../../lab/results/run-summary.ts';
 import { exampleSummary } from '../../../../fixtures/runs.ts';
@@ -34,7 +34,7 @@ export function runsOf(
 export const usualStalls = [28.1, 28.9, 27.6, 28.4, 29.2, 28.0, 28.6, 27.9, 28.8, 28.3];
 
 /** A night of one cell with these runs, all of them measured, and ten accepted runs. */
-export function nightWith(tonight: readonly RunSummary[], changes: Partial<Judged> = {}): Judged {
+export function nightWith(tonight: readonly RunSummary[], changes: Partial<JudgeInput> = {}): JudgeInput {
   return {
     night: nightOf(tonight),
     runs: tonight,

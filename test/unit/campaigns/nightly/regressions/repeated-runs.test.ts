@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import {
-  confirmations,
+  extraRunsNeeded,
   judgeNight,
-  type Judged,
+  type JudgeInput,
 } from '../../../../../lab/campaigns/nightly/regressions/judge-night.ts';
 import { Judgement } from '../../../../../lab/results/judgement.ts';
 import type { RunSummary } from '../../../../../lab/results/run-summary.ts';
@@ -29,7 +29,7 @@ function repeats(night: string, detect: readonly number[], changes: Partial<RunS
 
 const before = repeats('before', [9.9, 10.4]);
 
-function judged(tonight: readonly RunSummary[], changes: Partial<Judged> = {}): Judgement {
+function judged(tonight: readonly RunSummary[], changes: Partial<JudgeInput> = {}): Judgement {
   return Judgement.parse(judgeNight(nightWith(tonight, { history: new Map([[key, before]]), ...changes })));
 }
 
@@ -129,7 +129,7 @@ describe('a night in virtual time', () => {
 
   it('needs no further runs', () => {
     const history = new Map([[key, before]]);
-    expect(confirmations(nightWith(repeats('tonight', [11.2, 11.6]), { history }))).to.deep.equal([]);
+    expect(extraRunsNeeded(nightWith(repeats('tonight', [11.2, 11.6]), { history }))).to.deep.equal([]);
   });
 });
 

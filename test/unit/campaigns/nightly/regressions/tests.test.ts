@@ -40,7 +40,7 @@ describe('the rank test', () => {
   });
 
   it('counts exactly where one can count by hand', () => {
-    expect(rankTest([4, 5, 6], [1, 2, 3])).to.deep.equal({ higher: 1 / 20, lower: 1, least: 1 / 20 });
+    expect(rankTest([4, 5, 6], [1, 2, 3])).to.deep.equal({ higher: 1 / 20, lower: 1, minPValue: 1 / 20 });
     expect(rankTest([1, 2, 3], [4, 5, 6]).lower).to.equal(1 / 20);
   });
 
@@ -51,7 +51,7 @@ describe('the rank test', () => {
   });
 
   it('cannot answer without values', () => {
-    expect(rankTest([], [1])).to.deep.equal({ higher: 1, lower: 1, least: 1 });
+    expect(rankTest([], [1])).to.deep.equal({ higher: 1, lower: 1, minPValue: 1 });
   });
 
   it('has a shift beside it that one outlier does not move', () => {

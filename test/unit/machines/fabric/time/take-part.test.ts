@@ -4,14 +4,14 @@ import { writeFileSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { takePart } from '../../../../../lab/machines/fabric/time/take-part.ts';
-import type { Part } from '../../../../../lab/machines/fabric/time/take-part.ts';
+import type { ClockParticipation } from '../../../../../lab/machines/fabric/time/take-part.ts';
 import { hasVirtualTime, hostClock, hostWork, labClock } from '../../../../../lab/util/lab-clock.ts';
 import { pause, waitFor, within } from '../../../../../lab/util/wait.ts';
 import { inFolder } from '../../../cli/run-lab.ts';
 
 describe('a process that takes part in virtual time', () => {
   /** A fabric whose time goes on at once when the process sleeps. */
-  const inVirtualTime = (act: (sleeps: number[], part: Part) => Promise<void>) =>
+  const inVirtualTime = (act: (sleeps: number[], part: ClockParticipation) => Promise<void>) =>
     inFolder(async (folder) => {
       const file = join(folder, 'clock');
       const setClock = (ms: number) => {
@@ -76,7 +76,7 @@ describe('a process that takes part in virtual time', () => {
       const order: string[] = [];
       guest.near.on('data', () => order.push('output of a guest'));
       rebooted.near.resume().on('close', () => order.push('end of a guest'));
-      let part: Part | undefined;
+      let part: ClockParticipation | undefined;
       const secondSleep = new Promise<void>((resolve) => {
         const sleep = async (): Promise<void> => {
           if (order.push('sleep') > 1) {

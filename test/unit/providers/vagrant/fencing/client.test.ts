@@ -63,7 +63,7 @@ const withFencing = (
     }
   });
 
-describe('the process that fences for Vagrant', function () {
+describe('the fence server for Vagrant', function () {
   this.timeout(60_000);
 
   it('reports the moment of a power cut, and ends with the machines', () =>

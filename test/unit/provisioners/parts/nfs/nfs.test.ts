@@ -44,7 +44,7 @@ describe('options of an NFS mount', () => {
     ['timeo=5s', '3', /timeo is a whole number/],
     ['retrans=-1', '3', /retrans is a whole number from 0/],
     ['retrans', '3', /retrans is a whole number/],
-    ['hard,ro', '3', /ro contradicts the writers/],
+    ['hard,ro', '3', /ro would block the writers/],
     ['proto=udp', '4.1', /NFSv4 runs over TCP/],
     ['udp', '4.2', /NFSv4 runs over TCP/],
     ['proto=udp', '3', /Debian 12 has no NFS over UDP/],
