@@ -135,6 +135,8 @@ export interface ServiceStays extends AnyWindow {
    * The shortest time for which the fault blocks the clients (default: `outageMs`), e.g. one cut of a flapping link; 0 if it may not block
    * them at all. The predicted stall is based on it.
    */
+  minOutageMs?: number;
+  /** An older name of `minOutageMs`. */
   eachOutageMs?: number;
   /**
    * The event that ends the outage (default: `fault-lifted`, the fault is healed). `replication-lost`: the server stops waiting for

@@ -37,7 +37,7 @@ export const bothDisksFail = usualScenario({
         cause: 'none',
         outageMs: withoutDiskMs + repairMs,
         // The shortest outage to expect is 0, because the repair may be quick, and clients may get errors instead of waiting.
-        eachOutageMs: 0,
+        minOutageMs: 0,
       },
       async () => {
         await stage.inject(activeDiskError, server);

@@ -43,8 +43,8 @@ export const cutWhileBooting = usualScenario({
         title: `${standby} boots and is cut off`,
         from: server,
         ...standbyLossOutage(stage, standby),
-        // `eachOutageMs` is the shortest outage to expect. It is 0: if the cut comes before DRBD connects, no write waits for the standby.
-        eachOutageMs: 0,
+        // If the cut comes before DRBD connects, no write waits for the standby.
+        minOutageMs: 0,
       },
       async () => {
         await stage.heal(powerLoss, standby);

@@ -23,8 +23,8 @@ export const diskFullScenario = usualScenario({
     await measureDuringFault(stage, server, {
       fault: diskFull(mountPoint),
       forMs: outageMs,
-      // The shortest outage to expect (`eachOutageMs`) is 0, because clients that overwrite allocated blocks are not affected.
-      window: { name: 'full', title: `${mountPoint} of ${server} is full`, outageMs, eachOutageMs: 0 },
+      // `minOutageMs` is 0, because clients that overwrite allocated blocks are not affected.
+      window: { name: 'full', title: `${mountPoint} of ${server} is full`, outageMs, minOutageMs: 0 },
     });
   },
 });

@@ -12,18 +12,18 @@ export const flappingLink = usualScenario({
   unsuited: withoutFaultTargets,
 
   async run(stage) {
-    const eachOutageMs = stage.detectionMs / 4;
+    const minOutageMs = stage.detectionMs / 4;
     const outageMs = 2 * stage.detectionMs;
     const server = await stage.active();
     const [nic = ''] = stage.nicsOf(server, stage.faultTargets().networks.service);
     await measureDuringFault(stage, server, {
-      fault: flap(nic, { outMs: eachOutageMs, inMs: eachOutageMs }),
+      fault: flap(nic, { outMs: minOutageMs, inMs: minOutageMs }),
       forMs: outageMs,
       window: {
         name: 'flapping',
         title: `the cable of ${nic} on ${server} is loose`,
         outageMs,
-        eachOutageMs,
+        minOutageMs,
       },
     });
   },

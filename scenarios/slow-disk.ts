@@ -21,7 +21,7 @@ export const slowDiskScenario = usualScenario({
         name: 'slow',
         title: `the disk of ${server} is slow`,
         outageMs: 15 * latencyMs,
-        eachOutageMs: 0, // The shortest outage to expect.
+        minOutageMs: 0,
       },
     });
   },

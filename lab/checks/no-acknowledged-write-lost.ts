@@ -14,7 +14,7 @@ export const noAcknowledgedWriteLost: Check = {
       ...unreadReplicas(record).map((text): Judgement => ({ verdict: 'unknown', message: text })),
     ]);
     if (verdict !== 'pass' || unseenLoss === undefined) return { verdict, message };
-    const caveat = `a loss of up to ${unseenLoss} writes of each client could not be seen`;
+    const caveat = `a loss of up to ${unseenLoss} writes per client may have gone undetected`;
     return { verdict, message: `${message}; ${caveat}` };
   },
 };

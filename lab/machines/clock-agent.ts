@@ -31,7 +31,7 @@ export async function startClockAgent(machine: Pick<Machine, 'name' | 'stream'>)
       };
       const cancelTimeout = labClock.after(10_000, () => {
         onReply = undefined;
-        reject(new TimeoutError(`${machine.name} to tell its clock`, 10_000, 'no answer'));
+        reject(new TimeoutError(`${machine.name} to report its time`, 10_000, 'no answer'));
       });
       if (hasExited) {
         failPending();

@@ -1,7 +1,7 @@
 import type { Configuration, Resource } from './cluster.ts';
 import { propertyOf } from './formats/cib-pairs.ts';
 import { sectionsOf } from './formats/corosync.ts';
-import { locationsOf, resourcesOf } from './resources.ts';
+import { locationsOf, metaOf, resourcesOf } from './resources.ts';
 import { isOff, isOn, optionOf, secondsOf, valueOf, type Option, type Place } from './source.ts';
 import { hasPlaceholder } from './input/placeholders.ts';
 import { attribute } from './tools/element.ts';
@@ -76,7 +76,8 @@ export function isUnreliableFenceAgent(type: string): boolean {
 export function devicesThatCanFence(configuration: Configuration, node: string, nodes: string[]): Resource[] {
   const others = nodes.filter((each) => each !== node);
   const bans = locationsOf(configuration).filter((each) => attribute(each, 'score') === '-INFINITY');
-  return resourcesOf(configuration, 'fence').filter(({ id, type, params, meta }) => {
+  return resourcesOf(configuration, 'fence').filter((device) => {
+    const { id, type, params } = device;
     const hostsIn = (name: string): string[] =>
       valueOf(params, name)
         ?.toLowerCase()
@@ -93,7 +94,7 @@ export function devicesThatCanFence(configuration: Configuration, node: string, 
     return (
       isListed &&
       !isUnreliableFenceAgent(type) &&
-      valueOf(meta, 'target-role') !== 'Stopped' &&
+      metaOf(configuration, device, 'target-role')?.value.toLowerCase() !== 'stopped' &&
       !others.every(isBanned)
     );
   });

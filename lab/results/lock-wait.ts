@@ -33,13 +33,13 @@ interface Downtime {
 
 /** Returns the longest time in which a client asked for a lock and got no answer; undefined if every answer was prompt. */
 export function longestLockWait(
-  record: Pick<RunRecord, 'locks' | 'windows' | 'settings'>,
+  record: Pick<RunRecord, 'locks' | 'windows' | 'settings' | 'events'>,
 ): LockWait | undefined {
   const client = record.locks?.contender ?? undefined;
   if (client === undefined || record.locks?.outcome === 'local') return undefined;
   const longest = highest(unansweredPeriods(record), ({ startMs, endMs }) => endMs - startMs);
   if (longest === undefined) return undefined;
-  const phases = phasesOf(longest, downtimesIn(record.windows), record.settings);
+  const phases = phasesOf(longest, downtimesIn(record.windows), record);
   return { client, ...longest, seconds: Math.round(longest.endMs - longest.startMs) / 1000, phases };
 }
 
@@ -91,7 +91,7 @@ function downtimesIn(windows: readonly Window[]): Downtime[] {
 function phasesOf(
   { startMs, endMs }: WaitPeriod,
   downtimes: readonly Downtime[],
-  settings: RunRecord['settings'],
+  { settings, events }: Pick<RunRecord, 'settings' | 'events'>,
 ): Phase[] {
   const phases: Phase[] = [];
   let fromMs = startMs;
@@ -117,11 +117,14 @@ function phasesOf(
     graceTime === undefined ? `grace-time=${graceSeconds} of nfsd` : `nfs.graceTime=${graceSeconds}`;
 
   const overlapping = downtimes.filter((each) => each.toMs > startMs && each.fromMs < endMs);
-  for (const [i, { toMs, governedBy, restarted }] of overlapping.entries()) {
+  for (const [i, { fromMs: downMs, toMs, governedBy, restarted }] of overlapping.entries()) {
     const again = i > 0;
     const nextMs = overlapping[i + 1]?.fromMs ?? endMs;
     add(again ? 'away-again' : 'away', toMs, 'the writes of the clients stalled', governedBy);
-    if (restarted || nextMs - toMs > nextAttemptMs) {
+    const sawGrace = events.some(
+      ({ kind, atMs }) => kind === 'grace-begun' && atMs >= downMs && atMs < nextMs,
+    );
+    if (restarted || (sawGrace && nextMs - toMs > nextAttemptMs)) {
       const graceEndMs = toMs + graceSeconds * 1000;
       const cause = again && governedBy !== undefined ? `${governedBy}, ${grace}` : grace;
       add(

@@ -225,6 +225,11 @@ export function worstOf<W extends { stallSeconds: number | null }>(windows: read
   return highest(measured, ({ stallSeconds }) => stallSeconds ?? 0);
 }
 
+/** Returns the --max-stall of a run in seconds; undefined if its stall limits were calculated. */
+export function maxStallIn({ windows }: { windows: readonly Window[] }): number | undefined {
+  return windows.find(({ budget }) => budget.terms[0]?.name === 'max-stall')?.budget.seconds;
+}
+
 /** The state in which the scenario left the cluster. */
 export const FinalState = z.strictObject({
   /** The nodes that hold the service; several in a split brain. */

@@ -23,9 +23,9 @@ export const TimelineEvent = z.strictObject({
   text: z.string(),
   /** A label that is more specific than `kind`, e.g. `monitor-failed` or `split-brain`. */
   shows: (z.string() as unknown as z.ZodType<Sign>).optional(),
-  /** The resource, script or device that a line names. */
+  /** For an event from a log line: the resource, script or device mentioned in it. */
   resource: z.string().optional(),
-  /** The server that a line names. */
+  /** For an event from a log line: the server mentioned in it. */
   server: z.string().optional(),
   /** The new value of a node attribute, the dependency that forces a resource to restart, or the latency of a slow disk in ms. */
   value: z.string().optional(),

@@ -48,13 +48,13 @@ export function timingOf(window: OpenedWindow, stack: Stack, settings: Settings)
     const timersFromZero = timing.timers.map((timer) => ({ ...timer, leastSeconds: 0, likelySeconds: 0 }));
     return window.servesOn === true ? { ...timing, timers: timersFromZero } : timing;
   }
-  const { outageMs = 0, eachOutageMs = outageMs, outageEnds } = window;
+  const { outageMs = 0, minOutageMs = window.eachOutageMs ?? outageMs, outageEnds } = window;
   // No timer governs the length of a boot or a restart.
   const isTimed = outageEnds !== 'service-started' && outageEnds !== 'service-restarted';
   const outage = {
     name: 'outage',
-    leastSeconds: eachOutageMs / 1000,
-    likelySeconds: eachOutageMs / 1000,
+    leastSeconds: minOutageMs / 1000,
+    likelySeconds: minOutageMs / 1000,
     mostSeconds: outageMs / 1000,
     from: 'the fault itself',
   };

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { Fault } from '../fault.ts';
 import { failedLogsDirectory, labDirectory, markDirty, readLabJson, withLock } from './lab-folder.ts';
 import type { Progress } from '../util/progress.ts';
@@ -98,7 +99,7 @@ export async function down(
   else
     await withLock(directory, 'taking it down', async () => {
       // Always purge a lab without lab.json: it never became healthy, so nothing in it can be reused.
-      const purge = options.purge || (await readLabJson(directory)) === undefined;
+      const purge = options.purge || !existsSync(join(directory, 'lab.json'));
       await provider.destroy(name, { purge });
     });
   if (options.purge) await rm(failedLogsDirectory(labsFolder, name), { recursive: true, force: true });

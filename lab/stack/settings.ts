@@ -120,7 +120,8 @@ export function settingsHint({ name }: Pick<Stack, 'name'>): string {
 
 function flatten(value: unknown, prefix = ''): Record<string, unknown> {
   const mapping = z.record(z.string(), z.unknown()).safeParse(value);
-  if (!mapping.success) throw new UsageError('settings must be a mapping of names to values', 'e.g. deadtime: 10');
+  if (!mapping.success)
+    throw new UsageError('settings must be a mapping of names to values', 'e.g. deadtime: 10');
   return Object.assign(
     {},
     ...Object.entries(mapping.data).map(([name, inner]) =>

@@ -86,7 +86,7 @@ export class StartError extends InfrastructureError {
 
 /**
  * The cluster did not recover in time: its clients stay blocked, or the service does not come back. When a scenario throws this,
- * the run continues and the checks judge it. Any other `InfrastructureError` marks the run as broken.
+ * the scenario ends, but the checks still judge the run. Any other `InfrastructureError` marks the run as broken.
  */
 export class NotRecoveredError extends InfrastructureError {}
 

@@ -13,7 +13,7 @@ import { setPairs } from './pacemaker/pairs.ts';
 export function withAddressAndExport(
   cluster: OwnCluster,
   options: TwinOptions,
-  standIn: Input['standIn'],
+  addCaveat: Input['addCaveat'],
 ): OwnCluster {
   const withAdditions = (configuration: Configuration): Configuration => {
     const copy = structuredClone(configuration);
@@ -24,14 +24,14 @@ export function withAddressAndExport(
       (copy.cib ?? copy.haresources) &&
       resourcesOf(copy, 'address').length === 0
     ) {
-      standIn(
+      addCaveat(
         data.at,
         `The files have no service address. The twin adds ${options.address} from lab.yaml, and starts it last.`,
       );
       addAddress(copy, movingWith(copy, data).at(-1) ?? data, options.address);
     }
     if (options.export !== undefined && exportsOf(copy).length === 0) {
-      standIn(data.at, `The files have no export. ${options.export} of lab.yaml is exported to everyone.`);
+      addCaveat(data.at, `The files have no export. ${options.export} of lab.yaml is exported to everyone.`);
       const source: Source = {
         file: 'lab.exports',
         kind: 'exports',

@@ -20,7 +20,7 @@ export function correctsAgents(settings: Settings): boolean {
 }
 
 export function correctionSteps(
-  { configuration, nodes, system, start, standIn }: Layout,
+  { configuration, nodes, system, start, addCaveat }: Layout,
   settings: Settings,
 ): PlanStep[] {
   const firstOfType = (type: string) =>
@@ -28,37 +28,40 @@ export function correctionSteps(
       .filter((each) => each.type === type)
       .slice(0, 1);
   for (const { at } of firstOfType('nfsnotify'))
-    standIn(
+    addCaveat(
       at,
       "Debian's nfsnotify does not notify clients, so the twin may lose NFSv3 locks that your cluster would keep.",
     );
   if (!correctsAgents(settings)) return [];
   const hint = `If you run Debian ${system.release}, use --set agents=packaged.`;
   if (managerOf(configuration) === 'heartbeat')
-    standIn(start, `heartbeat's unit and scripts are corrected, so that it can restart itself. ${hint}`);
+    addCaveat(start, `heartbeat's unit and scripts are corrected, so that it can restart itself. ${hint}`);
   return [
     ...(system.release === 12 ? [] : firstOfType('drbd')).map(({ at }) => {
-      standIn(
+      addCaveat(
         at,
         `crm-fence-peer.sh is corrected, so that it does not wait 90 s for a peer that was fenced. ${hint}`,
       );
       return fencePeerStep(nodes);
     }),
     ...firstOfType('portblock').flatMap(({ at }) => {
-      standIn(at, `portblock is corrected, so that it finds its own rule. ${hint}`);
+      addCaveat(at, `portblock is corrected, so that it finds its own rule. ${hint}`);
       return [
         portblockStep(nodes),
         run(nodes, 'Use it', ['cd /usr/lib/ocf/resource.d', 'cp lab/portblock heartbeat/']),
       ];
     }),
     ...firstOfType('iSCSITarget').map(({ at }) => {
-      standIn(at, `iSCSITarget is corrected, so that LIO listens without the parameter portals. ${hint}`);
+      addCaveat(at, `iSCSITarget is corrected, so that LIO listens without the parameter portals. ${hint}`);
       return run(nodes, 'Let the agent create the default portal', [
         "sed -i 's/if \\[ $portal != ${OCF_RESKEY_portals_default} \\] ;/if true;/' /usr/lib/ocf/resource.d/heartbeat/iSCSITarget",
       ]);
     }),
     ...firstOfType('nfsserver').map(({ at }) => {
-      standIn(at, `nfsserver is made to use systemd, because the init script does not stop nfsdcld. ${hint}`);
+      addCaveat(
+        at,
+        `nfsserver is made to use systemd, because the init script does not stop nfsdcld. ${hint}`,
+      );
       return run(nodes, 'Let the agent control NFS through systemd', [
         'chmod 644 /etc/init.d/nfs-kernel-server',
       ]);

@@ -36,15 +36,15 @@ export interface Design extends Layout {
 }
 
 /** Derives a twin from the user's files. @throws NoTwinError if they lack something, or use an unsupported feature */
-export function designOf(given: OwnCluster, options: TwinOptions, standIn: Input['standIn']): Design {
+export function designOf(given: OwnCluster, options: TwinOptions, addCaveat: Input['addCaveat']): Design {
   const obstacle = audit(given).find((each) => each.id === 'placeholder' || keepsFromStarting(each));
   if (obstacle !== undefined)
     throw new NoTwinError(obstacle, obstacle.message.replace(/\.$/, ''), obstacle.remedy);
   const [unread] = given.unread;
   if (unread !== undefined) throw new NoTwinError(unread.at, unread.reason, unread.hint ?? '');
   for (const { text, at } of given.unchecked)
-    standIn(at, `${text}, so the twin may differ from your cluster.`);
-  const cluster = withAddressAndExport(given, options, standIn);
+    addCaveat(at, `${text}, so the twin may differ from your cluster.`);
+  const cluster = withAddressAndExport(given, options, addCaveat);
   const [configuration] = cluster.configurations;
   const { cib, haresources, keepalived, sources } = configuration;
   const start = startOf(
@@ -58,8 +58,8 @@ export function designOf(given: OwnCluster, options: TwinOptions, standIn: Input
       `the resources are missing (haresources, keepalived.conf, or the configuration of Pacemaker); found ${sources.map(({ file }) => file).join(', ')}`,
       collectHint,
     );
-  const system = systemFor(configuration, options, standIn);
-  const input = { configuration, options, system, start, standIn };
+  const system = systemFor(configuration, options, addCaveat);
+  const input = { configuration, options, system, start, addCaveat };
   reportSystem(input);
   const layout = layoutOf(cluster, input);
   const testedServices = usedServices(layout);
@@ -72,7 +72,11 @@ export function designOf(given: OwnCluster, options: TwinOptions, standIn: Input
 }
 
 /** Chooses Debian 12, unless the user's files need newer software or come from Pacemaker 3. */
-function systemFor(configuration: Configuration, options: TwinOptions, standIn: Input['standIn']): System {
+function systemFor(
+  configuration: Configuration,
+  options: TwinOptions,
+  addCaveat: Input['addCaveat'],
+): System {
   const newer = configuration.cib?.refusals.find(({ since }) => since !== undefined);
   const [resource] = membersOf(configuration, newer?.id ?? '');
   if (newer !== undefined && resource !== undefined) {
@@ -83,7 +87,7 @@ function systemFor(configuration: Configuration, options: TwinOptions, standIn: 
         `${need}; the older agent in Debian 12 rejects its configuration with '${newer.said}'`,
         'add the parameter, or remove twin.system from lab.yaml',
       );
-    standIn(resource.at, `${need}, so the twin runs Debian 13.`);
+    addCaveat(resource.at, `${need}, so the twin runs Debian 13.`);
   }
   const isNewer = newer !== undefined || parseInt(valueOf(versionsOf(configuration), 'Pacemaker') ?? '') >= 3;
   return systems[options.system ?? (isNewer ? 'debian-13' : 'debian-12')];
@@ -95,19 +99,19 @@ const softwareOf = {
   keepalived: ['keepalived'],
 } as const;
 
-function reportSystem({ configuration, options, system, start, standIn }: Input): void {
+function reportSystem({ configuration, options, system, start, addCaveat }: Input): void {
   const { release, versions } = system;
   const names = ['DRBD', ...softwareOf[managerOf(configuration) ?? 'pacemaker']] as const;
   const caveat =
     options.debs === undefined && options.apt === undefined ? '' : ', unless your own packages replace them';
-  standIn(
+  addCaveat(
     start,
     `The twin runs Debian ${release} with ${names.map((name) => `${name} ${versions[name]}`).join(', ')}${caveat}.`,
   );
   for (const { name, value, at } of versionsOf(configuration))
-    if (value !== versions[name]) standIn(at, `Your ${name} is ${value}; the twin runs ${versions[name]}.`);
+    if (value !== versions[name]) addCaveat(at, `Your ${name} is ${value}; the twin runs ${versions[name]}.`);
   const secret = configuration.sources.flatMap(linesOf).find(({ text }) => text.includes(secretStandIn));
-  if (secret !== undefined) standIn(secret.at, 'Passwords and shared secrets are replaced.');
+  if (secret !== undefined) addCaveat(secret.at, 'Passwords and shared secrets are replaced.');
 }
 
 /** Throws if twins cannot run this kind of cluster. Called before the check for missing files, as adding them would not help. */

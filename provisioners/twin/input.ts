@@ -12,7 +12,7 @@ export interface Input {
   /** The file and line to cite in messages that concern no particular line. */
   start: Place;
   /** Reports a stand-in: a place where the twin differs from the user's cluster. */
-  standIn: (at: Place, text: string) => void;
+  addCaveat: (at: Place, text: string) => void;
 }
 
 /** The files can be read, but no twin can be built from them. */

@@ -32,7 +32,7 @@ export interface Layout extends Input, TwinService {
 const maxServices = 4;
 
 export function layoutOf(cluster: OwnCluster, input: Input): Layout {
-  const { configuration, standIn } = input;
+  const { configuration, addCaveat } = input;
   const servers = serversOf(cluster, input);
   const address = serviceAddress(input);
   const group = movingWith(configuration, address);
@@ -51,7 +51,7 @@ export function layoutOf(cluster: OwnCluster, input: Input): Layout {
         group: members,
         serviceType: serviceTypeOf(input, members, {}, services.length),
       });
-    else standIn(other.at, `${ip} is not tested. To test it, set twin.address to ${ip} in lab.yaml.`);
+    else addCaveat(other.at, `${ip} is not tested. To test it, set twin.address to ${ip} in lab.yaml.`);
   }
   const storage = storageOf(input, servers, networks, group);
   return { ...input, ...first, servers, nodes: servers.map(({ node }) => node), services, networks, storage };

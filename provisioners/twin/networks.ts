@@ -105,7 +105,7 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
           hosts.set(plainWord(name, 'the name', at), addresses[s] ?? '');
     const uses = [...new Set(group.map(({ use }) => use))];
     const carried = uses.map((use) => (use === 'other' ? 'further addresses' : use)).join(', ');
-    input.standIn(
+    input.addCaveat(
       group[0]?.at ?? input.start,
       `A virtual switch carries ${carried}: ${nic}, ${servers.map(({ node }, s) => `${node} ${addresses[s] ?? ''}/${prefix}`).join(', ')}.`,
     );
@@ -134,7 +134,7 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
       helpers.some(({ routed }) => routed === address)
     )
       return [];
-    input.standIn(at, `The first client answers the pings to ${value}.`);
+    input.addCaveat(at, `The first client answers the pings to ${value}.`);
     return [address];
   });
   const address = hints.find(({ use }) => use === 'service')?.address ?? takeClientNetworkAddress();

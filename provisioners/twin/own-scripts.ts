@@ -123,7 +123,7 @@ export function ownScriptSteps(layout: Layout): PlanStep[] {
           kindOf(user) === 'other'
             ? `The twin does not have ${missingProgramOf(layout, source) ?? ''}, so your ${user.type} gets a stand-in`
             : `Debian's ${user.type} runs instead of your copy`;
-        layout.standIn(user.at, `${change}; to run yours, add the resource to twin.keep in lab.yaml.`);
+        layout.addCaveat(user.at, `${change}; to run yours, add the resource to twin.keep in lab.yaml.`);
         return [];
       }),
   );

@@ -62,7 +62,7 @@ export function entryName(entry: readonly Option[]): string | undefined {
   );
 }
 
-function hostNames({ configuration, start, standIn }: Input): string[] {
+function hostNames({ configuration, start, addCaveat }: Input): string[] {
   const lists = nodeLists(configuration);
   const entries = sectionsOf(configuration.corosync, 'nodelist.node');
   const [limit, rule] =
@@ -96,7 +96,7 @@ function hostNames({ configuration, start, standIn }: Input): string[] {
     .slice(0, count)
     .map((name) => plainWord(name, 'the host name', start));
   if (known.length < count)
-    standIn(start, `The files do not name all servers; they are called ${names.join(' and ')}.`);
+    addCaveat(start, `The files do not name all servers; they are called ${names.join(' and ')}.`);
   return names;
 }
 

@@ -32,7 +32,7 @@ export function sharedDisks(
   layout: Layout,
   settings: Settings,
 ): { steps: PlanStep[]; attach: (node: string) => string[] } {
-  const { networks, storage, configuration, start, standIn } = layout;
+  const { networks, storage, configuration, start, addCaveat } = layout;
   const helper = networks.helpers.find(({ job }) => job === 'storage');
   if (helper === undefined) return { steps: [], attach: () => [] };
   const data = storage.resources.length === 0 ? storage.devices : [];
@@ -44,7 +44,7 @@ export function sharedDisks(
     ...sbdDisks(layout).map(({ name }) => ({ name, mib: 8 })),
   ];
   const paths = [...data, ...sbdDisks(layout)].map(({ path }) => path);
-  standIn(
+  addCaveat(
     data[0]?.user.at ?? sbdOf(configuration)?.at ?? start,
     `All servers get ${paths.join(', ')} from the machine ${helper.name}, by iSCSI over one path on a network of its own.`,
   );

@@ -73,7 +73,7 @@ export function storageOf(
   const { configuration, start } = input;
   const refusedBy84 = configuration.drbd?.refusedBy84;
   if (refusedBy84 !== undefined)
-    input.standIn(
+    input.addCaveat(
       refusedBy84.at,
       'These files are for DRBD 9. The twin has DRBD 8.4, so they are converted to its syntax.',
     );
@@ -114,7 +114,7 @@ export function storageOf(
     );
   const disks = new Set(given.flatMap(volumesOf).map(({ disk }) => disk));
   if (disks.size > 0)
-    input.standIn(
+    input.addCaveat(
       first.at,
       `Small, empty files replace the disks ${[...disks].join(', ')}; drbd.size sets their size.`,
     );
@@ -131,13 +131,13 @@ export function drbdNames(resources: readonly Resource[]): string[] {
   return resources.flatMap(({ params }) => valueOf(params, 'drbd_resource') ?? []);
 }
 
-function mountsOf({ configuration, standIn }: Input): Storage['mounts'] {
+function mountsOf({ configuration, addCaveat }: Input): Storage['mounts'] {
   return resourcesOf(configuration, 'filesystem').map((resource) => {
     const { params, at } = resource;
     const type = valueOf(params, 'fstype') ?? 'ext4';
     if (!['ext2', 'ext3', 'ext4', 'xfs', 'none'].includes(type))
       throw new NoTwinError(at, `twins have no ${type}`, 'use ext4 or xfs in a copy of the files');
-    if (valueOf(params, 'fstype') === undefined) standIn(at, 'fstype is not set, so the twin uses ext4.');
+    if (valueOf(params, 'fstype') === undefined) addCaveat(at, 'fstype is not set, so the twin uses ext4.');
     const word = (name: string): string => plainWord(valueOf(params, name), `the ${name}`, at);
     return { resource, type, device: word('device'), directory: word('directory') };
   });
@@ -201,7 +201,7 @@ function devicesOf({ configuration }: Input, used: readonly Pick<Device, 'path' 
 
 /** Returns DRBD resources for devices that the files do not define. Configurations from forums often lack the files of DRBD. */
 function addedResources(
-  { configuration, start, standIn }: Input,
+  { configuration, start, addCaveat }: Input,
   servers: readonly Server[],
   networks: Networks,
   devices: readonly Device[],
@@ -227,7 +227,7 @@ function addedResources(
   }
   return [...minors].map(([name, own], n) => {
     const at = stray?.at ?? start;
-    standIn(
+    addCaveat(
       at,
       `The files do not define the DRBD resource ${plainWord(name, 'the name', at)}; it has no options of its own.`,
     );

@@ -30,6 +30,8 @@ export interface CellSide extends Record<Verdict, number> {
   infrastructure: number;
   lost: number;
   damaged: number;
+  /** False if there is no run, or the writes of a run were not read back. */
+  isLossKnown: boolean;
 }
 
 export interface CellComparison {
@@ -136,6 +138,7 @@ function countsOf(key: string, { cells, attempts }: Night, measured: readonly Ru
     infrastructure: attempts.filter((each) => each.cell === key && each.outcome === 'infrastructure').length,
     lost: sum(measured.map(({ lost }) => lost ?? 0)),
     damaged: sum(measured.map(({ damaged }) => damaged ?? 0)),
+    isLossKnown: measured.length > 0 && measured.every(({ lost }) => lost !== null),
   };
 }
 

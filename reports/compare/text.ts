@@ -136,8 +136,9 @@ function nightBlocks(comparison: NightComparison, width: number, paint: Paint): 
       cell.share === null ? '' : signedPercent(cell.share),
       passCountText(cell.a),
       passCountText(cell.b),
-      cell.a === null ? '-' : String(cell.a.lost + cell.a.damaged),
-      cell.b === null ? '-' : String(cell.b.lost + cell.b.damaged),
+      ...[cell.a, cell.b].map((each) =>
+        each === null ? '-' : String(each.lost + each.damaged || (each.isLossKnown ? 0 : '?')),
+      ),
     ]),
   ]);
   return [

@@ -1,5 +1,5 @@
 import { isFindingId } from '../../lab/own-cluster/audit/catalogue.ts';
-import type { RunRecord } from '../../lab/results/record.ts';
+import { maxStallIn, type RunRecord } from '../../lab/results/record.ts';
 import { managerOf } from '../../lab/results/state/story/name-settings.ts';
 import { printable } from '../../lab/util/printable.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
@@ -28,12 +28,12 @@ export function confirmedFindings(record: RunRecord): ConfirmedFinding[] {
     return typeof harm === 'string' ? { ...each, harm } : [];
   });
   const settings = new Set([twin, ...confirmed].flatMap(({ set = [] }) => set));
-  const limit = record.windows[0]?.budget;
+  const limit = maxStallIn(record);
   const args = [
     twin.scenarioFile ?? scenario,
     '--stack',
     twin.path,
-    ...(limit?.terms[0]?.name === 'max-stall' ? ['--max-stall', String(limit.seconds)] : []),
+    ...(limit === undefined ? [] : ['--max-stall', String(limit)]),
     ...[...settings].flatMap((each) => ['--set', each]),
   ];
   const lastWithSetting = confirmed.findLastIndex(({ set = [] }) => set.length > 0);

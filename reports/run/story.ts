@@ -92,7 +92,7 @@ export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] 
   });
 }
 
-/** Quotes arrive ranked by importance. Puts the top two in time order if they share their program and `isTrouble`. */
+/** Quotes arrive ranked by importance. Puts the top two in time order if they have the same `program` and `isTrouble` values. */
 function topTwoByTime(quotes: readonly Reason[]): readonly Reason[] {
   const [first, second, ...rest] = quotes;
   const isAlike = first && second?.program === first.program && second.isTrouble === first.isTrouble;

@@ -1,7 +1,7 @@
 import { worstOf, type RunRecord, type Verdict } from '../../lab/results/record.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { shortSeconds } from '../shared/figures.ts';
-import { countVerdicts } from '../run/verdict.ts';
+import { countVerdicts, isStallUnfinished } from '../run/verdict.ts';
 
 /** A run in a report of several runs. */
 export interface ListedRun {
@@ -22,17 +22,19 @@ export function runsSentence(runs: readonly ListedRun[]): string {
   const worst = worstOf(
     runs.map(({ record }) => ({ record, stallSeconds: worstOf(record.windows)?.stallSeconds ?? null })),
   );
+  const bound = runs.some(({ record }) => record.windows.some(isStallUnfinished)) ? 'at least' : 'up to';
   const stall =
     worst === undefined || (worst.stallSeconds ?? 0) < 1
       ? ''
-      : ` Writes stall for up to ${shortSeconds(worst.stallSeconds ?? 0)}, in ${worst.record.scenario} on ${worst.record.stack}.`;
+      : ` Writes stall for ${bound} ${shortSeconds(worst.stallSeconds ?? 0)}, in ${worst.record.scenario} on ${worst.record.stack}.`;
   return `${counted(runs.length, 'run')}: ${tally.join(', ')}.${stall}`;
 }
 
 /** The longest stall in words, with its window. */
 export function stallText({ windows }: RunRecord): string {
   const worst = worstOf(windows);
-  return worst === undefined ? '–' : `${shortSeconds(worst.stallSeconds ?? 0)} in ${worst.name}`;
+  const bound = windows.some(isStallUnfinished) ? 'at least ' : '';
+  return worst === undefined ? '–' : `${bound}${shortSeconds(worst.stallSeconds ?? 0)} in ${worst.name}`;
 }
 
 /** Why a run did not pass, a line for each reason. */

@@ -152,7 +152,7 @@ interface TemporaryFault {
   fault: Fault;
   /** How long the fault lasts, including the time needed to prove that it took effect. */
   forMs: number;
-  window: Pick<ServiceStays, 'name' | 'title' | 'outageMs' | 'eachOutageMs'>;
+  window: Pick<ServiceStays, 'name' | 'title' | 'outageMs' | 'minOutageMs'>;
 }
 
 /** Injects a fault on the active server for a while, and expects the service to stay there. */

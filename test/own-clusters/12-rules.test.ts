@@ -125,6 +125,10 @@ const cases: Record<string, [Files, ...string[]]> = {
     'boots-alone drbd.conf:3',
   ],
   'an export with async': [exported('/var/lib/mysql/dumps *(rw,async)'), 'async-export! exports:1'],
+  'async as the default of the first client only': [
+    exported('/var/lib/mysql -rw,async a -sync b'),
+    'async-export! exports:1',
+  ],
   'async that is overridden, or only for readers': [exported('/var/lib/mysql -async a(rw,sync) b(ro)')],
   'an NFS server without its exports': [
     crm(/primitive share.*\n.*| share(?= address)/g, '', filesOf('quorum-device')),
@@ -287,9 +291,31 @@ describe('the rules of the audit', () => {
     expect(found.find(({ id }) => id === 'unwatched')?.remedy).to.equal('Remove enabled=false.');
   });
 
+  it('do not count a fence device for tests as protection of a single link', async () => {
+    const oneLink = edited(heartbeat, 'ha.cf', 'eth0 eth1', 'eth0');
+    const severityFor = async (files: Files) =>
+      (await findingsOf(folderWith(files))).find(({ id }) => id === 'one-link')?.severity;
+    expect(await severityFor(oneLink)).to.equal('note');
+    expect(await severityFor(edited(oneLink, 'ha.cf', /external\/ipmi/g, 'ssh'))).to.equal('warning');
+  });
+
+  const fromTemplate = (operations: string) =>
+    crm(
+      /primitive database pgsql (.*) op monitor.*/,
+      `rsc_template db pgsql $1 ${operations}\nprimitive database @db`,
+    );
+  const withStateIn = (folder: string) =>
+    plus(
+      'primitive other Filesystem params device=/dev/sdc directory=/srv/other fstype=ext4',
+      crm('nfsd nfsserver', `$& params nfs_shared_infodir=${folder}/info`, filesOf('lost-locks')),
+    );
   const notes: [string, Files, Files][] = [
     ['one-link', edited(heartbeat, 'ha.cf', 'eth0 eth1', 'eth0'), heartbeat],
     ['clients-unwatched', heartbeat, edited(heartbeat, 'ha.cf', /$/, 'ping 203.0.113.1\n')],
+    ['no-fencing', crm(/DB_[12].example.com(?: \\\n +delay=4)?/g, '$& meta target-role=stopped'), pacemaker],
+    ['no-fencing', plus('group power ipmi1 ipmi2 meta target-role=Stopped'), plus('group power ipmi1 ipmi2')],
+    ['unwatched', fromTemplate(''), fromTemplate('op monitor interval=20')],
+    ['state-stays-behind', withStateIn('/srv/other'), withStateIn('/srv/nfs')],
     ['racy-unfencing', pacemaker, res('after-resync-target', 'unfence-peer')],
     ['unwatched', heartbeat, edited(heartbeat, 'haresources', 'backup', 'mon')],
   ];

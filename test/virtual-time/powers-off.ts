@@ -13,7 +13,7 @@ export const scenario: Scenario = {
     const command = '(sleep 0.3; echo o >/proc/sysrq-trigger) </dev/null >/dev/null 2>&1 &';
     await stage.baseline(1000);
     await stage.window(
-      { name: 'off', title: 'nfs02 is off', from: 'nfs01', cause: 'none', outageMs: 12_000, eachOutageMs: 0 },
+      { name: 'off', title: 'nfs02 is off', from: 'nfs01', cause: 'none', outageMs: 12_000, minOutageMs: 0 },
       async () => {
         await stage.inject(broken, 'nfs02');
         await stage.runCommand({ node: 'nfs02', title: 'nfs02 switches itself off', command });

@@ -14,7 +14,7 @@ import {
   undisturbedRuns,
 } from './shared-cluster.ts';
 
-async function run(scenario: string, seed: number): Promise<RunRecord> {
+async function run(scenario: string, seed: number, ...options: string[]): Promise<RunRecord> {
   const { status, stdout, stderr } = await lab(
     'scenario',
     scenario,
@@ -22,6 +22,7 @@ async function run(scenario: string, seed: number): Promise<RunRecord> {
     '--seed',
     `${seed}`,
     '--json',
+    ...options,
   );
   expect(status, stderr).to.equal(0);
   return RunRecord.parse((JSON.parse(stdout) as unknown[])[0]);
@@ -60,7 +61,7 @@ describe('a scenario in virtual time', () => {
 
   it('has another digest with another seed', async () => {
     const usual = recordsIn((await undisturbedRuns()).stdout).map(digestOf);
-    latest = await run(shortCut, 8);
+    latest = await run(shortCut, 8, '--max-stall', '99');
     expect(usual).to.have.length(2).and.not.include(digestOf(latest));
   });
 
@@ -68,7 +69,9 @@ describe('a scenario in virtual time', () => {
     await onBusyHost(async () => {
       const { status, stdout, stderr } = await lab('replay', latest.id, shortCut, '--pcap', '--json');
       expect(status, stderr).to.equal(0);
-      expect((JSON.parse(stdout) as { parting: unknown }).parting).to.equal('identical');
+      const { parting, record } = JSON.parse(stdout) as { parting: unknown; record: RunRecord };
+      expect(parting).to.equal('identical');
+      expect(record.windows[0]?.budget.seconds, 'the recorded --max-stall').to.equal(99);
     });
   });
 

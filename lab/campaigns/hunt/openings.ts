@@ -15,7 +15,7 @@ const move: Step = { do: 'move', on: 'active' };
 /** Delays a step until 5 s after replication was lost, so that only one replica has the latest writes. */
 const afterReplicationLost = { after: 'replication-lost', wait: 5 };
 
-/** Findings of the audit name scenarios that would show the problem. This table has the equivalent steps for each scenario. */
+/** Findings of the audit name scenarios that would show the problem. This table has steps that provoke the same problem. */
 const openingsByScenario: Readonly<Record<string, Opening>> = {
   'split-brain': partition,
   'cluster-link-cut': partition,

@@ -5,7 +5,6 @@ import { roles, type Role, type Step } from '../../results/hunt-steps.ts';
 import { violationKinds, type Violation, type Moment, type Outcome } from '../../results/hunt.ts';
 import type { RunRecord } from '../../results/record.ts';
 import {
-  couldServe,
   defectOf,
   isBehind,
   isCurrent,
@@ -20,6 +19,7 @@ import {
 } from '../../results/state/cluster-state.ts';
 import { historyOf, promotesOldData, type StateChange } from '../../results/state/history.ts';
 import { faultsWindow, servedWhenOwed, skippedStep, stepsEndedMs, stepsTaken } from './checks.ts';
+import { wasUnavoidable } from './unavoidable.ts';
 import { becauseIn } from '../../results/state/story/outages.ts';
 import { cameToRest } from '../../checks/came-to-rest.ts';
 
@@ -34,9 +34,6 @@ const checkByViolation: Record<Violation['kind'], string> = {
   'long-stall': 'stall-when-owed',
   'needs-operator': 'redundancy-restored',
 };
-
-/** These violations count only if, throughout the run, at least one server could have provided the service. */
-const onlyIfServiceWasPossible: readonly Violation['kind'][] = ['failed-writes', 'lost-lock'];
 
 const failureIn = ({ checks }: RunRecord, kind: Violation['kind']): string | undefined =>
   checks.find(
@@ -58,7 +55,9 @@ export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
   const violation = record.broken === null ? violationOf(record, history, steps) : undefined;
   const inconclusiveReason =
     record.broken ?? (violation === undefined ? whyInconclusive(record, isMissed) : undefined);
-  const unavoidable = onlyIfServiceWasPossible.flatMap((kind) => failureIn(record, kind) ?? []).join('; ');
+  const unavoidable = (['failed-writes', 'lost-lock'] as const)
+    .flatMap((kind) => failureIn(record, kind) ?? [])
+    .join('; ');
   const zeroMs = record.windows[0]?.startMs ?? 0;
   const lines = history
     .filter(({ event }) => event.atMs >= zeroMs)
@@ -105,14 +104,11 @@ function violationOf(
   steps: readonly Step[],
 ): Violation | undefined {
   const failure = (kind: Violation['kind']): string | undefined => failureIn(record, kind);
-  const couldAlwaysServe = history.every(
-    ({ state, event }) => serversThat(state, (server) => couldServe(server, event.atMs)).length > 0,
-  );
   // Ignore differing replicas in a cluster that needs an operator, and report `needs-operator` instead.
   const counts = (kind: Violation['kind']): boolean =>
     kind === 'replicas-differ'
       ? failure('needs-operator') === undefined
-      : couldAlwaysServe || !onlyIfServiceWasPossible.includes(kind);
+      : !wasUnavoidable(kind, record, history);
   // If a step could not be taken, the try ended before the repair, so the cluster is not expected to be healthy.
   const isRepaired = stepsEndedMs(record) !== undefined;
   const kind = violationKinds.find(
@@ -133,7 +129,7 @@ function violationOf(
 function lossOf({ clients }: RunRecord): string | undefined {
   const losses = clients.flatMap(({ name, lost, damaged }) => {
     const count = (lost ?? 0) + (damaged ?? 0);
-    return count === 0 ? [] : `${count} of ${name}`;
+    return count === 0 ? [] : `${count} from ${name}`;
   });
   return losses.length === 0 ? undefined : `missing or damaged writes: ${losses.join(', ')}`;
 }
@@ -145,12 +141,16 @@ function causeOf(
 ): CauseId | undefined {
   const causesFromStates = history.flatMap((change): CauseId | CauseId[] => {
     const { event, state } = change;
-    const { kind: what, node = '', atMs } = event;
+    const { kind: what, node = '' } = event;
     if (promotesOldData(change)) {
-      const hasBooted = history.some(
-        (each) => each.event.atMs < atMs && each.state.servers[node]?.power === 'booting',
+      const earlier = history
+        .slice(0, history.indexOf(change))
+        .flatMap((each) => each.state.servers[node] ?? []);
+      const lastBoot = earlier.findLastIndex(({ power }) => power === 'booting');
+      const lastContact = earlier.findLastIndex(({ replicas }) =>
+        Object.values(replicas).some(({ connection }) => connection === 'Connected'),
       );
-      if (kind === 'lost-writes') return hasBooted ? 'booted-alone' : 'stale-takeover';
+      if (kind === 'lost-writes') return lastBoot > lastContact ? 'booted-alone' : 'stale-takeover';
     }
     if (kind !== 'no-service' && kind !== 'needs-operator') return [];
     if (what === 'fence-failed') return 'fencing-failed';

@@ -179,7 +179,7 @@ async function runStepsAndRepair(stage: Stage, steps: readonly Step[]): Promise<
     from: active,
     cause: 'none',
     outageMs: stage.timeouts.takeoverMs,
-    eachOutageMs: 0,
+    minOutageMs: 0,
   } as const;
   await stage.window({ name: faultsWindow, title: 'the steps are taken', ...outage }, async () => {
     for (const step of steps) {

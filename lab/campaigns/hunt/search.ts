@@ -18,7 +18,7 @@ interface SearchWork {
 }
 
 /**
- * Runs tries, several at a time, until `goesOn` returns false or there is nothing left to try. Which tries are chosen does not depend on
+ * Runs tries, several at a time, until `shouldContinue` returns false or there is nothing left to try. Which tries are chosen does not depend on
  * how long they take.
  * @param tries output array for the finished tries, in the order in which they were chosen; it is filled even if the search throws
  */

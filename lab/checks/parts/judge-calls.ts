@@ -1,6 +1,6 @@
 import { worstFirst, type Judgement } from '../../check.ts';
 import { callInWords, longestGapMs, type Application } from '../../results/applications.ts';
-import type { RunRecord } from '../../results/record.ts';
+import { maxStallIn, type RunRecord } from '../../results/record.ts';
 import { count, counted } from '../../util/counted.ts';
 
 /** Judges the calls of an application on all clients. The message lists the problems, the longest stall, then `extraFacts`. */
@@ -25,8 +25,7 @@ export function judgeCalls(
     ({ isBack, failures: own }) => isBack === false && own.at(-1)?.error !== 'FLOOD',
   );
   const stallSeconds = longestGapMs(worst) / 1000;
-  const limit =
-    windows.find(({ budget }) => budget.terms[0]?.name === 'max-stall')?.budget.seconds ?? Infinity;
+  const limit = maxStallIn({ windows }) ?? Infinity;
   const isOverLimit = stallSeconds - worst.samples.intervalMs / 1000 > limit;
   const firstFailure = failures.find(({ error }) => error !== 'FLOOD');
   const parts = [...problems];

@@ -92,8 +92,8 @@ export async function inspectHost(
 }
 
 async function virtualTimeRefusal(): Promise<string | undefined> {
-  const { testClockPlugin: proveGate } = await import('../../providers/qemu/virtual-time/prove.ts');
-  const gate = await proveGate();
+  const { testClockPlugin: testClockPlugin } = await import('../../providers/qemu/virtual-time/prove.ts');
+  const gate = await testClockPlugin();
   return 'why' in gate ? gate.why : undefined;
 }
 

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { firstDifferenceOf } from '../../../reports/compare/parting.ts';
 import { firstDifferenceLines } from '../../../reports/compare/text.ts';
 import { moment } from '../../../reports/shared/figures.ts';
-import type { RunRecord } from '../../results/record.ts';
+import { maxStallIn, type RunRecord } from '../../results/record.ts';
 import { observerVersion } from '../../run/host-facts.ts';
 import { runUntil } from '../../run/run-once.ts';
 import { HostError, UsageError } from '../../util/errors.ts';
@@ -126,6 +126,7 @@ async function replayOf(
   );
   const spec = {
     ...request.spec,
+    maxStallSeconds: maxStallIn(record),
     provider: await openProvider('qemu', {
       home,
       time: 'virtual',

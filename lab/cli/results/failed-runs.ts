@@ -15,7 +15,7 @@ import { defaultOut } from '../options.ts';
 import { tell } from '../output.ts';
 import { stackFrom } from '../load/own-stack.ts';
 import { ensureSuited } from '../load/own-scenario.ts';
-import type { RunRecord } from '../../results/record.ts';
+import { maxStallIn, type RunRecord } from '../../results/record.ts';
 
 /** A cluster and the list of runs to execute on it. */
 export interface Batch extends RequestedLab {
@@ -58,7 +58,7 @@ export function newestSeries<Run extends Series>(runs: readonly Run[]): Run[][] 
 }
 
 /**
- * Plans `lab scenario --failed`: repeats the runs that did not pass, with the same settings and fault timing. If a run cannot be
+ * Plans `lab scenario --failed`: repeats the runs that did not pass, with the same settings, stall limit and fault timing. If a run cannot be
  * repeated, prints a note and sets `isIncomplete`.
  * @throws UsageError if no stored run matches the filter
  */
@@ -80,7 +80,7 @@ export async function failedBatches(
       `there is no ${onlyThese || stack !== undefined ? 'such run' : 'run'} in ${out}`,
       "see 'lab list runs'",
     );
-  const planned: { of: RunSummary; batch: Batch }[] = [];
+  const planned: { of: RunSummary; maxStall: string | undefined; batch: Batch }[] = [];
   let isIncomplete = false;
   for (const series of wanted) {
     const run = series.find(({ verdict }) => verdict !== 'pass');
@@ -93,9 +93,11 @@ export async function failedBatches(
         throw new UsageError(
           "it is not built in; add its file, e.g. 'lab scenario --failed ./my-scenario.ts'",
         );
-      const onSameLab = planned.find(({ of }) => sameLab(of, run));
+      const maxStall = options.maxStall ?? maxStallIn(await store.readRecord(run.id))?.toString();
+      const onSameLab = planned.find((each) => sameLab(each.of, run) && each.maxStall === maxStall);
+      const stackName = chosen?.ownStack?.file ?? run.stack;
       const batch = onSameLab?.batch ?? {
-        ...(await labOf(context, options, { ...run, stack: chosen?.ownStack?.file ?? run.stack })),
+        ...(await labOf(context, { ...options, maxStall }, { ...run, stack: stackName })),
         runs: [],
       };
       ensureSuited(scenario, batch.spec);
@@ -103,7 +105,7 @@ export async function failedBatches(
         scenario,
         repeats: repeats.flatMap((each) => Array.from({ length: repeat }, () => each)),
       });
-      if (onSameLab === undefined) planned.push({ of: run, batch });
+      if (onSameLab === undefined) planned.push({ of: run, maxStall, batch });
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       tell(context, `note: ${run.scenario} on ${run.stack} is skipped: ${error.message}`);

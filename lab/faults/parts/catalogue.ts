@@ -25,7 +25,7 @@ import { reset } from '../reset.ts';
 import { slowDisk } from '../slow-disk.ts';
 import { delayed, lossy, throttled } from '../slow-link.ts';
 import { stopService } from '../stop-service.ts';
-import { betweenOf, diskOf, mountOf, nicOf } from './fault-site.ts';
+import { affectedTrafficOf, diskOf, mountOf, nicOf } from './fault-site.ts';
 import { amount, faultOf, type NamedFault } from './named-fault.ts';
 
 export type { NamedFault };
@@ -104,7 +104,7 @@ export const namedFaults: readonly NamedFault[] = [
     'drop network traffic; the link stays up',
     'active rules; number of dropped frames',
     between,
-    (values, site, limits) => partition(betweenOf(values, site), limits),
+    (values, site, limits) => partition(affectedTrafficOf(values, site), limits),
   ),
   faultOf(
     'delay',
@@ -118,21 +118,21 @@ export const namedFaults: readonly NamedFault[] = [
       ...between,
     },
     (values, site, limits) =>
-      delayed(betweenOf(values, site), { delayMs: values.ms, jitterMs: values.jitter }, limits),
+      delayed(affectedTrafficOf(values, site), { delayMs: values.ms, jitterMs: values.jitter }, limits),
   ),
   faultOf(
     'loss',
     'drop some of the network traffic',
     'active rules; number of frames that they changed',
     { percent: amount(0.1, 100).describe('share of the frames to drop'), ...between },
-    (values, site, limits) => lossy(betweenOf(values, site), values.percent / 100, limits),
+    (values, site, limits) => lossy(affectedTrafficOf(values, site), values.percent / 100, limits),
   ),
   faultOf(
     'rate',
     'limit the network bandwidth',
     'active rules; number of frames that they changed',
     { kbit: amount(1, 10_000_000).describe('kilobits per second'), ...between },
-    (values, site, limits) => throttled(betweenOf(values, site), values.kbit * 125, limits),
+    (values, site, limits) => throttled(affectedTrafficOf(values, site), values.kbit * 125, limits),
   ),
   faultOf(
     'port-cut',

@@ -23,7 +23,7 @@ export function nicOf({ nic }: { nic?: string | undefined }, { node, topology, t
 }
 
 /** Validates the options peer= and network=. By default, selects all networks that the node shares with the peer. */
-export function betweenOf(
+export function affectedTrafficOf(
   {
     peer,
     network,
@@ -36,11 +36,9 @@ export function betweenOf(
   const shared = [
     ...new Set(networksOf(node).filter((each) => peer === undefined || networksOf(peer).includes(each))),
   ];
-  if (peer === node || shared.length === 0)
-    throw new UsageError(
-      `${node} and ${peer ?? 'the other nodes'} share no network`,
-      'choose another node, e.g. peer=nfs02',
-    );
+  if (peer === node) throw new UsageError(`${node} cannot be its own peer`, 'choose another node');
+  if (shared.length === 0)
+    throw new UsageError(`${node} and ${peer ?? 'the other nodes'} share no network`, 'choose another node');
   const known = shared.map((name) => ({ name }));
   const networks = network === undefined ? shared : [named(`network of ${node}`, network, known).name];
   return { networks, direction, ...(peer === undefined ? {} : { peer }) };

@@ -79,7 +79,9 @@ export function guestFault(
         .machine(node)
         .exec(command, { timeoutMs: 20_000, signal, allowFailure: true });
       if (stdout.trim() === rebooted) return `${title} ended when ${node} rebooted`;
-      return accepts(stdout.trim()) ? `${title} on ${node} has ended without an operator` : undefined;
+      return accepts(stdout.trim())
+        ? `${title} on ${node} cleared by itself before it was healed`
+        : undefined;
     },
 
     healed: async (context) => {

@@ -13,6 +13,8 @@ export function howItEnds(
   if (isFenced && (name === 'halt' || name === 'freeze'))
     return `The cluster fences ${node} as soon as it counts as lost: ${node} is switched off and on, and boots. That ends the fault.`;
   const otherwise = ttlMs === undefined ? '' : `; otherwise it ends after ${ttlMs / 60_000} minutes`;
+  if (name === 'disk-full')
+    return `${heal}${otherwise}. After a reboot or a takeover, delete .lab-disk-full from the file system yourself.`;
   return [`${heal}${otherwise}.`, ...(isFenced ? [whenFenced(name, needs, node)] : [])].join(' ');
 }
 

@@ -7,7 +7,7 @@ export const debianLenny: Platform = {
   init: 'sysv',
   // sysvinit: -f does not call shutdown(8); after a sync the kernel stops at once.
   haltNowCommand: 'halt -f',
-  // OpenSSH 5.1: nothing newer than SHA-1 key exchange, ssh-rsa host keys and CBC or counter ciphers.
+  // OpenSSH 5.1 needs algorithms that current clients disable by default.
   ssh: {
     kex: ['diffie-hellman-group-exchange-sha1', 'diffie-hellman-group14-sha1', 'diffie-hellman-group1-sha1'],
     serverHostKey: ['ssh-rsa', 'ssh-dss'],

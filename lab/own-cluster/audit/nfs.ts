@@ -21,7 +21,8 @@ export const waitsForLease: Rule = (configuration) => {
     finding('waits-for-lease', 'warning', at, {
       message: `${id} waits for the NFSv4 lease when it stops.`,
       consequence: `A planned move takes ${leaseSeconds} s longer for each such export${total}. If the stop timeout is shorter than that, the stop fails.`,
-      remedy: 'Let the NFS server move with its state, and remove wait_for_leasetime_on_stop.',
+      remedy:
+        'Let nfsserver fail over too, with nfs_shared_infodir on the data disk, and remove wait_for_leasetime_on_stop.',
       about: [id], // The report of a run cites this finding only if this resource was slow to stop.
       set: [`${id}.wait_for_leasetime_on_stop=false`], // The remedy, as arguments of --set.
     }),
@@ -33,10 +34,7 @@ export const stateStaysBehind: Rule = (configuration) => {
   const ganesha = resourcesOf(configuration).filter(({ type }) => /^nfs-ganesha|^ganesha-nfs/.test(type));
   return [
     ...resourcesOf(configuration, 'nfs')
-      .filter(
-        (server) =>
-          isCloned(server) || !isStateShared(configuration, valueOf(server.params, 'nfs_shared_infodir')),
-      )
+      .filter((server) => isCloned(server) || !isStateShared(configuration, server))
       .map((server) =>
         finding('state-stays-behind', 'warning', server.at, {
           message: isCloned(server)
@@ -64,13 +62,14 @@ export const stateStaysBehind: Rule = (configuration) => {
 export const serverScope: Rule = (configuration) =>
   resourcesOf(configuration, 'nfs')
     .filter(
-      ({ params }) =>
+      (server) =>
         configuration.cib !== undefined &&
         !configuration.sources.some(
           ({ file, text }) => file.includes('nfs-server.service.d/') && /unshare|--scope/.test(text),
         ) &&
-        isStateShared(configuration, valueOf(params, 'nfs_shared_infodir')) &&
-        (valueOf(params, 'nfs_server_scope') ?? valueOf(configuration.nfsConf, 'nfsd.scope')) === undefined &&
+        isStateShared(configuration, server) &&
+        (valueOf(server.params, 'nfs_server_scope') ?? valueOf(configuration.nfsConf, 'nfsd.scope')) ===
+          undefined &&
         isOn(valueOf(configuration.nfsConf, 'nfsd.vers4') ?? 'y'),
     )
     .map(({ id, agent, at }) =>
@@ -96,10 +95,13 @@ function settingsThatMoveState(configuration: Configuration, server: Resource): 
   ];
 }
 
-function isStateShared(configuration: Configuration, sharedInfodir?: string): boolean {
-  const mounts = resourcesOf(configuration, 'filesystem').map(({ params }) => valueOf(params, 'directory'));
+function isStateShared(configuration: Configuration, server?: Resource): boolean {
+  const fileSystems = resourcesOf(configuration, 'filesystem');
+  const mounts = fileSystems
+    .filter((each) => !server || isCloned(each) || movingWith(configuration, server).includes(each))
+    .map(({ params }) => valueOf(params, 'directory'));
   const stateFolders = [
-    sharedInfodir,
+    valueOf(server?.params, 'nfs_shared_infodir'),
     configuration.sources.find(({ kind }) => kind === 'nfs-state')?.text,
     ...resourcesOf(configuration).flatMap(({ type, params }) =>
       type === 'symlink' && isBelow(valueOf(params, 'link') ?? '/', '/var/lib/nfs')
@@ -109,7 +111,9 @@ function isStateShared(configuration: Configuration, sharedInfodir?: string): bo
   ].flatMap((folder) => folder ?? []);
   // If the files have no file system resource, assume that any folder outside /var/lib/nfs moves with the service.
   const movesWithService = (folder: string): boolean =>
-    mounts.length === 0 ? !isBelow(folder, '/var/lib/nfs') : mounts.some((mount) => isBelow(folder, mount));
+    fileSystems.length === 0
+      ? !isBelow(folder, '/var/lib/nfs')
+      : mounts.some((mount) => isBelow(folder, mount));
   // nfs.conf has one folder for each version of NFS, so every version that is on needs its own setting.
   const confFolders = Object.entries({ vers3: 'statd.state-directory-path', vers4: 'nfsdcld.storagedir' })
     .filter(([version]) => isOn(valueOf(configuration.nfsConf, `nfsd.${version}`) ?? 'y'))

@@ -4,6 +4,7 @@ import { sectionsOf, type Section } from '../formats/corosync.ts';
 import { nodeLists } from '../nodes.ts';
 import { kindOf, managerOf, resourcesOf } from '../resources.ts';
 import { isOn, optionOf, valueOf } from '../source.ts';
+import { unfenceable } from './fencing.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 
 /**
@@ -116,7 +117,7 @@ export const oneLink: Rule = (configuration) => {
   if (link === undefined || linksOf(configuration) !== 1 || /^(?:bond|team)/.test(link.value)) return [];
   const isFenced =
     managerOf(configuration) === 'heartbeat'
-      ? optionOf(haCf, 'stonith', 'stonith_host') !== undefined
+      ? optionOf(haCf, 'stonith', 'stonith_host') !== undefined && unfenceable(configuration).length === 0
       : !isFencingOff(configuration);
   return finding('one-link', isFenced ? 'note' : 'warning', link.at, {
     message: 'The servers exchange heartbeats over only one link.',

@@ -170,7 +170,11 @@ function resourcesIn(
       return resourcesIn(each, [{ id, kind, meta, at }, ...parents], templates, places);
     }
     const { class: standard = '', provider = '', type = '' } = (template ?? each).attributes;
-    const operations = descendantsOf(each, 'op').map((op) => [
+    const own = descendantsOf(each, 'op');
+    // An operation of the resource replaces that of its template with the same name and role.
+    const key = (op: Element): string => `${attribute(op, 'name')} ${attribute(op, 'role')}`;
+    const inherited = descendantsOf(template, 'op').filter((op) => !own.map(key).includes(key(op)));
+    const operations = [...inherited, ...own].map((op) => [
       ...Object.entries(op.attributes).map(([name, value]) => ({
         name,
         value,

@@ -23,16 +23,17 @@ export function readExports(source: Source): Export[] {
     const directory = quoted ?? plain;
     const hint = 'write /directory clients(options)';
     if (directory === undefined) throw unreadable(at, 'an export must begin with its directory', hint);
-    const words = rest.split(/\s+/);
-    const defaults = words.filter((word) => word.startsWith('-')).flatMap((word) => word.slice(1).split(','));
-    return words
-      .filter((word) => !word.startsWith('-'))
-      .map((word) => {
-        const [, clients, options] = /^([^()]*)(?:\(([^()]*)\))?$/.exec(word) ?? [];
-        if (clients === undefined) throw unreadable(at, `'${word}' has unbalanced brackets`, hint);
-        const own = options?.split(',') ?? [];
-        return { directory, clients: clients || '*', options: [...defaults, ...own], at };
-      });
+    const defaults: string[] = [];
+    return rest.split(/\s+/).flatMap((word) => {
+      if (word.startsWith('-')) {
+        defaults.push(...word.slice(1).split(',')); // They apply only to the clients that follow (exports(5)).
+        return [];
+      }
+      const [, clients, options] = /^([^()]*)(?:\(([^()]*)\))?$/.exec(word) ?? [];
+      if (clients === undefined) throw unreadable(at, `'${word}' has unbalanced brackets`, hint);
+      const own = options?.split(',') ?? [];
+      return { directory, clients: clients || '*', options: [...defaults, ...own], at };
+    });
   });
 }
 

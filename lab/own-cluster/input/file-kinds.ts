@@ -75,7 +75,7 @@ export function isCandidate(file: string): boolean {
     kindByPath(file) !== undefined ||
     // The package list of a sosreport is a link to a file in one of these folders.
     /\/sos_commands\/(?:rpm|dpkg)\//.test(path) ||
-    // Open READMEs and Markdown files, so that `otherContent` can warn if they contain commands, which lab does not check.
+    // Open READMEs and Markdown files, so that `describeOtherFile` can warn if they contain commands, which lab does not check.
     /\.md$|\/readme[^/]*$/.test(path) ||
     !(neverConfiguration.test(path) || /\/(?:proc|sys|var\/log|sos_\w+)\//.test(path))
   );
@@ -106,5 +106,5 @@ export function describeOtherFile(file: string, text: string | undefined): strin
     : '';
 }
 
-/** The description that `otherContent` returns for a configuration file of drbd-reactor. */
+/** The description that `describeOtherFile` returns for a configuration file of drbd-reactor. */
 export const reactorDescription = 'a promoter of drbd-reactor';

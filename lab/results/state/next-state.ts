@@ -87,7 +87,8 @@ const changesToNode: Partial<Record<string, Change>> = {
     else if (server.power === 'down' && subject === server.downBy) server.power = 'booting';
   },
   'fault-healed': (server, { subject }) => {
-    server.faults = without(server.faults, subject);
+    // Remove only one entry, because a server can have the same fault twice, e.g. on two cables.
+    server.faults = server.faults.filter((_, n, all) => n !== all.indexOf(subject ?? ''));
     if (server.downBy === subject) server.downBy = null;
     if (server.power === 'booting') server.power = 'up';
   },

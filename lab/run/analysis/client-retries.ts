@@ -77,7 +77,8 @@ export function retriesOf(
 
 function listTimes(afterMs: readonly number[]): string {
   const listed = afterMs.slice(-mostListed).map(seconds);
-  const more = afterMs.length > mostListed ? `${afterMs.length} times, the last ` : '';
+  const more =
+    afterMs.length > mostListed ? `${afterMs.length} times; the last ${mostListed} retries came ` : '';
   return listed.length < 2
     ? listed.join('')
     : `${more}${listed.slice(0, -1).join(', ')} and ${listed.at(-1) ?? ''}`;

@@ -26,8 +26,11 @@ interface Ending {
  * - The event came after the stall, so the client did not wait for it: the phase is not observed.
  * - There was no event: the phase is not observed. Its time is part of the next observed phase, which lists it in `includes`.
  *
- * The last phase ends with the stall. It is called `open` if the clients were still blocked at the end of the window. Otherwise it is
- * the last marker if that ends with a write, or else `reconnect`, or `write` if there are no markers.
+ * The last phase ends with the stall. Its name is the first of these that applies:
+ * - `open`, if the clients were still blocked at the end of the window;
+ * - `write`, if there are no markers;
+ * - the name of the last marker, if that marker's phase is defined to end at the client's next write;
+ * - `reconnect`.
  * @param stall the stall of one client, whose name is passed to the markers
  * @param events the events of the window, in any order
  */

@@ -139,8 +139,8 @@ function withClientEvidence(phase: Phase, client: string | null, { events, clien
   const lastError = error.findLast(
     (each, n) => each !== null && (ends[n] ?? 0) < endMs && (ends[n] ?? 0) > startMs - 1000,
   );
-  // Blame no setting if the server replied with an error, or if the phase is brief and has no timer. Nor blame `timeo` if packets
-  // were captured: it is the default guess, which `withDecidingTimer` replaces whenever the capture identifies the timer.
+  // Blame no setting if the server replied with an error, or if the phase is brief and has no timer. `timeo` is only the default guess.
+  // If it is still set although packets were captured, the capture did not confirm it, so do not blame it either.
   const isUnproven =
     isServerError(lastError) ||
     (timer === undefined && endMs - startMs < 500) ||
@@ -223,7 +223,7 @@ function relabelIfUnconfirmed(
   if (name === 'reconnect' && history.length > 0 && hasNoPrimary && endMs - startMs >= 1000)
     return [unexplained];
   if (endMs - startMs < longWaitMs || name === 'open') return [phase];
-  // `includes` lists earlier phases whose end was not observed. If the cluster's are among them, the time may be theirs.
+  // `includes` lists earlier phases whose end was not observed. If one of them is a server-side phase, the time may have been spent there.
   if (includes.some((each) => !isClientPhase(each))) return [unexplained];
   // If a demotion ended the phase, the takeover was rolled back, and the action that the phase is named after may never have run.
   const isRolledBack = eventSince(endMs - 1, ({ kind }) => kind === 'demoted');
@@ -333,6 +333,6 @@ function part(phase: Phase, fromMs: number, toMs: number): Phase[] {
   const offsetMs = (ms: number): number =>
     Math.round(ms === phase.endMs ? 1000 * (phase.seconds ?? 0) : ms - (phase.startMs ?? 0));
   const seconds = (offsetMs(endMs) - offsetMs(startMs)) / 1000;
-  const evidence = endMs === phase.endMs ? phase.evidence : 'something else began';
+  const evidence = endMs === phase.endMs ? phase.evidence : 'cut short by the start of the next phase';
   return endMs > startMs && seconds > 0 ? [{ ...phase, startMs, endMs, seconds, evidence }] : [];
 }

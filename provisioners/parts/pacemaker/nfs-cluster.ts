@@ -79,7 +79,7 @@ export function corosyncSteps(
 
 /**
  * Returns the CIB for a configuration that has the resources drbd-master and group-nfs. It adds fencing, ties the group to the promoted
- * replica, and chooses the first server.
+ * replica, and makes the service start on the first server.
  */
 export function nfsCib(
   settings: Settings,

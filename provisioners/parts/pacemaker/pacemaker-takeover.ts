@@ -146,7 +146,7 @@ function detectionTimer(settings: Settings, options: TakeoverOptions): Timer {
     leastSeconds: ms / 1000 - roundSeconds,
     likelySeconds: ms / 1000 - roundSeconds / 2,
     mostSeconds: ms / 1000,
-    from: `token=${token} counts from the last token, which was sent up to ${roundSeconds.toFixed(1)} s before the fault; ${'consensus' in settings ? `consensus=${ms - token} follows` : 'the consensus time is 1.2 times as long'}`,
+    from: `token=${token} counts from the last token, which was sent up to ${roundSeconds.toFixed(1)} s before the fault; ${'consensus' in settings ? `consensus=${String(settings['consensus'])} follows` : 'the consensus time is 1.2 times as long'}`,
     allowed: [
       { name: 'token', seconds: token / 1000, from: silence },
       { name: 'consensus', seconds: (ms - token) / 1000, from: consensus },

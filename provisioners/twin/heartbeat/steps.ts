@@ -69,7 +69,7 @@ export function heartbeatSteps(layout: Layout, settings: Settings, secrets: Secr
 
 /** Returns the ha.cf of a server: the user's file, with the few changes that a twin needs. */
 function haCfOf(layout: Layout, server: Server, settings: Settings): string {
-  const { servers, networks, standIn, start } = layout;
+  const { servers, networks, addCaveat, start } = layout;
   const { configuration } = server;
   const { haCf = [] } = configuration;
   const other = server === servers[0] ? 1 : 0;
@@ -78,10 +78,10 @@ function haCfOf(layout: Layout, server: Server, settings: Settings): string {
     source === undefined
       ? [`bcast ${networks.all[0].nic}`]
       : tunedText(source, configuration, settings).trimEnd().split('\n');
-  if (source === undefined) standIn(start, 'There is no ha.cf; heartbeat has its defaults.');
+  if (source === undefined) addCaveat(start, 'There is no ha.cf; heartbeat has its defaults.');
   const replace = ({ at }: Option, line: string, why: string): void => {
     lines[at.line - 1] = line;
-    standIn(at, why);
+    addCaveat(at, why);
   };
   for (const option of haCf) {
     const { name, value } = option;
@@ -95,7 +95,7 @@ function haCfOf(layout: Layout, server: Server, settings: Settings): string {
       );
     if (name === 'serial' && value !== serialPort)
       replace(option, `serial ${serialPort}`, `The serial line is ${serialPort}.`);
-    if (name === 'watchdog') standIn(option.at, "The watchdog is the kernel's softdog.");
+    if (name === 'watchdog') addCaveat(option.at, "The watchdog is the kernel's softdog.");
     if (name === 'respawn' && !/\/(?:ipfail|dopd)$/.test(second))
       replace(option, '', `${second} does not run.`);
     if (name === 'logfacility' && value === 'none') replace(option, '', 'heartbeat also logs to syslog.');
@@ -113,14 +113,14 @@ function haCfOf(layout: Layout, server: Server, settings: Settings): string {
   if (optionOf(haCf, 'node') === undefined) lines.push(...servers.map(({ host }) => `node ${host}`));
   if ((valueOf(haCf, 'logfacility') ?? 'none') === 'none') {
     lines.push('logfacility local0');
-    standIn(optionOf(haCf, 'logfacility', 'logfile')?.at ?? start, 'heartbeat also logs to syslog.');
+    addCaveat(optionOf(haCf, 'logfacility', 'logfile')?.at ?? start, 'heartbeat also logs to syslog.');
   }
   const failback = optionOf(haCf, 'auto_failback');
   const changed = changedTunables(configuration, settings);
   const isLegacy = (failback?.value ?? 'legacy') === 'legacy' && settings['autoFailback'] === true;
   if (isLegacy && !changed.some(({ setting }) => setting.name === 'autoFailback')) {
     lines[failback === undefined ? lines.length : failback.at.line - 1] = 'auto_failback on';
-    standIn(
+    addCaveat(
       failback?.at ?? start,
       'auto_failback is on instead of legacy, with which heartbeat ignores hb_standby.',
     );
@@ -145,11 +145,11 @@ function scriptSteps(layout: Layout, settings: Settings): PlanStep[] {
     )
       return [];
     if (unit !== undefined) {
-      layout.standIn(at, `${type} starts and stops ${unit}.service.`);
+      layout.addCaveat(at, `${type} starts and stops ${unit}.service.`);
       return script(kind === 'nfs' ? nfsResourceScript() : program('unit-resource.sh', { unit }));
     }
     if (kind !== 'other') return [];
-    layout.standIn(at, `${type} does nothing, because the twin does not have it.`);
+    layout.addCaveat(at, `${type} does nothing, because the twin does not have it.`);
     return script(program('idle-resource.sh'));
   });
 }

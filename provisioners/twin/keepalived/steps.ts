@@ -52,9 +52,9 @@ function hasOneFile([one, other]: Layout['servers']): boolean {
 }
 
 export function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] {
-  const { servers, nodes, start, standIn } = layout;
+  const { servers, nodes, start, addCaveat } = layout;
   const hasDrbd = layout.storage.resources.length > 0;
-  if (hasDrbd) standIn(start, 'DRBD comes up as a secondary at boot, without waiting for its peer.');
+  if (hasDrbd) addCaveat(start, 'DRBD comes up as a secondary at boot, without waiting for its peer.');
   return [
     ...servers.flatMap((server) => [
       file([server.node], '/etc/keepalived/keepalived.conf', confOf(layout, server, settings)),
@@ -98,7 +98,7 @@ function confOf(layout: Layout, server: Server, settings: Settings): string {
   const copied = configuration.sources.filter(({ kind }) => kind === 'copied');
   const checks = replacedChecks(layout, server);
   for (const { at } of checks)
-    layout.standIn(at, `This check tests the lab's stand-in server instead (${placeText(at)}).`);
+    layout.addCaveat(at, `This check tests the lab's stand-in server instead (${placeText(at)}).`);
   const lines = joinKeepalived(tuned(source), copied.map(tuned)).map((line) =>
     checks.some(({ at }) => placeText(at) === placeText(line.at))
       ? line.text.replace(/\bscript\s+(?:"[^"]*"|[^{}\n]*)/, `script "/usr/bin/pgrep -f [r]ecord-server" `)
@@ -106,7 +106,7 @@ function confOf(layout: Layout, server: Server, settings: Settings): string {
   );
   const text = `${lines.join('\n').trimEnd()}\n`;
   if (!hasOneFile(layout.servers) || server === masterOf(layout)) return text;
-  layout.standIn(
+  layout.addCaveat(
     layout.start,
     `${server.node} gets the same keepalived.conf, as BACKUP with a lower priority.`,
   );
@@ -134,7 +134,7 @@ function unitSteps(layout: Layout): PlanStep[] {
     const unit = unitOf(layout, resource);
     if (runsUnchanged(layout, resource) || unit === type) return [];
     if (unit === undefined && kindOf(resource) !== 'other') return [];
-    layout.standIn(
+    layout.addCaveat(
       at,
       unit === undefined
         ? `${type} does nothing, because the twin does not have it.`

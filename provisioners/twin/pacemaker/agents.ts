@@ -35,7 +35,7 @@ export function adaptAgent(layout: Layout, resource: Resource, primitive: Elemen
   const kind = kindOf(resource);
   const isCloudAddress = kind === 'address' && !type.startsWith('IPaddr');
   const report = (text: string): void => {
-    layout.standIn(at, `${id}: ${text}`);
+    layout.addCaveat(at, `${id}: ${text}`);
   };
   const replace = (other: string): void => {
     if (agent.replace(/\.service$/, '') === other) return;

@@ -91,7 +91,10 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
   // Pacemaker sets have-watchdog itself, but replacing the configuration would remove it.
   if (hasSbd) setPairs(section('crm_config'), { 'have-watchdog': 'true' }, 'cluster_property_set');
   if (fences(settings) && !hasSbd && resourcesOf(layout.configuration, 'fence').length === 0) {
-    layout.standIn(layout.start, "Fencing is on without a device, so the twin gets the lab's power switch.");
+    layout.addCaveat(
+      layout.start,
+      "Fencing is on without a device, so the twin gets the lab's power switch.",
+    );
     section('resources').children.push(
       setPairs(
         setAgent(element('primitive', { id: 'lab-fence' }), 'stonith:fence_lab'),
@@ -184,7 +187,7 @@ function useOlderNames({ properties }: Cib, config: Element): void {
 }
 
 /** Removes alerts, and the temporary state that a crm_report may contain: standby, maintenance and DRBD's fencing constraints. */
-function removeAlertsAndTemporaryState({ standIn, start }: Layout, cib: Cib, section: Section): void {
+function removeAlertsAndTemporaryState({ addCaveat, start }: Layout, cib: Cib, section: Section): void {
   const constraints = section('constraints');
   const fenceConstraints = constraints.children.filter((each) =>
     attribute(each, 'id').startsWith('drbd-fence-by-handler'),
@@ -197,14 +200,14 @@ function removeAlertsAndTemporaryState({ standIn, start }: Layout, cib: Cib, sec
     ...section('nodes').children.flatMap((node) => removePairs(node, isTemporary)),
     ...[...fenceConstraints, ...section('alerts').children.splice(0)].map((each) => attribute(each, 'id')),
   ];
-  for (const name of removed) standIn(optionOf(cib.properties, name)?.at ?? start, `${name} is left out.`);
+  for (const name of removed) addCaveat(optionOf(cib.properties, name)?.at ?? start, `${name} is left out.`);
 }
 
 /** Bans DRBD from servers without a replica. Real clusters often need no such constraint, because DRBD is not installed there. */
 function keepDrbdOnItsServers(layout: Layout, section: Section): void {
   for (const { member, node } of layout.servers.slice(layout.storage.dataServers.length))
     for (const { name, at } of layout.storage.resources) {
-      layout.standIn(at, `${node} has no replica, and a constraint of the twin keeps DRBD off it.`);
+      layout.addCaveat(at, `${node} has no replica, and a constraint of the twin keeps DRBD off it.`);
       const rsc = drbdIds(layout, name).outermost;
       section('constraints').children.push(
         element('rsc_location', {
@@ -233,7 +236,7 @@ function addDrbd(layout: Layout, section: Section): void {
         `no resource promotes ${resource.name}, and the DRBD 8.4 of twins cannot promote itself`,
         'add a promotable clone of ocf:linbit:drbd in a copy of the files',
       );
-    layout.standIn(resource.at, `No resource promotes ${resource.name}, so the twin adds one.`);
+    layout.addCaveat(resource.at, `No resource promotes ${resource.name}, so the twin adds one.`);
     const monitors = ['Promoted', 'Unpromoted'].map((role, n) =>
       element('op', { id: `${primitive}-${role}`, name: 'monitor', role, interval: String(29 + n) }),
     );

@@ -54,7 +54,7 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, given:
     names.flatMap((name) => (name in settings ? `\n    ${name}: ${String(settings[name])}` : [])).join('');
   const hasToken = optionOf(configuration.corosync?.options, 'totem.token') !== undefined;
   if (source !== undefined && !hasToken && valueOf(versionsOf(configuration), 'Corosync') === undefined)
-    layout.standIn(
+    layout.addCaveat(
       { file: source.file, line: 1 },
       'token has its default of 3000 ms. For a Corosync older than 3.1, use --set token=1000.',
     );
@@ -69,7 +69,7 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, given:
   const usual = layout.servers.length > 2 ? 'quorum {\n    provider: corosync_votequorum\n}' : undefined;
   const votes =
     own !== undefined ? 'your quorum' : usual === undefined ? 'two_node' : 'one vote for each server';
-  layout.standIn(
+  layout.addCaveat(
     obstacle?.at ?? layout.start,
     `The twin generates a new corosync.conf with ${votes}${source === undefined ? '' : ' and your timers'}: ${obstacle?.text ?? ''}.`,
   );
@@ -88,10 +88,10 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, given:
 }
 
 /** Adapts the quorum device: turns TLS off, because the twin has no certificates, and adds timeouts that settings changed. */
-function withQuorumDevice({ configuration, standIn }: Layout, text: string, settings: Settings): string {
+function withQuorumDevice({ configuration, addCaveat }: Layout, text: string, settings: Settings): string {
   const device = quorumDeviceOf(configuration);
   if (device === undefined) return text;
-  standIn(device.at, 'corosync-qnetd runs on a machine of the twin, without TLS.');
+  addCaveat(device.at, 'corosync-qnetd runs on a machine of the twin, without TLS.');
   const added = Object.entries(quorumDeviceDefaults).flatMap(([name, otherwise]) => {
     const value = numberSetting(settings, `qdevice.${name}`);
     return value === otherwise || optionOf(configuration.corosync?.options, `quorum.device.${name}`)

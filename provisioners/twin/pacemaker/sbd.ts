@@ -16,17 +16,17 @@ const copiedVariables = { SBD_PACEMAKER: 'yes', SBD_STARTMODE: 'always', SBD_DEL
 
 /** Sets up SBD, which then starts with Corosync. */
 export function sbdSteps(layout: Layout, settings: Settings): PlanStep[] {
-  const { configuration, nodes, standIn } = layout;
+  const { configuration, nodes, addCaveat } = layout;
   const sbd = sbdOf(configuration);
   if (sbd === undefined) return [];
   const watchdog = numberSetting(settings, 'sbd.watchdogTimeout');
   const paths = sbdDisks(layout).map(({ path }) => path);
-  standIn(
+  addCaveat(
     sbd.at,
     "The watchdog of SBD is the kernel's softdog. It always reboots, and cannot reset a server that is halted or frozen.",
   );
   if (sbd.watchdog === undefined)
-    standIn(
+    addCaveat(
       sbd.at,
       `The files do not show the timeouts of SBD, so they have their defaults. Add ${paths.length > 0 ? "the output of 'sbd -d <disk> dump' as sbd.txt" : '/etc/sysconfig/sbd'}.`,
     );

@@ -25,7 +25,7 @@ export function usedServices(layout: Layout): [UsedService, ...UsedService[]] {
       return { layout: view, clientSetup: clientSetupOf(view, clients.slice(n + 2, n + 3)) };
     } catch (error) {
       if (!(error instanceof NoTwinError)) throw error;
-      layout.standIn(service.address.at, `No client uses ${view.networks.service}: ${error.reason}.`);
+      layout.addCaveat(service.address.at, `No client uses ${view.networks.service}: ${error.reason}.`);
       return [];
     }
   });
@@ -49,7 +49,7 @@ function clientSetupOf(layout: Layout, clients: Client[]): ClientSetup {
     throw new NoTwinError(
       layout.address.at,
       `no file system moves with the address; found ${layout.group.map(({ type }) => type).join(', ')}`,
-      'add the resource that mounts it; for a service without one, add its script or unit, and set twin.port in lab.yaml',
+      'add a Filesystem resource; if the service needs no file system, add its script or unit, and set twin.port in lab.yaml',
     );
   return (protocol === 'smb' ? sambaClientSetup : recordClientSetup)(layout, clients, folder);
 }

@@ -20,7 +20,7 @@ export function databasePort(resource: Resource): number {
 }
 
 /** Returns the data folder of a database: the user's folder if it moves with the database, or else a new folder that does. */
-export function dataFolderOf({ configuration, storage, standIn }: Layout, resource: Resource): string {
+export function dataFolderOf({ configuration, storage, addCaveat }: Layout, resource: Resource): string {
   const mounts = storage.mounts.filter((mount) =>
     movingWith(configuration, resource).includes(mount.resource),
   );
@@ -36,7 +36,7 @@ export function dataFolderOf({ configuration, storage, standIn }: Layout, resour
       'twins have databases on DRBD or a shared disk, without replication of their own',
     );
   const folder = `${mounts[0].directory}/${kindOf(resource)}`;
-  standIn(
+  addCaveat(
     resource.at,
     `The files do not put the data of ${resource.id} on the replicated disk; the twin has it in ${folder}.`,
   );
@@ -53,7 +53,7 @@ export function prepareDatabases(layout: Layout): Preparation[] {
         'remove it in a copy of the files',
       );
     if (resource === undefined) return [];
-    layout.standIn(
+    layout.addCaveat(
       resource.at,
       `${resource.id} is an empty ${kind === 'mariadb' ? 'MariaDB' : 'PostgreSQL'} ${layout.system.databases[kind]} that flushes each commit, unless the parameters of the resource turn that off. A large database takes longer to recover.`,
     );

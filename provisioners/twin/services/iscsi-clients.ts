@@ -39,7 +39,10 @@ export function iscsiClientSetup(layout: Layout, clients: Client[]): ClientSetup
   // The file system is still mounted by its writer, so the records are extracted from the raw sectors.
   const fromSectors = (device: string, client: string, flags = ''): string =>
     `dd if=${device} of=/dev/shm/part bs=1M skip=${offsetMib(client)} count=${partMib} ${flags}status=none; LC_ALL=C grep -ao 'lab1 [ -~]*' /dev/shm/part || :; rm /dev/shm/part`;
-  layout.standIn(lun.user.at, `The clients write to LUN ${lun.number} with open-iscsi, over one path each.`);
+  layout.addCaveat(
+    lun.user.at,
+    `The clients write to LUN ${lun.number} with open-iscsi, over one path each.`,
+  );
   return {
     title: 'iSCSI',
     port: iscsiPort,

@@ -46,7 +46,7 @@ export function prepareIscsi(input: Input & { nodes: string[] }): Preparation {
   const files = tgtFiles(input).map((source) => {
     const text = source.text.replace(/^[ \t#]*(?:\w+user|initiator-\w+)\b.*/gm, '');
     if (text !== source.text)
-      input.standIn(startOf(source.file), 'The targets let every initiator in, without a password.');
+      input.addCaveat(startOf(source.file), 'The targets let every initiator in, without a password.');
     return file(input.nodes, source.file.replace(/.*etc\/tgt\//, '/etc/tgt/'), text);
   });
   return {

@@ -47,7 +47,7 @@ export function nfsClientSetup(layout: Layout, plainClients: readonly Client[]):
   };
   const testWrite = (client: string): string =>
     `date >${directory}/.health-${client} && sync ${directory}/.health-${client}`;
-  layout.standIn(
+  layout.addCaveat(
     chosen.at,
     `The clients write to ${chosen.directory}; nfs.version and nfs.mountOptions say how they mount it.`,
   );

@@ -10,13 +10,13 @@ import { tunedText } from '../tuned-files.ts';
 import { recordsFolder, type Preparation } from './service.ts';
 
 export function prepareNfs(
-  { configuration, servers, nodes, system, standIn }: Layout,
+  { configuration, servers, nodes, system, addCaveat }: Layout,
   settings: Settings,
 ): Preparation {
   const [first] = resourcesOf(configuration, 'nfs', 'export');
   if (first === undefined) return { steps: [], fill: [] };
   const isManaged = resourcesOf(configuration, 'nfs').length > 0;
-  if (!isManaged) standIn(first.at, 'No resource starts the NFS server, so all servers start it at boot.');
+  if (!isManaged) addCaveat(first.at, 'No resource starts the NFS server, so all servers start it at boot.');
   const stateFolders = configuration.sources
     .filter(({ kind }) => kind === 'nfs-state')
     .map(({ text }) => shellQuote(text));

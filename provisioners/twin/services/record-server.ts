@@ -18,12 +18,12 @@ const program = '/usr/local/lib/lab/record-server.pl';
  * behind the user's web server.
  */
 export function recordClientSetup(layout: Layout, clients: Client[], mountPoint: string): ClientSetup {
-  const { serviceType, networks, address, standIn } = layout;
+  const { serviceType, networks, address, addCaveat } = layout;
   const { protocol, resource, number } = serviceType;
   const [port, uploads] = [firstPort + number, `/lab${number}`];
   const folder = posix.join(mountPoint, recordsFolder);
   const isManaged = protocol === 'records' && resource !== undefined;
-  standIn(
+  addCaveat(
     (resource ?? address).at,
     protocol === 'http'
       ? `The web server passes the clients' uploads to a small server of the lab, which stores them in ${folder}.`
@@ -51,7 +51,7 @@ export function recordClientSetup(layout: Layout, clients: Client[], mountPoint:
 /** Replaces a service that keeps no data with lab's own server. The clients only connect, and write nothing. */
 export function standInClientSetup(layout: Layout, clients: Client[]): ClientSetup {
   const { resource } = layout.serviceType;
-  layout.standIn(
+  layout.addCaveat(
     (resource ?? layout.address).at,
     `A small server of the lab ${resource === undefined ? 'runs on all servers' : `takes the place of ${resource.id}`}. Your service may take longer to start.`,
   );

@@ -76,12 +76,12 @@ export function databaseClientSetup(layout: Layout, clients: Client[], resource:
 }
 
 export function connectionClientSetup(
-  { networks: { service: address }, options, start, standIn }: Layout,
+  { networks: { service: address }, options, start, addCaveat }: Layout,
   clients: Client[],
   http: boolean,
 ): ClientSetup {
   const { port = 80 } = options;
-  standIn(
+  addCaveat(
     start,
     `The clients ${http ? "request / from Debian's default site on" : 'connect to'} port ${port}. They write nothing, so no run can show lost data.`,
   );

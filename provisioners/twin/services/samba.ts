@@ -28,13 +28,13 @@ const settings: Setting[] = [
 
 /** Linux clients write to a share on the file system at `mountPoint`. */
 export function sambaClientSetup(
-  { nodes, networks, serviceType, address, standIn }: Layout,
+  { nodes, networks, serviceType, address, addCaveat }: Layout,
   clients: Client[],
   mountPoint: string,
 ): ClientSetup {
   const folder = posix.join(mountPoint, recordsFolder);
   const share = `lab${serviceType.number}`;
-  standIn(
+  addCaveat(
     (serviceType.resource ?? address).at,
     `Samba does not get your smb.conf. Linux clients write to a share at ${folder} with SMB 3; Windows reconnects differently.`,
   );

@@ -51,7 +51,7 @@ export function serviceTypeOf(
     );
   if (resource !== undefined && offered.length > 1 && clients === undefined) {
     const others = offered.slice(1).map((each) => each.protocol);
-    input.standIn(
+    input.addCaveat(
       resource.at,
       `The clients use only ${protocol}; set twin.clients in lab.yaml to test ${others.join(' or ')}.`,
     );

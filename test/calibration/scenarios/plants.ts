@@ -183,7 +183,7 @@ export async function withPlants(stage: Stage, steps: (plants: Plants) => Promis
       from: plants.server,
       cause: 'none',
       outageMs: 600_000,
-      eachOutageMs: 0,
+      minOutageMs: 0,
     },
     () => steps(plants),
   );

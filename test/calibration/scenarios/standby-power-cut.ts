@@ -16,7 +16,7 @@ export const scenario: Scenario = {
         from: server,
         cause: 'none',
         outageMs: 60_000,
-        eachOutageMs: 0,
+        minOutageMs: 0,
       },
       async () => {
         await stage.inject(plug, standby);

@@ -56,7 +56,7 @@ describe('the faults that can be typed', () => {
   const wrong: [string, Record<string, string>, string][] = [
     ['partition', { pear: 'nfs02' }, 'did you mean peer?'],
     ['partition', { peer: 'nfs03' }, "unknown node 'nfs03'"],
-    ['partition', { peer: 'nfs01' }, 'share no network'],
+    ['partition', { peer: 'nfs01' }, 'cannot be its own peer'],
     ['partition', { network: 'lam' }, "unknown network of nfs01 'lam'"],
     ['partition', { direction: 'up' }, "unknown value 'up'"],
     ['link-cut', { nic: 'eth9' }, "unknown NIC of nfs01 'eth9'"],

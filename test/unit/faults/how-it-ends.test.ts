@@ -30,6 +30,12 @@ describe('how a fault ends that was injected by hand', () => {
       'If the cluster fences nfs01 meanwhile, the reboot ends the fault.',
     ],
   ];
+  it('does not promise that a reboot empties a full disk', () => {
+    expect(howItEnds({ name: 'disk-full', needs: [] }, isFenced))
+      .to.include('delete .lab-disk-full')
+      .and.not.include('ends the fault');
+  });
+
   for (const [fault, alone, fenced] of cases)
     it(`depends on fencing: ${fault.name}`, () => {
       expect(howItEnds(fault, notFenced)).to.equal(alone);

@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import { longestLockWait } from '../../../lab/results/lock-wait.ts';
 import { parseRecord, type Phase, type RunRecord, type Window } from '../../../lab/results/record.ts';
+import { event } from '../../fakes/cluster-events.ts';
 import { keptRecord } from '../../fixtures/kept-records.ts';
 import { exampleRecord } from '../../fixtures/record.ts';
 
@@ -83,6 +84,10 @@ describe('the time without new locks', () => {
     const flap = moved(7, 12, 'the fault itself');
     flap.phases = flap.phases.map((phase) => (phase.name === 'serve' ? { ...phase, name: 'outage' } : phase));
     expect(partsOf(record([flap], [[8, 14]])).map(([name]) => name)).to.deep.equal(['away', 'lock-retry']);
+    const long = (events: RunRecord['events']) =>
+      partsOf({ ...record([flap], [[8, 150]]), events }).map(([name]) => name);
+    expect(long([])).to.deep.equal(['away']);
+    expect(long([event(11, 'nfs02', 'grace-begun')])).to.deep.equal(['away', 'lock-grace']);
   });
 
   it('leaves time unexplained rather than blame the client', () => {

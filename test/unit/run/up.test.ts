@@ -354,6 +354,18 @@ describe('bringing a lab up', () => {
 });
 
 describe('taking a lab down', () => {
+  it('keeps the disks of a lab whose lab.json is unreadable', async () => {
+    const { spec, asked, remove } = fakeSpec(fakeLab().lab);
+    const directory = labDirectory(spec.home, spec.name);
+    try {
+      await withLock(directory, 'a test', () => writeFile(join(directory, 'lab.json'), '{'));
+      await down(spec, { purge: false });
+      expect(asked).to.have.length(1).and.not.include('purge');
+    } finally {
+      remove();
+    }
+  });
+
   it('waits for nobody: a lab that another command holds, finished or not, is busy', async () => {
     const { spec, asked, remove } = fakeSpec(fakeLab().lab);
     try {

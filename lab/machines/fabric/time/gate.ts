@@ -26,7 +26,7 @@ export interface Report {
   wakeNs: number;
   /** `at gate`: waiting for an instruction. `coming`: resumed after a pause, and about to send a report without being asked. */
   state: 'paused' | 'at gate' | 'coming';
-  /** One bit for each libc function whose calls from QEMU the plugin has intercepted (main-loop.c). Only `proveGate` reads it. */
+  /** One bit for each libc function whose calls from QEMU the plugin has intercepted (main-loop.c). Only `testClockPlugin` reads it. */
   wrappers?: number | undefined;
 }
 

@@ -151,7 +151,7 @@ export function cibForSimulation(
   const outermostIdOf = (each: Resource | undefined): string | undefined => each && outermostOf(each).id;
   const firstWithKind = (...kinds: string[]): Resource | undefined =>
     uncloned.find((each) => kinds.includes(kindOf(each)));
-  // The one resource that is pinned to `node`. Undefined with a promotable DRBD clone, which the promotion scores above place.
+  // The one resource that is pinned to `node`. Undefined if there is a promotable DRBD clone, because its promotion scores already decide where it runs.
   const anchor =
     firstWithKind('drbd') ??
     (currentOn.size > 0

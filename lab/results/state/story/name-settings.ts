@@ -100,11 +100,11 @@ export const isFenceDevice = (run: RunSettings, id: string): boolean =>
     run.twin?.statements?.some(({ text }) => text.includes(words)),
   );
 
-const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, sec: 1000, m: 60_000, min: 60_000 };
+const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
 /** Converts the value of a timer to milliseconds; NaN if the value is not a duration. */
 export function msOf(name: string, value: unknown): number {
-  const [, amount, unit = ''] = /^([\d.]+) ?([a-z]*)$/.exec(String(value)) ?? [];
+  const [, amount, unit = ''] = /^([\d.]+) ?(?:(ms|s|m|h)(?:ec|in|r)?)?$/.exec(String(value)) ?? [];
   // DRBD counts these timeouts in tenths of a second.
   const defaultUnitMs = /(?:^drbd\.|disk-|ping-)timeout$/.test(name) ? 100 : 1000;
   return Number(amount) * (unitMs[unit] ?? defaultUnitMs);

@@ -77,9 +77,10 @@ const peerDead: Teller = ({ node, subject, atMs }, run) => {
   const fromMs = silentSince(run, atMs);
   const isTimeout = managerOf(run) === 'heartbeat' || lastMs(run, atMs, { kind: 'token-lost' }) > fromMs;
   // Detect a clean shutdown: heartbeat declares the peer dead even if it handed over the service long before.
-  const hasLeft =
+  const hasShutDown =
     lastMs(run, atMs, { kind: 'shutdown-begun', node: subject }) >
-      lastMs(run, atMs, { kind: 'manager-started', node: subject }) && hadService(run, node, atMs);
+    lastMs(run, atMs, { kind: 'manager-started', node: subject });
+  const hasLeft = hasShutDown && hadService(run, node, atMs);
   if (!isTimeout || hasLeft) return [{ text: `${subject} has left the cluster`, weight: 'detail' }];
   // Different timers apply to a peer that has not been seen since startup, so no timer is cited in that case.
   const begunMs = lastMs(run, atMs, { shows: 'manager-begun', node }, { kind: 'manager-started', node });
@@ -90,7 +91,7 @@ const peerDead: Teller = ({ node, subject, atMs }, run) => {
   const consensus =
     managerOf(run) === 'pacemaker' ? `then ${settingOf(run, ['consensus']) ?? 'consensus'}` : undefined;
   const setting = isUnseen ? undefined : joinNotes(settingsOf(run, ['deadtime', 'token']), consensus);
-  const isAlive = peer.power === 'up' && !before(run, atMs, { kind: 'shutdown-begun', node: subject });
+  const isAlive = peer.power === 'up' && !hasShutDown;
   return [
     {
       text: `${node} declares ${subject} dead${isAlive ? `, although ${subject} runs` : ''}`,

@@ -149,14 +149,49 @@ describe('the outcome of a try', () => {
     expect(kinds).to.deep.equal(['no-service', undefined]);
   });
 
-  it('is none if the only server that runs has old data, even if writes fail meanwhile', () => {
-    expect(outcome([...cut, ...crash], [9], { failed: ['no-failed-operation'] }))
-      .to.include({ excused: 'no-failed-operation' })
-      .and.not.have.property('harm');
-    expect(outcome([...cut, ...crash], [9])).to.not.have.property('excused');
+  describe('if the only running server has old data from 10 s on', () => {
+    const withErrorAt = (seconds: number) => {
+      const record = recordOf([...cut, ...crash], [4, 5, 6, 9, 30], { failed: ['no-failed-operation'] });
+      for (const { samples } of record.clients)
+        samples.error = samples.endMs.map((ms) => (ms === 1000 * seconds ? 'EIO' : null));
+      return outcomeOf(record, []);
+    };
+    const withLockLostAt = (seconds: number) => {
+      const record = recordOf([...cut, ...crash], [9], { failed: ['locks-kept'] });
+      const locks = record.locks ?? expect.fail('no locks');
+      const tries = [{ startMs: 1000, endMs: 1001, result: 'refused' }];
+      return outcomeOf({ ...record, locks: { ...locks, tries, lostMs: 1000 * seconds } }, []);
+    };
+
+    it('excuses the failed writes and the lost lock of that outage', () => {
+      expect(withErrorAt(30)).to.include({ excused: 'no-failed-operation' }).and.not.have.property('harm');
+      expect(withLockLostAt(30)).to.include({ excused: 'locks-kept' }).and.not.have.property('harm');
+      expect(outcome([...cut, ...crash], [9])).to.not.have.property('excused');
+    });
+
+    it('does not excuse those of another time', () => {
+      expect(withErrorAt(5).harm).to.include({ kind: 'failed-writes' });
+      expect(withLockLostAt(6).harm).to.include({ kind: 'lost-lock' });
+    });
+  });
+
+  it('counts failed writes during an ordinary takeover', () => {
     expect(outcome([...crash, ...takeover], [59], { failed: ['no-failed-operation'] }).harm).to.include({
       kind: 'failed-writes',
     });
+  });
+
+  it('blames a boot for lost writes only if the server has not reached its peer since', () => {
+    const reboot = (seconds: number) => [
+      event(seconds, 'nfs02', 'fault-injected', 'reset'),
+      event(seconds + 0.1, 'nfs02', 'fault-lifted', 'reset'),
+      event(seconds + 0.2, 'nfs02', 'fault-healed', 'reset'),
+    ];
+    const rejoin = ['nfs01', 'nfs02'].map((node) => drbd(1.5, node, 'connection:Connected'));
+    const causeWith = (events: TimelineEvent[]) =>
+      outcome([...events, ...takeover], [59], { failed: ['no-acknowledged-write-lost'] }).harm?.causeId;
+    expect(causeWith([...cut, ...crash, ...reboot(13)])).to.equal('booted-alone');
+    expect(causeWith([...reboot(1), ...rejoin, ...cut, ...crash])).to.equal('stale-takeover');
   });
 
   it('names the worst harm, and how the writes were lost', () => {
@@ -165,7 +200,7 @@ describe('the outcome of a try', () => {
       kind: 'lost-writes',
       cause: 'a standby with old data took over',
       causeId: 'stale-takeover',
-      message: 'missing or damaged writes: 3 of sv01',
+      message: 'missing or damaged writes: 3 from sv01',
     });
     expect(outcome([rests], [59], { failed: [...failed, 'never-two-active'] }).harm?.cause).to.equal(
       'both servers were active',

@@ -69,6 +69,30 @@ describe('runs that --failed repeats', () => {
     expect(ids).to.deep.equal([['elsewhere'], ['newer'], ['repeat-1', 'repeat-2'], ['other']]);
   });
 
+  it('keep their --max-stall, unless a new one is given', () => {
+    const budget = { seconds: 5, terms: [{ name: 'max-stall', seconds: 5, from: '' }] };
+    const windows = smallRecord().windows.map((each) => ({ ...each, budget }));
+    const failed = { verdict: 'fail', settings: deadtime5 } as const;
+    return withRuns(
+      [
+        { ...failed, windows },
+        { ...failed, scenario: 'link-flap' },
+      ],
+      async (folder) => {
+        const limits = async (maxStall?: string) => {
+          const { batches } = await failedBatches(
+            contextIn(folder).context,
+            { ...options, maxStall },
+            wanted,
+          );
+          return batches.map(({ spec }) => spec.maxStallSeconds);
+        };
+        expect(await limits()).to.deep.equal([5, undefined]);
+        expect(await limits('20')).to.deep.equal([20]);
+      },
+    );
+  });
+
   it('have their settings and timing again, as often as asked', () =>
     withRuns([{ verdict: 'fail', settings: deadtime5, blow }], async (folder) => {
       const { context } = contextIn(folder);

@@ -173,6 +173,13 @@ describe('two nights side by side', () => {
     expectGolden('compare/nights.txt', text);
   });
 
+  it('do not show writes that were never read back as none lost', () => {
+    const unread = { ...b, runs: b.runs.map((run) => ({ ...run, lost: null, damaged: null })) };
+    const comparison = compareNights(a, unread, new Map());
+    expect(comparison.cells[0]?.b).to.include({ isLossKnown: false });
+    expect(renderComparison(comparison, { colour: false, width: 120 })).to.match(/ 0 +\?$/m);
+  });
+
   it('name settings and versions that differ, and say where no record tells what', () => {
     const changed = report.runs.map((run) => ({
       ...run,

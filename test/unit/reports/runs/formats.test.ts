@@ -42,6 +42,17 @@ describe('reports of several runs', () => {
     expect(names).to.deep.equal(['hard-halt, run 1 of 2', 'hard-halt, run 2 of 2', 'power-cut', 'hard-halt']);
   });
 
+  it('give a stall that never ended as a minimum', () => {
+    const record = exampleRecord();
+    const windows = record.windows.map((each) => ({
+      ...each,
+      stalls: each.stalls.map((stall) => ({ ...stall, open: true })),
+    }));
+    const open = listed({ ...record, windows });
+    expect(renderRunsMarkdown(open)).to.include('Writes stall for at least').and.not.include('up to');
+    expect(renderRunsJunit(open)).to.match(/longest stall:? at least/);
+  });
+
   it('quote what a record says', () => {
     const junit = renderRunsJunit(hostile);
     expect(leftOpen(junit)).to.deep.equal([]);

@@ -3,6 +3,8 @@ import type { RunRecord } from '../../../../lab/results/record.ts';
 import type { TimelineEvent } from '../../../../lab/results/timeline.ts';
 import { isTrouble } from '../../../../lab/results/state/story/happening.ts';
 import { happeningsOf } from '../../../../lab/results/state/story/happenings.ts';
+import { historyOf } from '../../../../lab/results/state/history.ts';
+import { msOf } from '../../../../lab/results/state/story/name-settings.ts';
 import { outagesOf } from '../../../../lab/results/state/story/outages.ts';
 import { drbd, event, healthy } from '../../../fakes/cluster-events.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
@@ -64,6 +66,35 @@ const troubles = (events: TimelineEvent[], settings?: RunRecord['settings']) =>
     );
 const outage = (events: TimelineEvent[], settings?: RunRecord['settings']) =>
   outagesOf(runOf(events, settings))[0] ?? expect.fail('no outage');
+
+describe('the facts behind a story', () => {
+  it('include a fault that remains when another of its kind is healed', () => {
+    const events = [11, 12].map((seconds) => event(seconds, 'nfs01', 'fault-injected', 'link-cut'));
+    const history = historyOf(runOf([...events, event(13, 'nfs01', 'fault-healed', 'link-cut')]));
+    expect(history.at(-1)?.state.servers['nfs01']?.faults).to.deep.equal(['link-cut']);
+  });
+
+  it('include that a server runs again after a clean shutdown', () => {
+    const events = [
+      event(1, 'nfs01', 'shutdown-begun'),
+      event(3, 'nfs01', 'manager-started'),
+      event(20, 'nfs02', 'peer-dead', 'nfs01'),
+    ];
+    const texts = happeningsOf(runOf(events, { deadtime: 10 })).happenings.map(({ text }) => text);
+    expect(texts).to.include('nfs02 declares nfs01 dead, although nfs01 runs');
+  });
+
+  it('have timers in their own unit, and none with an unknown unit', () => {
+    const values = ['24', '24h', '500msec', '2min', '3k'];
+    expect(values.map((value) => msOf('failure-timeout', value))).to.deep.equal([
+      24_000,
+      86_400_000,
+      500,
+      120_000,
+      NaN,
+    ]);
+  });
+});
 
 describe('what went wrong in a run', () => {
   const fenced = event(30, 'nfs02', 'fenced', 'nfs01');

@@ -65,7 +65,7 @@ describe('the retries of a client', () => {
   it('are counted where there are many', () => {
     const events = seen('connection-attempt', ...Array.from({ length: 20 }, (_, i) => i + 1));
     expect(told(events)).to.match(
-      /^sv01 retried 20 times, the last 9\.0, 10\.0, .* and 20\.0 s into its stall, every 1\.0 s$/,
+      /^sv01 retried 20 times; the last 12 retries came 9\.0, 10\.0, .* and 20\.0 s into its stall, every 1\.0 s$/,
     );
   });
 

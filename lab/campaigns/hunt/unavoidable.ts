@@ -1,0 +1,45 @@
+import { harmfulErrors } from '../../results/client-errors.ts';
+import type { Violation } from '../../results/hunt.ts';
+import type { RunRecord } from '../../results/record.ts';
+import { couldServe, serversThat } from '../../results/state/cluster-state.ts';
+import { periodsOf, type StateChange } from '../../results/state/history.ts';
+
+type Span = [fromMs: number, toMs: number];
+
+/** Returns true if writes failed, or the lock was lost, only during outages in which no server could serve for a time. */
+export function wasUnavoidable(
+  kind: Violation['kind'],
+  record: RunRecord,
+  history: readonly StateChange[],
+): boolean {
+  const spans =
+    kind === 'failed-writes' ? outagesWithErrors(record) : kind === 'lost-lock' ? [lockLoss(record)] : [];
+  const lackedServer = (span: Span): boolean =>
+    periodsOf(history, ...span).some(
+      ({ state, fromMs }) => serversThat(state, (server) => couldServe(server, fromMs)).length === 0,
+    );
+  return spans.length > 0 && spans.every(lackedServer);
+}
+
+/** Returns the gaps between two acknowledged writes in which a client got an error that it should not have got. */
+function outagesWithErrors({ clients }: RunRecord): Span[] {
+  return clients.flatMap(({ workload, samples: { endMs, error } }) => {
+    const gaps = new Map<number, number>();
+    let lastAckMs = 0;
+    for (const [n, name] of error.entries())
+      if (name === null) lastAckMs = endMs[n] ?? 0;
+      else if (
+        !gaps.has(lastAckMs) &&
+        name in harmfulErrors({ [name]: 1 }, { workload, lock: null, diskWasFull: false })
+      )
+        gaps.set(lastAckMs, endMs[error.indexOf(null, n)] ?? Infinity);
+    return [...gaps];
+  });
+}
+
+/** Returns the time from the last proof that the lock was held until its loss was noticed. */
+function lockLoss({ locks }: RunRecord): Span {
+  const lostMs = locks?.lostMs ?? Infinity;
+  const lastProof = locks?.tries.findLast(({ result, endMs }) => result === 'refused' && endMs < lostMs);
+  return [lastProof?.startMs ?? 0, lostMs];
+}
