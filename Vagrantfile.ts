@@ -1,4 +1,4 @@
-import { addressOf, type Topology } from './lab/machines/topology.ts';
+import { addressOf } from './lab/machines/topology.ts';
 import { baseBoxLines, boxSource, defaultBootTimeoutSeconds } from './lab/providers/vagrantfile/box.ts';
 import { dialects } from './lab/providers/vagrantfile/dialects.ts';
 import { block, rubyComment, rubyString } from './lab/providers/vagrantfile/ruby.ts';
@@ -72,16 +72,12 @@ function headerComment({ lab, topology, platform, provider }: VagrantfileRequest
     ...topology.networks.flatMap(({ name, cidr, purpose }) =>
       rubyComment(`Network ${name}, ${cidr}: ${purpose}.`),
     ),
-    ...serviceAddressComments(topology),
-  ];
-}
-
-function serviceAddressComments(topology: Topology): string[] {
-  return topology.serviceAddresses.flatMap(({ address, network }) =>
-    rubyComment(
-      `Address ${addressOf(address)} on ${network} is the service address. The cluster sets it on the active server.`,
+    ...topology.serviceAddresses.flatMap(({ address, network }) =>
+      rubyComment(
+        `Address ${addressOf(address)} on ${network} is the service address. The cluster sets it on the active server.`,
+      ),
     ),
-  );
+  ];
 }
 
 function box(request: VagrantfileRequest): string[] {

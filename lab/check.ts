@@ -19,11 +19,8 @@ export function judge(record: RunRecord, checks: readonly Check[]): CheckResult[
     try {
       return { name: check.name, ...check.judge(record) };
     } catch (error) {
-      return {
-        name: check.name,
-        verdict: 'unknown',
-        message: `the check failed with an error: ${messageOf(error)}`,
-      };
+      const message = `the check failed with an error: ${messageOf(error)}`;
+      return { name: check.name, verdict: 'unknown', message };
     }
   });
 }

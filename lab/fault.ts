@@ -67,12 +67,11 @@ export interface Fault {
   /** Heals the fault. Must do no harm if it runs twice, or if `inject` failed halfway. */
   heal(context: FaultContext): Promise<void>;
   /**
-   * Returns a sentence if the cluster has healed the fault itself, e.g. by fencing the node; `heal` is then skipped. Only for faults
-   * that a cluster can heal.
+   * If the cluster has already ended the fault, e.g. by fencing the node, returns a sentence saying how. `heal` is then skipped.
    * @param injectedMs when the fault was injected, on `labClock`
    */
   liftedByCluster?(context: FaultContext, injectedMs: number): Promise<string | undefined>;
-  /** Returns a sentence if the fault is over although the scenario did not heal it, e.g. after a reboot. Does not wait. */
+  /** If the fault ended without being healed, e.g. because of a reboot, returns a sentence saying so. Does not wait. */
   ended?(context: FaultContext): Promise<string | undefined>;
   /** Waits until the fault is gone, not until the cluster has recovered. */
   healed(context: FaultContext): Promise<void>;

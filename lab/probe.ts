@@ -2,7 +2,7 @@ import type { Lab } from './provider.ts';
 import type { Workload } from './stack.ts';
 import type { Sample } from './results/stall.ts';
 
-/** An acknowledged record, as it must be found when the data is read back. */
+/** A record (the data of one write) that was acknowledged, and so must be there when the data is read back. */
 export interface LedgerEntry {
   sequence: number;
   /** CRC-32 (ISO 3309) of the payload, eight hex digits. */
@@ -36,11 +36,11 @@ export interface RunningWriter {
   readonly usualLatencyMs: number | undefined;
   /** Time from when the last acknowledged operation was due until it was reported; undefined before the first one. */
   readonly behindMs: number | undefined;
-  /** When operation 0 was due, on the run's clock; operation n is due n intervals later. Undefined until one has ended. */
+  /** When operation 0 was due, on the run's clock; operation n is due n intervals later. Undefined until an operation ends. */
   readonly firstDueMs: number | undefined;
   /** True if the program ended unexpectedly, i.e. before stop() or leave() was called. */
   readonly ended: boolean;
-  /** True if the program ended after leave() and has not been restarted. Scenarios do not wait for this client's writes meanwhile. */
+  /** True if the writer ended after leave() and has not been restarted. Meanwhile, scenarios do not wait for its writes. */
   readonly away: boolean;
   /** Call this before injecting a fault on the client. From then on, the program may end and the client's clock may be reset. */
   leave(): void;

@@ -52,7 +52,7 @@ export interface Provider {
   readonly capabilities: ReadonlySet<Capability>;
   /** True if a failed `up` leaves its machines in place, and the next `up` continues with them. */
   readonly resumesUp: boolean;
-  /** The provider's options in a worker process, which runs a copy of a frozen cluster. Absent if clusters cannot be copied. */
+  /** Options for creating this provider in a worker process, which runs a copy of the cluster. Absent if it cannot run copies. */
   readonly copyOptions?: object;
   /** Returns the facts about the host that will be stored in the record of each run. Absent if that needs a running machine. */
   expectedHost?(): Promise<{ accelerator: string; host: Readonly<Record<string, string>> }>;

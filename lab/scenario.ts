@@ -46,11 +46,9 @@ export interface Stage {
   readonly baseline: (ms: number) => Promise<void>;
   /** Returns the node that holds the service. @throws InfrastructureError if none or several do */
   readonly active: () => Promise<string>;
-  /** Names of the clients. */
   readonly clients: readonly string[];
-  /** Names of the servers. */
   readonly servers: readonly string[];
-  /** Returns the other server. With more than two servers, returns whichever of the others holds the service, or else the first of them. */
+  /** Returns the other server. If there are several, returns the one that holds the service, or else the first. */
   readonly peerOf: (node: string) => string;
   /** Injects a fault on a node, and waits for proof that it took effect. By then it has been active for at least `elapsedMs`. */
   readonly inject: (fault: Fault, node: string) => Promise<{ elapsedMs: number }>;
@@ -112,7 +110,7 @@ interface AnyWindow {
   title: string;
   /** The server that is active when the window opens. */
   from: string;
-  /** A client that the scenario breaks. Its stall does not count. */
+  /** A client whose stall is ignored, because the scenario injects a fault on it. */
   without?: string;
 }
 

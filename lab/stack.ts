@@ -143,10 +143,7 @@ export interface Waits {
   startMs: number;
   /** Delays after which the cluster manager retries a failed resource, or failed fencing. */
   retryMs: { resource: readonly number[]; fencing: readonly number[] };
-  /**
-   * The settings that determine the length of two phases after a boot, as reports show them. The keys are `wait-for-peer`, and `form` for
-   * the phase in which the servers form a cluster.
-   */
+  /** By phase name, the settings that reports cite for the phases after a boot: `wait-for-peer` and `form` (a cluster). */
   governedBy: Readonly<Record<string, string>>;
 }
 
@@ -201,7 +198,7 @@ export interface Stack {
   readonly maxStallSeconds?: number;
   readonly editions: readonly Edition[];
   readonly settings: readonly Setting[];
-  /** Recommended values. The setting `recommended` uses them instead of the defaults. */
+  /** Recommended values. With `recommended=on`, they replace the defaults. */
   readonly recommended?: Settings;
   /** Returns a message for each invalid combination of settings. */
   validate(settings: Settings): string[];
@@ -234,7 +231,7 @@ export interface Stack {
   monitors(lab: Lab, settings: Settings): Monitor[];
   /** Returns what the clients do while a scenario runs. `lab` has a writer for each kind of workload. */
   workload(settings: Settings): Workload;
-  /** Returns all services, if there are several. The other methods describe the first one, which is the target of scenarios. */
+  /** Returns all services, if there are several. The other methods describe the first service, which scenarios act on. */
   services?(settings: Settings): readonly MeasuredService[];
   /** Returns the time until a silent server is declared dead: heartbeat's deadtime, or Corosync's token plus consensus. */
   detectionMs(settings: Settings): number;
@@ -278,7 +275,7 @@ export interface ReadBackResult {
     /** True if the reader is a replica that reports itself as not up to date. */
     cutOff?: boolean;
   }[];
-  /** For each replica that should have the records but could not be read, the reason. It is then unknown whether writes were lost. */
+  /** An error message for each replica that should have the records but could not be read. A loss may then go undetected. */
   unread?: string[];
   /** The result of comparing the replicas, or the reason why they were not compared; null if the cluster has no replicas. */
   replicas: FinalState['replicas'] | { notCompared: string };

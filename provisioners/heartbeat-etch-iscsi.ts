@@ -57,8 +57,8 @@ function cluster(values: Settings): ClusterModel {
     extraResourceCount: ha ? 1 : 0,
   });
   return {
-    // Without iscsi.ha, the clients wait until the failed server returns. heartbeat's timers do not predict that stall, so `termsOf` turns
-    // them into plain budget terms.
+    // With iscsi.ha=off, clients wait until the failed server returns, so heartbeat's timers cannot predict the stall.
+    // `termsOf` keeps the timers in the stall budget, but hides them from the prediction.
     manager: ha
       ? manager
       : { ...manager, delays: (...args) => termsOf(manager.delays(...args)), timerSettings: [] },

@@ -12,7 +12,7 @@ import { volumeOf } from './parts/cluster/machines.ts';
 import { storagePhases } from './parts/heartbeat/haresources-takeover.ts';
 import { heartbeatLinks } from './parts/heartbeat/heartbeat-media.ts';
 import { heartbeat } from './parts/heartbeat/manager.ts';
-import { clientStateOf } from './parts/nfs/nfs-client.ts';
+import { nfs4TimesOf } from './parts/nfs/nfs-client.ts';
 import { allowsReclaim, nfsService } from './parts/nfs/service.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
 
@@ -34,7 +34,7 @@ export const heartbeatSarge: Stack = withPeriodEdition(
 );
 
 function cluster(values: Settings): ClusterModel {
-  const state = clientStateOf(values);
+  const state = nfs4TimesOf(values);
   return {
     manager: heartbeat(values, {
       networks: ['cluster'],

@@ -19,12 +19,12 @@ import {
   validate,
 } from './pacemaker-centos7/settings.ts';
 import { volumeOf } from './parts/cluster/machines.ts';
-import { kernelTimes } from './parts/nfs/nfs-client.ts';
+import { defaultNfsTimes } from './parts/nfs/nfs-client.ts';
 import { exportPart, nfsdPart, nfsService } from './parts/nfs/service.ts';
 import { bootDelaySeconds } from './parts/pacemaker/corosync-unit.ts';
 import { fences } from './parts/pacemaker/fencing.ts';
 import { pacemaker } from './parts/pacemaker/manager.ts';
-import { agentMonitorCommand } from './parts/pacemaker/nfsserver-agent.ts';
+import { detectMonitorBugCommand } from './parts/pacemaker/nfsserver-agent.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
 
 /** The default resync rate of DRBD in MiB/s, taken from the status output in the article (1,720 K/sec). */
@@ -41,11 +41,11 @@ const stack = stackOf({
   plan: currentPlan,
   cluster,
 });
-const agentVersion = `[ ! -e ${layout.nfsserverAgent} ] || echo "monitor-of-nfsserver-agent $(${agentMonitorCommand(layout.nfsserverAgent)})"`;
+const monitorBugStatus = `[ ! -e ${layout.nfsserverAgent} ] || echo "monitor-of-nfsserver-agent $(${detectMonitorBugCommand(layout.nfsserverAgent)})"`;
 
-/** NFS on DRBD, moved by Pacemaker: an article on CentOS 7 of 2016. */
+/** NFS on DRBD, managed by Pacemaker. Follows a 2016 article for CentOS 7. */
 export const pacemakerCentos7: Stack = withPeriodEdition(
-  { ...stack, versionsCommand: `${stack.versionsCommand}; ${agentVersion}` },
+  { ...stack, versionsCommand: `${stack.versionsCommand}; ${monitorBugStatus}` },
   article,
   periodPlan,
 );
@@ -55,12 +55,13 @@ function cluster(values: Settings): ClusterModel {
   const nfs = nfsService(layout, {
     version,
     options: textSetting(values, 'nfs.mountOptions'),
-    state: version === '3' ? undefined : kernelTimes,
-    isReset: hasPortblock(values),
+    state: version === '3' ? undefined : defaultNfsTimes,
+    resetsTcp: hasPortblock(values),
     graceEndsEarly: hasNfsdcld(values),
     intervalMs: numberSetting(values, 'probe.intervalMs'),
     attach: () => clientMountCommand(values),
   });
+  // Unless nfsserver=agent, nfsd is cloned. `shared` lets the health check accept it on the standby too.
   const parts = nfs.parts.map((part) => ({
     ...part,
     shared: part === nfsdPart && values['nfsserver'] !== 'agent',

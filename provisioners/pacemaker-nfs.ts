@@ -31,7 +31,7 @@ function cluster(values: Settings): ClusterModel {
     version: '4.2',
     options: textSetting(values, 'nfs.mountOptions'),
     state,
-    isReset: true,
+    resetsTcp: true,
     graceEndsEarly: true,
     intervalMs: numberSetting(values, 'probe.intervalMs'),
     attach: () => mountCommand(layout.exported, '4.2', values),
@@ -45,7 +45,7 @@ function cluster(values: Settings): ClusterModel {
       promotable: 'drbd-master',
       fences: fences(values),
       fenceDelays: () => [{ setting: 'fencing.delay', seconds: numberSetting(values, 'fencing.delay') }],
-      // Long enough for the ping resource too: its interval, attempts and dampen time fit within these times.
+      // The longest monitor interval and timeout in pacemaker-nfs/resources.ts. They also cover ping's attempts and dampen time.
       monitors: { intervalSeconds: 20, timeoutSeconds: 90 },
       failureTimeouts: [600],
       joinDelaySeconds: bootDelayOf(values),

@@ -27,7 +27,7 @@ export const bothDisksFail = usualScenario({
         ? node === server
         : isPrimary(state);
     };
-    let from: string | undefined;
+    let from: string | undefined; // The server that the operator moves the service away from, if any.
     await stage.baseline(3000);
     await stage.window(
       {

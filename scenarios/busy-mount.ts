@@ -1,5 +1,5 @@
 import { busyMount } from '../lab/faults/busy-mount.ts';
-import { skippedWhere } from './parts/skip-reasons.ts';
+import { withoutMount } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -7,9 +7,7 @@ export const busyMountScenario = usualScenario({
   name: 'busy-mount',
   title: 'An operator moves the service while a program outside the cluster keeps using its file system',
   question: 'What happens to a planned move if the file system cannot be unmounted?',
-  unsuited: skippedWhere(({ replication }) =>
-    replication.mountPoint.startsWith('/') ? undefined : 'its servers mount no file system',
-  ),
+  unsuited: withoutMount,
 
   async run(stage) {
     const { moves, replication, clearFailures } = stage.faultTargets();
@@ -32,7 +30,7 @@ export const busyMountScenario = usualScenario({
     await stage.window(
       {
         name: 'repair',
-        title: `${server} may have the service again`,
+        title: `${server} is allowed to run the service again`,
         from: stage.peerOf(server),
         cause: 'none',
         mayMove: true,

@@ -16,7 +16,7 @@ export const diskErrorScenario = usualScenario({
     // Allow Pacemaker to move the service, because DRBD's resource agent makes it prefer a server that has a disk.
     const mayMove = clusterService === 'pacemaker';
     const expected = { cause: 'none', ...(mayMove && { mayMove }) } as const;
-    let holder = server;
+    let holder = server; // The server that currently runs the service.
     const recover = async (): Promise<void> => {
       if (mayMove) holder = await stage.settled();
       await writersRecover(stage);

@@ -11,7 +11,7 @@ export const fenceDeviceFails = usualScenario({
   name: 'fence-device-fails',
   title:
     'The first fence device fails when the active server is halted; without a second level, it is repaired after 10 s',
-  question: 'Does the next fencing level step in, or else does the cluster wait until fencing works?',
+  question: 'Does the next fencing level step in? If there is none, does the cluster wait for the repair?',
   needs: halt.needs,
   unsuited: skippedWhere(({ fences, fenceLevels, clusterService }, { stack, edition }) => {
     if (!fences) return 'this cluster has no fencing';
@@ -30,7 +30,7 @@ export const fenceDeviceFails = usualScenario({
       for (const node of others) await stage.heal(broken, node);
     };
     await stage.baseline(3000);
-    // Pacemaker tries each device twice, and each attempt can take the full wait time of its fencing level.
+    // Allow the takeover this much extra time: Pacemaker tries each device twice, each time for up to the level's `waitMs`.
     const heldUpMs = 2 * (firstLevel?.waitMs ?? stage.detectionMs) + (secondLevel?.waitMs ?? brokenMs) + 5000;
     await stage.window(
       {

@@ -7,7 +7,7 @@ const frozen = freeze();
 export const freezeAndThaw = usualScenario({
   name: 'freeze-and-thaw',
   title: 'The active server freezes until the other one has taken over, then resumes',
-  question: 'What does a server do that resumes after a freeze and still believes it is active?',
+  question: 'What happens when a server resumes after a freeze and still believes it is active?',
   needs: frozen.needs,
 
   async run(stage) {

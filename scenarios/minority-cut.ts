@@ -37,6 +37,6 @@ export const minorityCut = usualScenario({
         await stage.clientsWrite();
       },
     );
-    await serverReturns(stage, cut, victim, `${victim} reaches the others again`);
+    await serverReturns(stage, cut, victim, `${victim} can reach the others again`);
   },
 });

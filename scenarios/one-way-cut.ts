@@ -19,6 +19,7 @@ export const oneWayCut = usualScenario({
     const cut = partition({ networks: all, peer: standby, direction: 'out' });
     const title = `${standby} cannot hear ${server}`;
 
+    // `servesOn`: the active server keeps serving its clients while the standby declares it dead.
     await stage.window({ name: 'cut', title, from: server, cause: 'node-lost', servesOn: true }, () =>
       outlastDetection(stage, cut, server),
     );

@@ -11,7 +11,7 @@ export const plannedSwitchover: Scenario = {
   unsuited: withoutFaultTargets,
 
   async run(stage) {
-    const { standby, takeover, forget } = stage.faultTargets().moves;
+    const { standby, takeover, forget: removeConstraint } = stage.faultTargets().moves;
     const first = await stage.active();
     await stage.baseline(3000);
     const second = stage.peerOf(first);
@@ -24,7 +24,7 @@ export const plannedSwitchover: Scenario = {
       { name: 'back', title: `${first} takes the service back`, from: second, cause: 'planned' },
       () => moveService(stage, takeover(first, second), first),
     );
-    if (forget !== undefined) await stage.runCommand(forget(first));
+    if (removeConstraint !== undefined) await stage.runCommand(removeConstraint(first));
     await stage.redundant();
   },
 

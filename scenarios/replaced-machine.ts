@@ -41,7 +41,7 @@ export const replacedMachine = usualScenario({
     await serverReturns(stage, powerLoss, victim, `a new ${victim} boots with the old disk`);
     await stage.see({
       node: victim,
-      what: 'the mark of the new machine',
+      what: 'the marker file of the new machine',
       command: `cat ${markerFile}`,
       prints: /^replaced/,
     });

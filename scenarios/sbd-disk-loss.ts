@@ -6,9 +6,9 @@ import { usualScenario } from './parts/usual-checks.ts';
 export const sbdDiskLoss = usualScenario({
   name: 'sbd-disk-loss',
   title: 'The disks of SBD fail for four times the timeout of the watchdog',
-  question: 'Do healthy servers keep running when they lose the disk of SBD?',
+  question: 'Do healthy servers keep running when they lose the SBD disk?',
   unsuited: skippedWhere(({ sbd }) =>
-    sbd?.disks === undefined ? 'this cluster has no SBD with a disk' : undefined,
+    sbd?.disks === undefined ? 'this cluster does not use disk-based SBD' : undefined,
   ),
 
   async run(stage) {
@@ -18,7 +18,7 @@ export const sbdDiskLoss = usualScenario({
     const server = await stage.active();
     await stage.baseline(3000);
     await stage.window(
-      { name: 'loss', title: 'the disks of SBD fail, then work again', from: server, cause: 'none' },
+      { name: 'loss', title: 'the SBD disks fail, then work again', from: server, cause: 'none' },
       async () => {
         for (const fault of faults) await stage.inject(fault, node);
         await stage.observe(4 * watchdogMs);

@@ -24,10 +24,7 @@ function judgeClient(client: ClientResult): Judgement {
       message: `the loss is unknown: no other client or replica read the ${acknowledged} acknowledged writes of ${name}`,
     };
   if (lost + damaged === 0)
-    return {
-      verdict: 'pass',
-      message: `${name} lost none of its ${acknowledged} acknowledged writes`,
-    };
+    return { verdict: 'pass', message: `${name} lost none of its ${acknowledged} acknowledged writes` };
   const disagreeing = readBacks.find((one) => one.lost !== lost || one.damaged !== damaged);
   if (disagreeing !== undefined)
     return {

@@ -11,7 +11,7 @@ export const locksKept: Check = {
         : { verdict: 'pass', message: 'the clients mount no NFS' };
     switch (locks.outcome) {
       case 'kept':
-      case 'local': // The mount keeps locks on the client.
+      case 'local': // The mount handles locks locally, so the server has none to lose.
       case 'none': // The clients mount no NFS.
         return { verdict: 'pass', message: locks.reason };
       case 'lost':

@@ -1,6 +1,7 @@
 import { worstFirst, type Check, type Judgement } from '../check.ts';
 import type { ClientResult, RunRecord, Load } from '../results/record.ts';
 import { inSeconds, sum } from '../results/figures.ts';
+import { groupBy } from '../util/group-by.ts';
 
 /** The largest acceptable uncertainty of a clock, given that phases are reported in tenths of a second. */
 const clockLimitMs = 50;
@@ -12,16 +13,13 @@ const lateShareLimit = 0.25;
 /** No write may start later than this, because the delay would then be measured as a stall. */
 const latenessLimitMs = 1000;
 const minWrites = 10;
-/**
- * No machine may go without CPU time for longer than this, in a stall or before the first fault. Otherwise the delay would be blamed on the
- * cluster.
- */
+/** The longest a machine may go without CPU time, in a stall or before the first fault. More would be blamed on the cluster. */
 const standstillLimitMs = 1000;
 /** No machine may wait for CPU time for more than this share of a stall. */
 const starvedShareLimit = 0.1;
 /** The limit for steal time (CPU time that a hypervisor withholds from this host) in any few seconds of a stall, from 0 to 1. */
 const stealInStallLimit = 0.25;
-/** The fraction of CPU time that other programs may use during a stall. Applies only while idle time is below `idleEnough`. */
+/** The share of CPU time that other programs may use during a stall, unless the host's idle share is at least `idleEnough`. */
 const othersInStallLimit = 0.25;
 const idleEnough = 0.05;
 /** Share of CPU time that a hypervisor may withhold from this host in the whole run, in percent. */
@@ -91,17 +89,17 @@ function standstills({ late }: Load, period: Period): string[] {
   return late
     .filter((wake) => delayWithin(wake, period) > standstillLimitMs)
     .map(
-      ({ of, atMs, lateMs }) =>
-        `${of} got no CPU time for ${inSeconds(lateMs)}, ending at ${inSeconds(atMs)} (${period.when})`,
+      ({ of: machine, atMs, lateMs }) =>
+        `${machine} got no CPU time for ${inSeconds(lateMs)}, ending at ${inSeconds(atMs)} (${period.when})`,
     );
 }
 
 function starvation({ late }: Load, period: Period): string[] {
   const length = period.toMs - period.fromMs;
-  return [...new Set(late.map((wake) => wake.of))].flatMap((of) => {
-    const lost = sum(late.filter((wake) => wake.of === of).map((wake) => delayWithin(wake, period)));
+  return [...groupBy(late, (wake) => wake.of)].flatMap(([machine, wakes]) => {
+    const lost = sum(wakes.map((wake) => delayWithin(wake, period)));
     return lost > standstillLimitMs && lost > starvedShareLimit * length
-      ? [`${of} waited for CPU time for ${inSeconds(lost)} of ${inSeconds(length)} (${period.when})`]
+      ? [`${machine} waited for CPU time for ${inSeconds(lost)} of ${inSeconds(length)} (${period.when})`]
       : [];
   });
 }

@@ -2,6 +2,7 @@ import type { Check } from '../check.ts';
 import { overlapsOf, overlapToleranceMs as toleranceMs, type Overlap } from '../results/overlaps.ts';
 import type { HoldingPeriod } from '../results/record.ts';
 import { inSeconds } from '../results/figures.ts';
+import { groupBy } from '../util/group-by.ts';
 
 /** Exported for users' own checks. */
 export const overlapToleranceMs = toleranceMs;
@@ -25,7 +26,7 @@ export const neverTwoActive: Check = {
     const overlaps = longestOfEach(overlapsOf(periods));
     if (overlaps.length > 0) return { verdict: 'fail', message: overlaps.map(describeOverlap).join('; ') };
     if (periods.length === 0)
-      return { verdict: 'unknown', message: 'it was not recorded which server was active' };
+      return { verdict: 'unknown', message: 'there is no record of which server was active' };
     const missed = events.find((event) => event.kind === 'sightings-missed');
     if (missed !== undefined)
       return { verdict: 'unknown', message: `some network traffic was not recorded: ${missed.text}` };
@@ -47,7 +48,7 @@ export const neverTwoActive: Check = {
 /** Returns the longest overlap for each resource, longest first. */
 function longestOfEach(overlaps: readonly Overlap[]): Overlap[] {
   const sorted = [...overlaps].sort((a, b) => b.toMs - b.fromMs - (a.toMs - a.fromMs));
-  return sorted.filter((overlap, i) => sorted.findIndex((other) => nameOf(other) === nameOf(overlap)) === i);
+  return [...groupBy(sorted, nameOf).values()].map(([longest]) => longest);
 }
 
 function describeOverlap(overlap: Overlap): string {
@@ -57,7 +58,7 @@ function describeOverlap(overlap: Overlap): string {
   return `${holders.join(' and ')} both ${resources[of].verb} ${nameOf(overlap)} for ${length}, starting at ${inSeconds(fromMs)}`;
 }
 
-function nameOf({ of, subject }: Pick<Overlap, 'of' | 'subject'>): string {
+function nameOf({ of, subject }: Pick<HoldingPeriod, 'of' | 'subject'>): string {
   if (subject?.startsWith('/') === true) return `the shared file system ${subject}`;
   return resources[of].noun + (subject === undefined ? '' : ` ${subject}`);
 }
@@ -66,8 +67,7 @@ function nameOf({ of, subject }: Pick<Overlap, 'of' | 'subject'>): string {
 function holdersOf(of: HoldingPeriod['of'], periods: readonly HoldingPeriod[]): string[] {
   const held = periods.filter((period) => period.of === of);
   if (held.length === 0) return [`${resources[of].noun} (not recorded)`];
-  return [...new Set(held.map(({ subject }) => nameOf({ of, subject })))].map((name) => {
-    const nodes = held.filter(({ subject }) => nameOf({ of, subject }) === name).map(({ node }) => node);
-    return `${name} (${nodes.join(', ')})`;
-  });
+  return [...groupBy(held, nameOf)].map(
+    ([name, all]) => `${name} (${all.map(({ node }) => node).join(', ')})`,
+  );
 }

@@ -1,5 +1,10 @@
 import { worstFirst, type Check, type Judgement } from '../check.ts';
-import { independentReads, missingNumbers, unreadReplicas, whyUnchecked } from '../results/missing-writes.ts';
+import {
+  independentReads,
+  listMissingWrites,
+  unreadReplicas,
+  whyUnchecked,
+} from '../results/missing-writes.ts';
 import type { ClientResult, ReadBack } from '../results/record.ts';
 import { groupBy } from '../util/group-by.ts';
 
@@ -49,7 +54,7 @@ const readersOf = (readBacks: readonly ReadBack[]): string =>
   readBacks.map(({ reader }) => reader).join(', ');
 
 const lossInWords = (readBack: ReadBack): string =>
-  `${readBack.lost} missing and ${readBack.damaged} damaged (${missingNumbers(readBack, 4)})`;
+  `${readBack.lost} missing and ${readBack.damaged} damaged (${listMissingWrites(readBack, 4)})`;
 
 function outdatedReplicasNote({ readBacks }: ClientResult): string {
   return readBacks

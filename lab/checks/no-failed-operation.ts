@@ -34,7 +34,7 @@ const meanings = {
   EROFS: 'the export or its file system is read-only',
   EPROTONOSUPPORT: 'the server does not offer the NFS version of the mount',
   ESTALE:
-    'the server did not know the file handle; the export must exist, with the same fsid on both servers',
+    'the server did not recognise the file handle; the export must exist, with the same fsid on both servers',
   EACCES: 'the export forbids the write or does not exist yet, or file permissions forbid it',
 };
 

@@ -1,6 +1,6 @@
 import { worstFirst, type Check, type Judgement } from '../check.ts';
 import type { RunRecord, Window } from '../results/record.ts';
-import { stallsOutside, unnoticedSeconds, type OutsideStall } from '../results/stalls-outside-windows.ts';
+import { stallsOutside, toleratedSeconds, type OutsideStall } from '../results/stalls-outside-windows.ts';
 import { becauseIn } from '../results/state/story/outages.ts';
 import { highest } from '../results/figures.ts';
 
@@ -11,8 +11,8 @@ export const stallWithinBudget: Check = {
     if (record.windows.length === 0) return { verdict: 'unknown', message: 'no stall was measured' };
     const outside = stallsOutside(record);
     const judgements = record.windows.flatMap((window) => judgeWindow(window, record, outside));
-    const unmeasured = outside.find((stall) => stall.window === null);
-    return worstFirst(unmeasured ? [...judgements, judgeOutside(unmeasured, record)] : judgements);
+    const strayStall = outside.find((stall) => stall.window === null);
+    return worstFirst(strayStall ? [...judgements, judgeOutside(strayStall, record)] : judgements);
   },
 };
 
@@ -21,7 +21,7 @@ function judgeOutside(stall: OutsideStall, record: RunRecord): Judgement {
   const span = `from ${seconds(startMs / 1000)} to ${neverEnded ? 'the end of the run' : seconds(endMs / 1000)}`;
   return {
     verdict: 'fail',
-    message: `${client} stalled for ${seconds(length)} outside the measured windows, ${span}${becauseIn(record, startMs, endMs)}; the limit there is ${seconds(unnoticedSeconds)}`,
+    message: `${client} stalled for ${seconds(length)} outside the measured windows, ${span}${becauseIn(record, startMs, endMs)}; the limit there is ${seconds(toleratedSeconds)}`,
   };
 }
 
@@ -40,7 +40,7 @@ function judgeWindow(window: Window, record: RunRecord, outside: readonly Outsid
 
   const excessOf = (stall: Window['stalls'][number]): number =>
     stall.seconds - (stall.budget ?? budget).seconds;
-  // Only the client that is furthest over its budget is reported.
+  // A stall also fails if it outlasted the window (`open`). Report only the client that is furthest over its budget.
   const failing = stalls.filter((stall) => excessOf(stall) > 0 || stall.open);
   const stall = highest(failing, excessOf);
   if (stall !== undefined) {

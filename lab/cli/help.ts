@@ -65,12 +65,10 @@ export const helpLayout: Partial<Help> = {
   commandUsage: (command) =>
     `${pathOf(command)} ${command.usage().replace(/^\[options\] (.*)$/, '$1 [options]')}`,
   optionDescription: ({ description, defaultValue, defaultValueDescription, envVar }) => {
-    const notes = [
-      ...(defaultValueDescription === undefined && typeof defaultValue !== 'string'
-        ? []
-        : [`default: ${defaultValueDescription ?? String(defaultValue)}`]),
-      ...(envVar === undefined ? [] : [`env: ${envVar}`]),
-    ];
+    const notes: string[] = [];
+    if (defaultValueDescription !== undefined || typeof defaultValue === 'string')
+      notes.push(`default: ${defaultValueDescription ?? String(defaultValue)}`);
+    if (envVar !== undefined) notes.push(`env: ${envVar}`);
     if (notes.length === 0) return description;
     return /\(default: [^()]*\)$/.test(description)
       ? `${description.slice(0, -1)}; ${notes.join(', ')})`

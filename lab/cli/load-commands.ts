@@ -27,11 +27,8 @@ export const knownCommands: KnownCommand[] = commandGroups.flatMap((group) =>
     summary,
     addTo: async (program, context) => {
       const { define, examples } = await loadCommand(name);
-      define(
-        subcommandOf(program, name).addHelpText('after', examplesText(examples)),
-        context,
-        knownCommands,
-      );
+      const subcommand = subcommandOf(program, name).addHelpText('after', examplesText(examples));
+      define(subcommand, context, knownCommands);
     },
   })),
 );

@@ -145,7 +145,7 @@ const commandHints: Readonly<Record<string, string>> = {
   delete: deleteHint,
   remove: deleteHint,
   rm: deleteHint,
-  clean: `${deleteHint}; 'lab prune' shows what takes space on the disk`,
+  clean: `${deleteHint}; 'lab prune' shows what is using disk space`,
   rerun: "'lab scenario --failed' repeats what failed",
   retry: "'lab scenario --failed' repeats what failed",
   repeat: "'lab scenario <name> --repeat 5' repeats a scenario, 'lab scenario --failed' what failed",

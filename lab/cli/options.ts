@@ -86,7 +86,7 @@ export const maxStallOption = new Option(
 
 /** Parses the value of --max-stall, in seconds. */
 export function maxStallOf(text: string | undefined): number | undefined {
-  return text === undefined ? undefined : secondsOf('--max-stall', text) / 1000;
+  return text === undefined ? undefined : parseSecondsToMs('--max-stall', text) / 1000;
 }
 
 export const keepFailedOption = new Option(
@@ -154,8 +154,8 @@ export function countOf(option: string, text: string, least: number, most = Numb
   );
 }
 
-/** Reads a number of seconds, and returns milliseconds. @throws UsageError if it is not positive or above one day */
-export function secondsOf(option: string, text: string): number {
+/** @throws UsageError unless the time is positive and at most one day */
+export function parseSecondsToMs(option: string, text: string): number {
   const seconds = Number(text);
   if (seconds > 0 && seconds <= 86_400) return seconds * 1000;
   throw new UsageError(

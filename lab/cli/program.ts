@@ -27,7 +27,7 @@ export function createProgram() {
       ),
     )
     .addOption(
-      new Option('--time <kind>', 'time of emulated machines: virtual or real')
+      new Option('--time <kind>', 'clock of emulated machines: virtual or real time')
         .env('LAB_TIME')
         .choices(timeKinds),
     )

@@ -36,7 +36,7 @@ export function cpuLimit(percent: number, limits?: FaultTimeLimits): Fault {
       },
       proof: (output) => `a busy service gets ${output} % of a processor`,
       healed: {
-        until: 'the end of the limit of CPU time',
+        until: 'the CPU limit to be removed',
         command: `${isLimited} || echo gone`,
         accepts: (output) => output === 'gone',
       },

@@ -27,7 +27,7 @@ export function fenceDevice(
       inject: `printf %s ${shellQuote(lines.join(''))} >${file}`,
       heal: `rm -f ${file}`,
       proven: {
-        until: 'the fence agent to know the fault',
+        until: 'the fence agent to report the fault',
         command,
         accepts: (output) => wanted.every((word) => output.split(' ').includes(word)),
       },

@@ -39,7 +39,7 @@ export function haltProvenWithin(provenWithinMs: number): Fault {
       return `${fenced.by} fenced ${node} ${agoSeconds} s ago (power ${cycle}); it is booting`;
     },
 
-    // The power state of a halted machine is still `running`, so test it with a command, which throws while it is halted.
+    // The power state of a halted machine is still `running`, so try a command instead. It throws if the node is still halted.
     ended: async ({ lab, node, signal }) => {
       await lab.machine(node).exec('true', { timeoutMs: 5000, signal });
       return `${node} runs again`;

@@ -34,16 +34,12 @@ export function rulesFor(
   effect: RuleRequest['effect'],
 ): RuleRequest[] {
   return networks.flatMap((network) =>
-    [peer]
-      .flat()
-      .flatMap((other): RuleRequest[] => [
-        ...(direction === 'in'
-          ? []
-          : [{ network, from: node, ...(other !== undefined && { to: other }), effect }]),
-        ...(direction === 'out'
-          ? []
-          : [{ network, to: node, ...(other !== undefined && { from: other }), effect }]),
-      ]),
+    [peer].flat().flatMap((other): RuleRequest[] => {
+      const outgoing = { network, from: node, ...(other !== undefined && { to: other }), effect };
+      const incoming = { network, to: node, ...(other !== undefined && { from: other }), effect };
+      if (direction === 'in') return [incoming];
+      return direction === 'out' ? [outgoing] : [outgoing, incoming];
+    }),
   );
 }
 

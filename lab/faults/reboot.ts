@@ -17,8 +17,8 @@ export function reboot({ provenWithinMs = shutdownMs }: ProofTimeLimit = {}): Fa
       },
       evidence: async (context, withinMs) => {
         const seen = await untilKernelPrints(context, 'Restarting system', withinMs);
-        // Mark the node as down only now, so that its monitors can still record how it releases the service during the shutdown.
-        context.lab.machine(context.node).setAway('it reboots');
+        // Mark the node as unreachable only after the shutdown, so that lab can keep recording while the services stop.
+        context.lab.machine(context.node).setAway('it is rebooting');
         return seen;
       },
     },

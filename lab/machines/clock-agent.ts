@@ -22,7 +22,7 @@ export async function startClockAgent(machine: Pick<Machine, 'name' | 'stream'>)
     failPending();
   });
   let queue: Promise<unknown> = Promise.resolve();
-  const readOnce = (): Promise<{ sentMs: number; receivedMs: number; wallMs: number; monotonicMs: number }> =>
+  const readOnce = (): ReturnType<ClockAgent['read']> =>
     new Promise((resolve, reject) => {
       failPending = () => {
         cancelTimeout();

@@ -25,7 +25,7 @@ interface Offset {
  */
 export class ClockTrack {
   private readings: Offset[] = [];
-  private used: readonly Offset[] | undefined;
+  private cachedBest: readonly Offset[] | undefined;
 
   /** @throws RangeError if a value is not a number, or the answer came before the request */
   add({ sentMs, receivedMs, guestMs }: ClockReading): void {
@@ -34,13 +34,13 @@ export class ClockTrack {
         `not a clock reading: sent ${sentMs}, received ${receivedMs}, the node said ${guestMs}`,
       );
     const hostMs = (sentMs + receivedMs) / 2;
-    this.used = undefined;
+    this.cachedBest = undefined;
     this.readings.push({ hostMs, offsetMs: guestMs - hostMs, uncertaintyMs: (receivedMs - sentMs) / 2 });
   }
 
   /** Discards all readings. Call it when the node's clock restarts or jumps, e.g. after a reboot or a restore. */
   reset(): void {
-    this.used = undefined;
+    this.cachedBest = undefined;
     this.readings = [];
   }
 
@@ -58,7 +58,7 @@ export class ClockTrack {
   get uncertaintyMs(): number | undefined {
     return this.readings.length === 0
       ? undefined
-      : Math.max(...this.tightest().map((reading) => reading.uncertaintyMs));
+      : Math.max(...this.bestReadings().map((reading) => reading.uncertaintyMs));
   }
 
   /**
@@ -66,7 +66,7 @@ export class ClockTrack {
    * @returns undefined before the first reading
    */
   toHost(guestMs: number): { hostMs: number; uncertaintyMs: number } | undefined {
-    const points = this.tightest();
+    const points = this.bestReadings();
     const first = points[0];
     const last = points.at(-1);
     if (first === undefined || last === undefined) return undefined;
@@ -93,11 +93,8 @@ export class ClockTrack {
    * Returns the most precise reading of every ten seconds, in order of time. A reading is left out if a neighbour is more precise even
    * after allowing for drift: a booting node answers slowly, and that must not spoil the readings around it.
    */
-  private tightest(): readonly Offset[] {
-    return (this.used ??= this.chosen());
-  }
-
-  private chosen(): Offset[] {
+  private bestReadings(): readonly Offset[] {
+    if (this.cachedBest !== undefined) return this.cachedBest;
     const best = new Map<number, Offset>();
     for (const reading of this.readings) {
       const slot = Math.floor(reading.hostMs / 10_000);
@@ -105,11 +102,12 @@ export class ClockTrack {
       if (bestSoFar === undefined || reading.uncertaintyMs < bestSoFar.uncertaintyMs) best.set(slot, reading);
     }
     const slots = [...best.values()].sort((a, b) => a.hostMs - b.hostMs);
-    return slots.filter((reading) =>
+    this.cachedBest = slots.filter((reading) =>
       slots.every(
         (other) =>
           other.uncertaintyMs + Math.abs(other.hostMs - reading.hostMs) * maxDrift >= reading.uncertaintyMs,
       ),
     );
+    return this.cachedBest;
   }
 }

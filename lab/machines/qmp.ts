@@ -79,7 +79,7 @@ export async function connectQmp(path: string, owner: string, timeoutMs = 10_000
   };
   try {
     const closedEarly = ended.then(() => {
-      throw new InfrastructureError(`${owner}: QEMU closed its monitor before it greeted`);
+      throw new InfrastructureError(`${owner}: QEMU closed its monitor before sending a greeting`);
     });
     const greeted = Promise.race([greeting, closedEarly]);
     const lastState = 'connected; another client may hold it';

@@ -22,7 +22,7 @@ function acceptsHostKey(hostKey: SshEndpoint['hostKey'], offeredKey: Buffer): bo
   return true;
 }
 
-/** The default algorithms, which need the least CPU time under emulation. lab sets up the SSH servers, so a few suffice. */
+/** The default algorithms, which need the least CPU time under emulation. lab's own SSH servers all support them. */
 const fastAlgorithms = {
   kex: ['curve25519-sha256', 'curve25519-sha256@libssh.org', 'ecdh-sha2-nistp256'],
   cipher: ['aes128-gcm@openssh.com', 'aes128-ctr', 'chacha20-poly1305@openssh.com'],

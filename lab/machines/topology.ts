@@ -28,7 +28,7 @@ export const Nic = strictShape({
   network: name,
   /** Absent for a NIC without an address of its own, such as a bond slave. */
   address: cidr.optional(),
-  /** An additional address that the provisioning plan sets up. The node uses the service from this source address. */
+  /** An additional address that the provisioning plan sets up. The node connects to the service from this address. */
   sendsFrom: z.ipv4().optional(),
   /** True if the NIC also accepts frames for other MAC addresses, e.g. for a bond or for virtual machines behind a bridge. */
   promiscuous: z.boolean().optional(),
@@ -54,7 +54,7 @@ export type Disk = z.infer<typeof Disk>;
 
 export const Node = strictShape({
   name,
-  /** A helper, such as a quorum device, neither serves nor writes. */
+  /** A helper, such as a quorum device, is neither a server nor a client. */
   role: oneOf(['client', 'server', 'helper']),
   memoryMib: z.int().min(256).max(65536),
   cpus: z.int().min(1).max(64),
@@ -128,7 +128,7 @@ export const Topology = strictShape({
       const at = ['serialLines', i, 'between', e];
       const names = topology.nodes.map((node) => node.name);
       if (!names.includes(end)) complain(at, `no node is called ${end}; ${didYouMean(end, names)}`);
-      if (nodesWithSerialCable.has(end)) complain(at, `the second serial port of ${end} is taken already`);
+      if (nodesWithSerialCable.has(end)) complain(at, `the second serial port of ${end} is already in use`);
       nodesWithSerialCable.add(end);
     });
   });
@@ -189,10 +189,8 @@ export function guestNicName({ nodes }: Topology, node: string, nic: string): st
 
 /** The inverse of `guestNicName`. Returns `guestName` unchanged if no NIC was renamed to it. */
 export function providerNicName({ nodes }: Topology, node: string, guestName: string): string {
-  return (
-    nodes.find(({ name }) => name === node)?.nics.find((nic) => nic.guestName === guestName)?.name ??
-    guestName
-  );
+  const nics = nodes.find(({ name }) => name === node)?.nics;
+  return nics?.find((nic) => nic.guestName === guestName)?.name ?? guestName;
 }
 
 /** Returns the NICs that must be unplugged to cut a NIC's link: the NIC itself, or all NICs of its bond. */
@@ -207,7 +205,7 @@ function bondSlaveErrors({ nics, bonds = [] }: Node, { name, slaves, network }: 
     if (nic === undefined) return [`no NIC is called ${slave}; ${didYouMean(slave, names)}`];
     const owner = bonds.find((bond) => bond.slaves.includes(slave));
     return [
-      ...(slaves.indexOf(slave) < i || owner?.name !== name ? [`${slave} is in a bond already`] : []),
+      ...(slaves.indexOf(slave) < i || owner?.name !== name ? [`${slave} is already in a bond`] : []),
       ...(nic.network === network ? [] : [`${slave} is on ${nic.network}, ${name} on ${network}`]),
       ...(nic.address === undefined ? [] : [`${slave} has an address of its own, ${nic.address}`]),
     ];

@@ -50,7 +50,10 @@ function serverFolderOf({ file }: Source): string {
     .slice(1);
 }
 
-/** Groups files by server: folders with the same file formats are taken to be servers. Missing files are taken from the other folders. */
+/**
+ * Groups files by server. Folders count as servers if they hold the same kind of file, e.g. nfs1/ha.cf and nfs2/ha.cf.
+ * A server that lacks a file gets it from the other folders.
+ */
 export function byServer(sources: readonly Source[]): [string, Source[]][] {
   const formatOf = ({ kind }: Source): Kind => (pacemakerKinds.includes(kind) ? 'cib' : kind);
   // Scripts with different names, and files of Ansible roles, may be parts of one setup, so they do not indicate another server.
@@ -87,7 +90,7 @@ export function byServer(sources: readonly Source[]): [string, Source[]][] {
 
 const oneClusterHint = 'give the files of one cluster: in one folder, or in one folder for each server';
 
-/** @throws UsageError if the files describe several clusters, or name only one server, which is allowed only in a template */
+/** @throws UsageError if the files describe several clusters, or if they name just one server and are not a template */
 export function ensureOneCluster(configurations: readonly Configuration[], isTemplate: boolean): void {
   const lists = configurations.flatMap(nodeLists);
   for (const { name, at } of lists.flat())

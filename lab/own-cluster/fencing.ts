@@ -10,7 +10,7 @@ export interface Sbd {
   at: Place;
   /** Empty if SBD uses only a watchdog. */
   disks: string[];
-  /** The watchdog timeout. With disks, the value stored on the disks applies. Undefined if the files do not show it. */
+  /** The watchdog timeout. If SBD uses disks, this is the value in their header. Undefined if the files do not show it. */
   watchdog: Option | undefined;
   msgwait: Option | undefined;
 }

@@ -13,7 +13,7 @@ export interface NamedNode {
   at: Place;
 }
 
-/** Returns the nodes according to each file that lists them. DRBD comes first, because it needs the exact host names. */
+/** Returns every list of nodes in the files. DRBD's lists come first, because they must have the exact host names. */
 export function nodeLists({ drbd, haCf, corosync, cib }: Configuration): NamedNode[][] {
   return [
     ...(drbd?.resources ?? []).map(({ hosts }) =>

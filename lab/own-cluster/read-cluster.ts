@@ -53,12 +53,12 @@ export async function readCluster(
       ...foreign
         .flat()
         .filter(({ text }) => changesCluster.test(text))
-        .map(({ at }) => ({ text: 'This command can change the cluster, and is neither run nor read', at })),
+        .map(({ at }) => ({ text: 'This command can change the cluster, but lab ignores it', at })),
     ],
     skipped: foreign
       .flatMap((lines) => lines.slice(0, 1))
       .map(({ at }) => ({
-        text: "The part of this script that is not for pcs or 'crm configure' is not read",
+        text: "Only the pcs and 'crm configure' commands in this script are read",
         at,
       })),
   };
@@ -132,7 +132,7 @@ async function readConfiguration(
   for (const name of new Set(all('drbd').map(nameOf)))
     keepBest(all('drbd').filter((each) => nameOf(each) === name));
   /** Reads the DRBD files. If drbdadm refuses a file, tries again without that file, because the others may be fine. */
-  const readReplication = async (): Promise<Drbd | undefined> => {
+  const readDrbdFiles = async (): Promise<Drbd | undefined> => {
     const sources = all('drbd').toSorted(
       (a, b) => Number(hasNonstandardName(a)) - Number(hasNonstandardName(b)),
     );
@@ -149,16 +149,15 @@ async function readConfiguration(
     } catch (error) {
       if (!(error instanceof UnreadableError)) throw error;
       const bad = sources.findLast(({ file }) => file === error.at.file) ?? sources[0];
-      const fileWithStandardName = sources.find((each) => !hasNonstandardName(each));
       if (bad === undefined) throw error;
       unused.add(bad);
-      if (fileWithStandardName !== undefined && hasNonstandardName(bad))
+      if (hasNonstandardName(bad) && !sources.every(hasNonstandardName))
         skipped.push({
           text: 'This file looks like DRBD configuration, but drbdadm cannot read it',
           at: startOf(bad.file),
         });
       else unread.push(error);
-      return await readReplication();
+      return await readDrbdFiles();
     }
   };
   const plain = {
@@ -174,7 +173,7 @@ async function readConfiguration(
   };
   const [cib, drbd] = await Promise.all([
     readOrReport(() => pacemaker && readCib([pacemaker, ...later], tools, report)),
-    readReplication(),
+    readDrbdFiles(),
   ]);
   const configuration = { folder, sources: given.filter((each) => !unused.has(each)), ...plain, cib, drbd };
   if (cib !== undefined && isOlderThan(configuration, 'Pacemaker', '3.0.2')) {

@@ -70,7 +70,7 @@ export function resourcesOf(configuration: Configuration, ...wanted: ResourceKin
   return all.filter((resource) => wanted.length === 0 || wanted.includes(kindOf(resource)));
 }
 
-/** How the resources of a configuration depend on each other. It is cached, because computing it is slow for large ones. */
+/** How the resources of a configuration depend on each other. Cached, because it is slow to compute for a large cluster. */
 interface Graph {
   /** For the id of each primitive, group and clone, the primitives that it stands for. */
   members: Map<string, Resource[]>;
@@ -143,7 +143,7 @@ export function startedBefore(configuration: Configuration, resource: Resource):
   return reachable(resource, graphOf(configuration).before);
 }
 
-/** Returns the resource and all that move with it, in start order. They all get the same array, so a Set can remove duplicates. */
+/** Returns the resource and those that move with it, in start order. Each of them yields the same array object (===). */
 export function movingWith(configuration: Configuration, resource: Resource): Resource[] {
   const { beside, together } = graphOf(configuration);
   if (!together.has(resource)) {

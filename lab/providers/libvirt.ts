@@ -17,8 +17,8 @@ export function libvirtProvider({ home, boxFor, packages }: BoxProviderOptions):
     emulated: async (platform, progress, signal) => {
       const { LAB_KVM: chosen } = process.env;
       if (chosen === 'on' || chosen === 'off') return chosen === 'off';
-      // Testing KVM needs a kernel from a system image, and access to /dev/kvm. libvirt may have access even if this user does not, so
-      // without access the CPU flags decide.
+      // Testing KVM needs a kernel from a system image, and access to /dev/kvm. If this user has no access, libvirt may still
+      // have it, so go by the CPU flags instead.
       const device = await kvmDevice();
       if (device === 'no permission') return !hasVirtualisation();
       const isPacked = sourceBox(platform, 'libvirt', thisBoxHost(), boxFor(platform)).use === 'packed';

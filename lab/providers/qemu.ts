@@ -19,7 +19,7 @@ import { giveIdentity } from './qemu/give-identity.ts';
 import { ensureImage } from './qemu/image.ts';
 import { openLab, resumeFrom, snapshotDirectory } from './qemu/lab.ts';
 import { writeMachines, readMachines, savedStateFormat, type WantedMachines } from './qemu/kept-machines.ts';
-import { machineSpec, outgoingFile, type LabPlace, type Machines } from './qemu/place.ts';
+import { machineSpec, savedStateFile, type LabPlace, type Machines } from './qemu/place.ts';
 import { endRuntime, prepareRuntime } from './qemu/runtime.ts';
 import { removeKilledBuilds } from '../util/cached-build.ts';
 import { continueLoaded, createOverlay, startMachine } from './qemu/machine.ts';
@@ -181,7 +181,7 @@ async function startAll(place: LabPlace, signal: AbortSignal, start: () => Promi
   try {
     await prepareRuntime(place);
     clockConnection = await connectFabric(place.runtime);
-    await clockConnection.takePart();
+    await clockConnection.takePart(); // Join the virtual clock, if there is one.
     await start();
     const opened = await openLab(place, { watch: true });
     lab = opened;
@@ -252,7 +252,7 @@ async function cloneFromBase(
           await createOverlay(files.disk, base.disk, 'qcow2');
           const qmp = await startMachine(machineSpec(place, node.name), {
             incoming: base.memory,
-            outgoing: outgoingFile(place, node.name),
+            outgoing: savedStateFile(place, node.name),
           });
           await continueLoaded(qmp);
           await giveIdentity(place, node, hostKeys.get(node.name)?.privateKey ?? '', inner);

@@ -37,7 +37,7 @@ export interface VagrantProviderOptions {
   box: (platform: Platform, progress: Progress, signal: AbortSignal, emulated: boolean) => Promise<Box>;
 }
 
-/** Runs labs on machines that Vagrant makes. The hypervisor's own tool does what Vagrant cannot. */
+/** Runs labs on machines that Vagrant makes. Power, cables and snapshots are controlled through virsh or VBoxManage. */
 export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProviderOptions): Provider {
   const idsOf = async ({ name, topology }: LabRequest): Promise<MachineId[]> => {
     const found = await Promise.all(
@@ -106,7 +106,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
     resumesUp: true,
     up: async (request, progress, signal) => {
       const directory = join(home, request.name);
-      // Machines with a state file may already have been provisioned, so they are replaced. Unfinished machines are reused.
+      // If the state file exists, the machines may already be provisioned, so replace them. Otherwise resume creating them.
       if ((await readState(directory, hypervisor.name, request.topology)) !== undefined)
         await progress.step('remove the old machines', (inner) =>
           destroyMachines(directory, { progress: inner, signal }),
@@ -140,10 +140,8 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
       const setup = await loadSetup(request);
       if (setup === undefined) return undefined;
       const states = await Promise.all([...setup.ids.values()].map((id) => hypervisor.state(id)));
-      const isRunning = evenBroken
-        ? states.some((state) => state === 'running')
-        : states.every((state) => state === 'running');
-      if (!isRunning) return undefined;
+      const isRunning = (state: string): boolean => state === 'running';
+      if (!(evenBroken ? states.some(isRunning) : states.every(isRunning))) return undefined;
       // Start the fence server if it is not running, e.g. because the machines were started with plain `vagrant up`.
       await startFencing(setup.directory, fenceConfigOf(setup));
       return openVagrantLab(setup);

@@ -11,8 +11,8 @@ interface Circumstances {
 }
 
 /**
- * Filters out expected errors: ENOSPC if the disk was full, and `outageErrors` unless the client writes to a file system or block
- * device. Such a client should block during an outage, because few programs survive an I/O error.
+ * Filters out expected errors. ENOSPC is expected if the disk was full. `outageErrors` are expected too, except on a file system
+ * or block device: those should block during an outage, because few programs survive an I/O error.
  */
 export function harmfulErrors(
   errors: ClientResult['errors'],

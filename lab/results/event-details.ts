@@ -59,7 +59,7 @@ type OwnSign = 'rest' | 'step-skipped' | 'event-missed' | 'ended-by-cluster' | '
 /** A value of an event's `shows` field: a label that is more specific than the event's `kind`. */
 export type Sign = keyof typeof logPatterns | OwnSign;
 
-const msPerUnit: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
+export const msPerUnit: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
 
 /** Parses a cluster, kernel or DRBD log line into fields of its event, so that no other code has to parse the text. */
 export function withDetails<E extends Pick<TimelineEvent, 'source' | 'kind' | 'text'>>(

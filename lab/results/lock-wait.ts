@@ -17,7 +17,7 @@ export interface LockWait {
 
 /** A lock request counts as a wait only if it takes longer than this, which allows for slow emulated machines. */
 const maxNormalReplyMs = 2000;
-/** Clients ask again after 5 s (NFSv3) to 15 s (NFSv4). */
+/** The longest pause between lock requests: clients retry after 5 s (NFSv3) to 15 s (NFSv4). */
 const nextAttemptMs = 15_000;
 /** nfsd's grace period if nfs.conf does not set one. */
 const defaultGraceSeconds = 90;

@@ -126,7 +126,7 @@ export function reasonOf(line: LogLine): Reason {
 /**
  * Returns the distinct lines that best explain a failure. A cluster manager mostly passes on what an agent, a unit or the kernel has
  * reported, so its lines come last.
- * @param resource if set, the lines of this resource's agent come first; if none reports trouble, its last lines are used
+ * @param resource if set, the lines of this resource's agent come first; if they show no trouble, its last lines are used
  */
 export function reasonsIn(lines: readonly LogLine[], maxCount: number, resource?: string): Reason[] {
   const found = new Map<string, Reason & { rank: number }>();

@@ -12,7 +12,7 @@ export function rangesOf(numbers: readonly number[]): [number, number][] {
 }
 
 /** Returns the numbers of the lost and damaged writes, e.g. `7, 29 to 53`. Older records have only the first few. */
-export function missingNumbers({ missing, examples, lost, damaged }: ReadBack, maxRanges: number): string {
+export function listMissingWrites({ missing, examples, lost, damaged }: ReadBack, maxRanges: number): string {
   const all = missing?.map(([from, to]) => (from === to ? String(from) : `${from} to ${to}`)) ?? examples;
   const isComplete = all.length <= maxRanges && (missing !== undefined || all.length === lost + damaged);
   return `${all.slice(0, maxRanges).join(', ')}${isComplete ? '' : ' ...'}`;
@@ -35,7 +35,7 @@ export function lostOnlyOnDisk(client: ClientResult): number {
   return read?.damaged === client.damaged ? Math.max(...reads.map(({ lost }) => lost)) - read.lost : 0;
 }
 
-/** Returns why acknowledged writes of a client may be lost without being counted; undefined if all were checked. */
+/** Returns why a loss of this client's acknowledged writes may have gone undetected; undefined if all were checked. */
 export function whyUnchecked(client: ClientResult): string | undefined {
   const writes = `${client.acknowledged} acknowledged writes of ${client.name}`;
   const reads = independentReads(client);

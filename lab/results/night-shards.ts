@@ -46,7 +46,7 @@ export function joinShards(given: readonly Night[]): Night {
   const indexes = shards.map(({ shard }) => shard?.index ?? 0);
   const duplicate = indexes.find((index, i) => index === indexes[i + 1]);
   if (duplicate !== undefined)
-    throw new UsageError(`shard ${duplicate} of ${of} of ${wholeNightId(first)} is there twice`);
+    throw new UsageError(`shard ${duplicate} of ${of} of ${wholeNightId(first)} appears twice`);
   const missing = Array.from({ length: of }, (_, i) => i + 1).filter((index) => !indexes.includes(index));
   const cells = shards.flatMap((shard) => shard.cells).sort((a, b) => (a.key < b.key ? -1 : 1));
   for (const [i, { key }] of cells.entries())

@@ -30,10 +30,8 @@ export function overlapsOf(periods: readonly HoldingPeriod[]): Overlap[] {
 }
 
 /** Returns the measurement tolerance of an overlap, from the holding period that starts it and the period that ends it. */
-function toleranceMs(
-  { uncertaintyMs: begins }: HoldingPeriod,
-  { uncertaintyMs: ends }: HoldingPeriod,
-): number {
+function toleranceMs(opening: HoldingPeriod, closing: HoldingPeriod): number {
+  const [begins, ends] = [opening.uncertaintyMs, closing.uncertaintyMs];
   if (begins === undefined || ends === undefined) return overlapToleranceMs;
   return Math.min(overlapToleranceMs, begins.from + ends.to + stampDelayMs);
 }

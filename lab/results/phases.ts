@@ -20,7 +20,7 @@ export interface PhaseFacts {
    * Absent if the phase lasts until the client writes again, or is part of a wait for a lock.
    */
   ends?: readonly Ending[];
-  /** The setting that governs the phase: the first of these that the stack has. */
+  /** The settings that can determine the length of the phase. The first one that the stack has is reported. */
   settings?: readonly string[];
   /** Set for a phase in which the service is back, but the client is not writing yet. */
   ofClient?: true;
@@ -62,7 +62,7 @@ const table = {
   },
 
   // something fails (lab/run/analysis/proven-phases.ts)
-  replica: { label: 'wait for the replica', endsWhen: 'DRBD gives up its peer', colour: 3, ends: [] },
+  replica: { label: 'wait for the replica', endsWhen: 'DRBD gives up on its peer', colour: 3, ends: [] },
   'failed-start': { label: 'failed start', endsWhen: 'the start has failed', colour: 6, ends: [] },
   trouble: {
     label: 'other trouble',

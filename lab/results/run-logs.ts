@@ -1,3 +1,4 @@
+import { groupBy } from '../util/group-by.ts';
 import { withoutSecrets } from '../util/secrets.ts';
 import { withDetails } from './event-details.ts';
 import { parseLog, reportsProgress, reportsTrouble, withoutNumbers, type LogLine } from './log-lines.ts';
@@ -62,10 +63,11 @@ function clockOffsets(
   events: readonly TimelineEvent[],
   timeBeforeRun: (line: LogLine) => number | undefined,
 ): (line: LogLine) => number {
-  const times = new Map<string, number[]>();
-  for (const line of lines) times.set(keyOf(line), [...(times.get(keyOf(line)) ?? []).slice(-9), line.atMs]);
+  const linesByKey = groupBy(lines, keyOf);
   const pairs = events.map((event) =>
-    (times.get(keyOf(event)) ?? []).map((atMs) => ({ node: event.node, atMs, offsetMs: event.atMs - atMs })),
+    (linesByKey.get(keyOf(event)) ?? [])
+      .slice(-10)
+      .map(({ atMs }) => ({ node: event.node, atMs, offsetMs: event.atMs - atMs })),
   );
   // An event may match several log lines with the same text, so pick the offset that most matches agree on, to 100 ms.
   const votes = new Map<number, number>();

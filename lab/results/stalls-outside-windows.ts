@@ -9,10 +9,10 @@ export interface OutsideStall extends Stall {
 }
 
 /** The longest acceptable stall when no fault blocks the clients. DRBD suspends I/O for a moment while it reconnects. */
-export const unnoticedSeconds = 5;
+export const toleratedSeconds = 5;
 
 /**
- * Returns the stalls longer than `unnoticedSeconds` that end outside every window, between the start of the first window and the client's
+ * Returns the stalls longer than `toleratedSeconds` that end outside every window, between the start of the first window and the client's
  * last operation. A stall that ends inside a window belongs to that window.
  * @returns the longest first
  */
@@ -21,7 +21,7 @@ export function stallsOutside({ clients, windows }: Pick<RunRecord, 'clients' | 
     gapsOf(client, windows[0]?.startMs).flatMap((gap): OutsideStall[] => {
       const { startMs, endMs, seconds } = gap;
       const isInside = windows.some((window) => window.startMs <= endMs && endMs <= window.endMs);
-      if (seconds <= unnoticedSeconds || isInside) return [];
+      if (seconds <= toleratedSeconds || isInside) return [];
       const cutShort = windows.findLast(
         (window) =>
           startMs <= window.endMs &&
@@ -36,7 +36,7 @@ export function stallsOutside({ clients, windows }: Pick<RunRecord, 'clients' | 
 
 /**
  * Returns the gaps of a second or more between the acknowledgements of a client, if they end after `fromMs`.
- * @param untilMs the earliest end of an open gap, which otherwise ends with the client's last operation
+ * @param untilMs if the client never writes again, its last gap lasts until this time or its last operation, whichever is later
  */
 export function gapsOf({ samples }: ClientResult, fromMs = Infinity, untilMs = 0): Stall[] {
   const { intervalMs, endMs: ends, error } = samples;

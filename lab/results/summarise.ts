@@ -51,7 +51,7 @@ export function summaryOf(record: RunRecord, night: string | null): RunSummary {
     predicted: band === null ? null : { fromSeconds: band.fromSeconds, toSeconds: band.toSeconds },
     seed: faultDelay?.seed ?? null,
     repeat: faultDelay?.run ?? null,
-    versionsDigest: versionsDigest(versionsBehind(record)),
+    versionsDigest: versionsDigest(versionsOfRun(record)),
   };
 }
 
@@ -63,7 +63,7 @@ export function phasesOf({ phases }: Pick<RunRecord, 'phases'>): PhaseSummary[] 
   }));
 }
 
-/** Keys in the result of `versionsBehind`: the host's entry, which sits next to the nodes' entries, and two keys within that entry. */
+/** Keys in the result of `versionsOfRun`: the host's entry, which sits next to the nodes' entries, and two keys within that entry. */
 export const hostKey = 'the host';
 export const observerKey = "lab's way of observing";
 export const provisioningKey = 'cluster provisioned';
@@ -72,12 +72,10 @@ export const provisioningKey = 'cluster provisioned';
  * Returns the software versions of all nodes. In virtual time, adds everything else that affects the figures: QEMU, the build of the system
  * image, and the provisioning time, because a reprovisioned cluster behaves slightly differently.
  */
-export function versionsBehind({
-  accelerator,
-  host,
-  lab,
-  versions,
-}: Pick<RunRecord, 'accelerator' | 'host' | 'lab' | 'versions'>): RunRecord['versions'] {
+export function versionsOfRun(
+  record: Pick<RunRecord, 'accelerator' | 'host' | 'lab' | 'versions'>,
+): RunRecord['versions'] {
+  const { accelerator, host, lab, versions } = record;
   if (accelerator !== 'virtual') return versions;
   return {
     ...versions,

@@ -35,7 +35,7 @@ export const TimelineEvent = z.strictObject({
   timedOut: z.boolean().optional(),
   /** The timeout of the action, or how long a peer was silent. */
   ms: z.number().optional(),
-  /** The state that DRBD reported: `change`, `object`, `connection`, `volume`, `disk`, `peer-disk`, `replication`, `suspended`. */
+  /** The fields of a line of `drbdsetup events2`, e.g. `connection` and `peer-disk`. `change` and `object` are its first two words. */
   drbd: z.record(z.string(), z.string()).optional(),
   /** What an operator did, in words. */
   title: z.string().optional(),

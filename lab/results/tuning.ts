@@ -37,7 +37,7 @@ const sendsPerToken = 4.2;
 export const consensusMs = (tokenMs: number): number => Math.round(consensusPerToken * tokenMs);
 export const tokenRetransmitMs = (tokenMs: number): number => Math.floor(tokenMs / sendsPerToken);
 
-const detectionReason = 'nobody took over until the lost server was declared dead';
+const detectionReason = 'no server took over until the lost server was declared dead';
 
 /** Returns the shorter detection times that the settings allow, least risky first; empty if detection is already fast. */
 export function shorterDetections(settings: Settings): Detection[] {
@@ -123,7 +123,7 @@ export function shorterGrace(settings: Settings): Tuning | undefined {
     from: String(graceSeconds),
     to: String(shortGraceSeconds),
     set: [`nfs.graceTime=${shortGraceSeconds}`, ...(lease ? [`nfs.leaseTime=${shortGraceSeconds}`] : [])],
-    reason: 'the NFS server gave no new locks after each start',
+    reason: 'the NFS server granted no new locks during its grace period',
     risk: `a client that returns later than ${shortGraceSeconds} s after the failover loses its locks`,
     source: 'RFC 8881, 8.4.2',
   };
@@ -184,7 +184,7 @@ export function timeoTuning(
     repeatedAfterSeconds: retransmissionTimes(others, timeo / 10 / shortTimeoSeconds).map(
       (times) => times * shortTimeoSeconds,
     ),
-    reason: 'the client did not repeat its request sooner',
+    reason: 'the client waited for timeo before resending its request',
     risk: 'a slow server gets requests twice, and a soft mount fails sooner',
     source: 'nfs(5), timeo',
   };

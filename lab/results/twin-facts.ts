@@ -59,7 +59,7 @@ export function standInText({ file, line, text }: StandIn): string {
   return `${file}:${line}: ${text}`;
 }
 
-/** Returns the lines of the user's files as a change would leave them. `change` contains assignments such as `deadtime=5`. */
+/** Returns the lines of the user's files that `change` (e.g. `deadtime=5`) affects, with the new values filled in. */
 export function changedLines(twin: TwinFacts | undefined, change: string): string[] {
   const values = new Map(
     [...change.matchAll(/([\w.-]+)=([^\s:]+)/g)].map(([, name = '', value = '']) => [name, value]),

@@ -25,7 +25,7 @@ export function secretsOf(names: readonly string[]): Secrets {
 
 /**
  * Applies the steps of a plan in order. Each step runs on its nodes in parallel, and is aborted on all of them if it fails on one.
- * @param watch its `follow` is called as soon as a wait step loses contact with its node or detects a failure
+ * @param watch starts following the servers' logs as soon as a wait step loses contact with its node or suspects a failure
  * @throws StartError or another InfrastructureError for the first step that fails
  */
 export async function applyPlan(

@@ -58,15 +58,12 @@ export function buildRecord(material: RunMaterial): RunRecord {
     record: { ...empty, host: material.hostFacts, faults: stage.faults },
   };
   const history = historyOf({ events: seen });
-  const measured = stage.windows.map((window) =>
-    explainByRetries(
-      {
-        ...withDecidingTimer(measureWindow(window, material, seen, history), seen, timeoOf(spec.settings)),
-        prediction: predictWindow(window, predictedRun, material.earlier),
-      },
-      seen,
-    ),
-  );
+  const timeo = timeoOf(spec.settings);
+  const measured = stage.windows.map((opened) => {
+    const window = withDecidingTimer(measureWindow(opened, material, seen, history), seen, timeo);
+    const prediction = predictWindow(opened, predictedRun, material.earlier);
+    return explainByRetries({ ...window, prediction }, seen);
+  });
   const windows = measured.map(({ window }) => window);
   const events = [...seen, ...measured.flatMap(({ retries }) => retries)].sort((a, b) => a.atMs - b.atMs);
   const first = windows[0];
@@ -100,8 +97,8 @@ export function buildRecord(material: RunMaterial): RunRecord {
     final: material.final,
     events,
     logs: runLogsOf({ events, durationMs }, [...syslogs, ...journal.lines], ({ node, atMs }) => {
-      const shown = lab.machines.find(({ name }) => name === node)?.wallClock.toHost(atMs, journal.zeroMs);
-      return shown && shown.hostMs - journal.zeroMs;
+      const hostTime = lab.machines.find(({ name }) => name === node)?.wallClock.toHost(atMs, journal.zeroMs);
+      return hostTime && hostTime.hostMs - journal.zeroMs;
     }),
     clocks: lab.machines.map((machine) => ({
       node: machine.name,
@@ -166,12 +163,12 @@ function measureWindow(
   events: readonly TimelineEvent[],
   history: readonly StateChange[],
 ): Omit<Window, 'prediction'> {
-  const { name, title, startMs, endMs, without } = window;
+  const { name, title, startMs, endMs, without: ignoredClient } = window;
   const { stack, settings } = spec;
   const inWindow = eventsDuring(events, { startMs: startMs - 1000, endMs });
   const additionalServices = stack.services?.(settings).slice(1) ?? [];
   const stalls = data.flatMap((writer): Window['stalls'] => {
-    if (writer.client === without) return [];
+    if (writer.client === ignoredClient) return [];
     const stall = longestStall(writer.samples, writer.intervalMs, { fromMs: startMs, toMs: endMs });
     if (stall === undefined) return [];
     const service = additionalServices.find(({ clients }) => clients.includes(writer.client));
@@ -200,7 +197,7 @@ function measureWindow(
     startMs,
     endMs,
     stalls: stalls.map((stall) => ({ ...stall, startMs: round(stall.startMs), endMs: round(stall.endMs) })),
-    ...(without === undefined ? {} : { without }),
+    ...(ignoredClient !== undefined && { without: ignoredClient }),
     worst: worst?.client ?? null,
     stallSeconds: worst?.seconds ?? null,
     phases,

@@ -3,12 +3,13 @@ import { NotRecoveredError, TimeoutError } from '../util/errors.ts';
 import { pause, waitFor, type PollResult } from '../util/wait.ts';
 import { resetsInLoop, type ClusterWatch } from './cluster-watch.ts';
 
-export interface Waiting {
+/** The context that all waits of a run share. */
+export interface WaitContext {
   watch: ClusterWatch;
   signal: AbortSignal;
   /** Prints a progress message during the wait. */
   tell: (text: string) => void;
-  /** Returns true if no other step of the scenario is running, which could still change the cluster. */
+  /** Returns false if another step of the scenario is running in parallel, and so could still change the cluster. */
   isOnlyRunningStep: () => boolean;
   /** The polling interval, used when the events alone do not show the cluster's state. */
   everyMs?: number;
@@ -37,20 +38,20 @@ const maxPollIntervalMs = 30_000;
  */
 export async function waitForCluster<T>(
   { what, timeoutMs, look, eventsSuggestDone, dueMs }: Awaited<T>,
-  waiting: Waiting,
+  waiting: WaitContext,
 ): Promise<T> {
   const { watch, signal, tell, isOnlyRunningStep, everyMs = 1000 } = waiting;
   const beganMs = watch.nowMs();
   const deadlineMs = beganMs + timeoutMs;
-  const restMs = (): number =>
-    isOnlyRunningStep() && dueMs?.() === undefined ? watch.restMs(deadlineMs) : Infinity;
+  const settlesAtMs = (): number =>
+    isOnlyRunningStep() && dueMs?.() === undefined ? watch.settlesAtMs(deadlineMs) : Infinity;
   let [polledMs, stateAtLastPoll, shown] = [0, watch.state, ''];
-  const between = async (found: string): Promise<void> => {
-    if (polledMs >= restMs()) throw abandonedWaitError(what, found, watch);
+  const untilNextPoll = async (found: string): Promise<void> => {
+    if (polledMs >= settlesAtMs()) throw abandonedWaitError(what, found, watch);
     if (found !== shown && dueMs?.() === undefined && watch.nowMs() - beganMs >= lullMs)
       tell(`waiting for ${what}; now: ${(shown = found)}`);
     const answeredMs = watch.nowMs();
-    while (watch.isComplete) {
+    while (watch.isFullyObserved) {
       const isNew = watch.state !== stateAtLastPoll;
       if (isNew && eventsSuggestDone(watch.state)) return;
       // If the servers contradict the events, they are polled again at growing intervals.
@@ -61,7 +62,7 @@ export async function waitForCluster<T>(
       const lullEndsMs = polledMs < quietMs ? quietMs : Infinity;
       const nextMs = Math.min(
         deadlineMs,
-        restMs(),
+        settlesAtMs(),
         againMs,
         lullEndsMs,
         answeredMs + maxPollIntervalMs,
@@ -72,11 +73,11 @@ export async function waitForCluster<T>(
     }
     await pause(Math.max(0, Math.min(everyMs, deadlineMs - watch.nowMs())), signal);
   };
-  const ask = (): Promise<PollResult<T>> => {
+  const poll = (): Promise<PollResult<T>> => {
     [polledMs, stateAtLastPoll] = [watch.nowMs(), watch.state];
     return look();
   };
-  return await blameCluster(waitFor(what, ask, { timeoutMs, signal, between }));
+  return await blameCluster(waitFor(what, poll, { timeoutMs, signal, between: untilNextPoll }));
 }
 
 /** Returns the error for a wait that is abandoned because the cluster has stopped changing, or is in a reset loop. */
@@ -84,21 +85,21 @@ export function abandonedWaitError(
   what: string,
   found: string,
   watch: ClusterWatch,
-  Finding = NotRecoveredError,
+  ErrorClass = NotRecoveredError,
 ): NotRecoveredError {
   const seconds = Math.round((watch.nowMs() - watch.changedMs) / 1000);
   const why =
     watch.looping === undefined
       ? `the cluster has done nothing for ${seconds} s`
       : `${watch.looping} has reset itself ${resetsInLoop} times`;
-  return new Finding(`stopped waiting for ${what}, because ${why}; last seen: ${found}`);
+  return new ErrorClass(`stopped waiting for ${what}, because ${why}; last seen: ${found}`);
 }
 
 /** Turns a timeout into an error that blames the cluster instead of the test setup. */
-export async function blameCluster<T>(wait: Promise<T>, Finding = NotRecoveredError): Promise<T> {
+export async function blameCluster<T>(wait: Promise<T>, ErrorClass = NotRecoveredError): Promise<T> {
   try {
     return await wait;
   } catch (error) {
-    throw error instanceof TimeoutError ? new Finding(error.message) : error;
+    throw error instanceof TimeoutError ? new ErrorClass(error.message) : error;
   }
 }

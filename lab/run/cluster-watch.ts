@@ -17,17 +17,17 @@ export interface ClusterWatch {
   /** The time of the last state change, cluster activity, fault or operator command. */
   readonly changedMs: number;
   /** True if the stack declares its timers and every running server reports its events. Otherwise `state` may be wrong. */
-  readonly isComplete: boolean;
+  readonly isFullyObserved: boolean;
   /** A server that resets itself again and again, so that the cluster never comes to rest. */
   readonly looping: string | undefined;
-  /** Returns how often a server has booted in this run. */
+  /** Returns how many times a server has booted in this run. */
   bootsOf(server: string): number;
   nowMs(): number;
   /**
    * Returns when the cluster will have come to rest if nothing more happens; Infinity if it is busy, or if that is not known.
    * @param repeatsSinceMs changes after this time are treated as repeats of earlier changes, and do not restart any timer
    */
-  restMs(deadlineMs: number, repeatsSinceMs?: number): number;
+  settlesAtMs(deadlineMs: number, repeatsSinceMs?: number): number;
   /** Waits for the next event, but at most until `untilMs`. @throws InterruptedError */
   next(untilMs: number, signal: AbortSignal): Promise<void>;
 }
@@ -69,7 +69,7 @@ export function watchCluster(
   };
   journal.events.forEach(applyEvent);
   journal.listen(applyEvent);
-  const isComplete = (): boolean =>
+  const isFullyObserved = (): boolean =>
     waits !== undefined &&
     Object.values(state.servers).some(({ replicas }) => Object.keys(replicas).length > 0) &&
     Object.values(state.servers).every(({ power, watched }) => power !== 'up' || watched);
@@ -80,18 +80,18 @@ export function watchCluster(
     get changedMs() {
       return at.changedMs;
     },
-    get isComplete() {
-      return isComplete();
+    get isFullyObserved() {
+      return isFullyObserved();
     },
     get looping() {
       return looping();
     },
     bootsOf: (server) => boots.filter((each) => each === server).length,
     nowMs: () => journal.nowMs(),
-    restMs: (deadlineMs, repeatsSinceMs = Infinity) => {
+    settlesAtMs: (deadlineMs, repeatsSinceMs = Infinity) => {
       if (looping() !== undefined) return at.changedMs;
       const times = { ...at, changedMs: Math.min(at.changedMs, repeatsSinceMs) };
-      return waits === undefined || !isComplete() ? Infinity : restMsOf(state, times, waits, deadlineMs);
+      return waits === undefined || !isFullyObserved() ? Infinity : restMsOf(state, times, waits, deadlineMs);
     },
     next: async (untilMs, signal) => {
       const waiter = new AbortController();
@@ -107,7 +107,7 @@ export function watchCluster(
   };
 }
 
-/** Returns true for faults, commands and cluster actions. Client retries and repeated warnings do not count as activity. */
+/** Returns true for faults, operator commands (`order`) and cluster actions, but not for client retries or repeated warnings. */
 function isActivity({ source, kind, node = '' }: TimelineEvent, servers: readonly string[]): boolean {
   if (source === 'lab') return kind === 'order' || kind.startsWith('fault-');
   return kind !== 'log' && servers.includes(node) && (source === 'cluster' || kind.startsWith('fence'));

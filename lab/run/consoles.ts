@@ -6,7 +6,7 @@ import { isKernelCrash } from '../results/log-lines.ts';
 /** A node that sends no frame for this long is considered down. */
 const silentMs = 3000;
 
-/** Returns a function that records panics and halts (e.g. by a DRBD handler) from now on. Only the consoles show these. */
+/** Returns a function that scans the consoles for panics and halts (e.g. by a DRBD handler) since now. No log shows these. */
 export async function watchConsoles(lab: Lab, journal: Journal): Promise<() => Promise<void>> {
   const fromBytes = new Map<string, number>();
   for (const { name } of lab.machines) fromBytes.set(name, await lab.consoleBytes(name));
@@ -31,11 +31,11 @@ async function recordCrashOrHalt(
 ): Promise<void> {
   const { events, zeroMs } = journal;
   const lastMs = await lab.network.lastFrameFromMs(node).catch(() => null);
-  const isKnown = events.some(
+  const isRecorded = events.some(
     (event) =>
       event.kind === 'node-lost' && event.subject === node && zeroMs + event.atMs >= (lastMs ?? 0) - silentMs,
   );
-  const lostMs = lastMs !== null && labClock.nowMs() - lastMs > silentMs && !isKnown ? lastMs : undefined;
+  const lostMs = lastMs !== null && labClock.nowMs() - lastMs > silentMs && !isRecorded ? lastMs : undefined;
   if (crash !== undefined && !events.some((event) => event.kind === 'kernel-crashed' && event.node === node))
     journal.note(
       { source: 'console', node, kind: 'kernel-crashed', text: crash },
@@ -60,7 +60,7 @@ export interface SelfResets {
   /** Ignores everything that the console of the node has printed so far. */
   forget(node: string): Promise<void>;
   /** Records the reset, once the node accepts commands again. */
-  note(node: string, words: string): Promise<void>;
+  note(node: string, message: string): Promise<void>;
 }
 
 /** Finds nodes that reset themselves from now on. */
@@ -78,14 +78,14 @@ export async function watchSelfResets(lab: Lab, journal: Journal): Promise<SelfR
   return {
     forget,
     seen: async (node) => {
-      const words = resetMessage.exec(await lab.console(node, 2000, fromBytes.get(node)))?.[0];
-      if (words !== undefined) await forget(node);
-      return words?.startsWith('reboot') === true && isRebootInjected(node) ? undefined : words;
+      const message = resetMessage.exec(await lab.console(node, 2000, fromBytes.get(node)))?.[0];
+      if (message !== undefined) await forget(node);
+      return message?.startsWith('reboot') === true && isRebootInjected(node) ? undefined : message;
     },
-    // Use the new kernel's boot time as the time of the reset. Erring late ensures that no overlap of active servers is missed.
-    note: async (node, words) => {
+    // Use the new kernel's boot time as the time of the reset. That is a little late, so it cannot hide two active servers.
+    note: async (node, message) => {
       const { stdout } = await lab.machine(node).exec('cat /proc/uptime');
-      const text = `${node} reset itself (${words})`;
+      const text = `${node} reset itself (${message})`;
       const bootedMs = labClock.nowMs() - 1000 * parseFloat(stdout);
       journal.note({ source: 'console', node, kind: 'reset-itself', subject: node, text }, bootedMs);
     },

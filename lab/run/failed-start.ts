@@ -19,9 +19,7 @@ const maxLines = 4;
 
 /** Observes the servers of a cluster that has trouble starting. */
 export interface StartWatch {
-  /**
-   * Starts streaming the servers' logs, because a reset loses the last lines. Only called on trouble, so as not to disturb a normal start.
-   */
+  /** Starts streaming the servers' logs, because a reset loses the last lines. Not called while the start goes well. */
   follow: () => void;
   /** Rejects when the servers keep being reset. */
   readonly rejectsOnResetLoop: Promise<never>;
@@ -74,7 +72,7 @@ export function watchStart(lab: Lab): StartWatch {
   };
 }
 
-/** Returns the error with a few relevant log lines appended. `files` holds the servers' logs; long output is added to it. */
+/** Returns the error with a few lines from the logs in `files`. Command output too long to show is added to `files`. */
 export async function withLogQuotes(
   error: LabError,
   files: Map<string, string>,
@@ -104,7 +102,7 @@ export async function withLogQuotes(
     ...[...watch.servers].flatMap(([node, { resets }]) =>
       resets === 0 ? [] : `${node} was reset ${resets === 1 ? 'once' : `${resets} times`}.`,
     ),
-    ...(quotes.length === 0 ? ['lab found no error in what the servers logged meanwhile.'] : quotes),
+    ...(quotes.length === 0 ? ['lab found no errors in the server logs from that time.'] : quotes),
     ...(files.has(statusFile) ? [`The full output is in ${statusFile}, beside the logs.`] : []),
   ];
   return new StartError([error.message, ...lines].join('\n  '));

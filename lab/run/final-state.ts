@@ -6,13 +6,16 @@ import type { FinalState, RunRecord } from '../results/record.ts';
 import { shellQuote } from '../util/shell-quote.ts';
 import type { PollResult } from '../util/wait.ts';
 import type { ReadBackResult } from '../stack.ts';
-import { waitForCluster, type Waiting } from './cluster-waits.ts';
+import { waitForCluster, type WaitContext } from './cluster-waits.ts';
 import { isRedundant } from './stage-cluster.ts';
 import type { Journal } from './journal.ts';
 import type { LabSpec } from './spec.ts';
 
-/** Returns the result of comparing the replicas. If they were not read or not compared, the reason becomes an event. */
-export function comparisonOf(readBacks: ReadBackResult | null, journal: Journal): FinalState['replicas'] {
+/** Returns the result of comparing the replicas. If they could not be read or compared, records the reason as an event. */
+export function replicaComparison(
+  readBacks: ReadBackResult | null,
+  journal: Journal,
+): FinalState['replicas'] {
   for (const text of readBacks?.unread ?? []) journal.note({ source: 'lab', kind: 'replica-not-read', text });
   const replicas = readBacks?.replicas ?? null;
   if (replicas === null || !('notCompared' in replicas)) return replicas;
@@ -26,7 +29,10 @@ export function comparisonOf(readBacks: ReadBackResult | null, journal: Journal)
  */
 const healthyWithinMs = 120_000;
 
-type FinalParts = Pick<FinalState, 'expectedActive' | 'replicas'> & { journal: Journal; waiting: Waiting };
+type FinalParts = Pick<FinalState, 'expectedActive' | 'replicas'> & {
+  journal: Journal;
+  waiting: WaitContext;
+};
 
 /** Reads the cluster's final state. First gives it time to become healthy, unless it has replicas that could not be compared. */
 export async function gatherFinalState(
@@ -36,9 +42,9 @@ export async function gatherFinalState(
 ): Promise<FinalState> {
   const check = (): Promise<FinalState['health']> =>
     stack.health(lab, settings, { thorough: true, signal: waiting.signal });
-  const first = await check();
-  const firstProblems = problemsOf(first);
-  let [health, polls] = [first, 0];
+  let health = await check();
+  const firstProblems = problemsOf(health);
+  let polls = 0;
   const look = async (): Promise<PollResult<undefined>> => {
     if (polls++ > 0) health = await check();
     const problems = problemsOf(health);
@@ -63,7 +69,7 @@ export async function gatherFinalState(
   return { active: await stack.active(lab), expectedActive, health, replicas };
 }
 
-/** Reads the versions of each node from the `name version` lines that a command prints. A node that does not answer has none. */
+/** Runs `command` on each node, and parses its `name version` lines. A node that does not answer gets an empty table. */
 export async function readVersions(lab: Lab, command: string): Promise<RunRecord['versions']> {
   const entries = await Promise.all(
     lab.machines.map(async (machine) => {

@@ -19,21 +19,19 @@ export function hostFacts(lab: Lab): () => Record<string, string> {
     const total = after.total - before.total;
     const share = (part: number): string =>
       total <= 0 ? 'unknown' : `${((100 * part) / total).toFixed(1)} %`;
+    const loadAverages = loadavg().map((average) => average.toFixed(2));
+    const load = {
+      loadAverage: loadAverages.join(' '),
+      busy: share(after.busy - before.busy),
+      steal: share(after.steal - before.steal),
+    };
     return {
       os: `${osType()} ${release()} ${arch()}`,
       cpu: cpus()[0]?.model ?? 'unknown',
       cores: String(cpus().length),
       memoryMib: String(Math.round(totalmem() / 1_048_576)),
       node: process.version,
-      ...(lab.accelerator === 'virtual'
-        ? { observer: String(observerVersion) }
-        : {
-            loadAverage: loadavg()
-              .map((load) => load.toFixed(2))
-              .join(' '),
-            busy: share(after.busy - before.busy),
-            steal: share(after.steal - before.steal),
-          }),
+      ...(lab.accelerator === 'virtual' ? { observer: String(observerVersion) } : load),
       frames: lab.network.observer === 'fabric' ? 'seen by the fabric' : 'captured in the guests',
       ...lab.hostFacts,
     };

@@ -12,7 +12,7 @@ export interface Ticks {
   total: number;
   idle: number;
   steal: number;
-  /** By pid. */
+  /** The ticks of the lab's own processes, by pid. */
   own: ReadonlyMap<number, number>;
 }
 
@@ -20,7 +20,7 @@ export interface Ticks {
  * Returns the share of CPU time that other programs used, and the share that was idle.
  * @returns undefined if it is not known: no time has passed, or a process of the lab has ended
  */
-export function othersBetween(before: Ticks, now: Ticks): { share: number; idle: number } | undefined {
+export function otherCpuUse(before: Ticks, now: Ticks): { share: number; idle: number } | undefined {
   const total = now.total - before.total;
   if (total <= 0 || [...before.own.keys()].some((pid) => !now.own.has(pid))) return undefined;
   const own = [...now.own].reduce((sum, [pid, ticks]) => sum + ticks - (before.own.get(pid) ?? 0), 0);
@@ -47,7 +47,7 @@ export async function startHostLoad(
     const stretch = { fromMs: round(before.atMs), toMs: round(now.atMs) };
     const total = now.total - before.total;
     if (total > 0) steal.push({ ...stretch, share: thousandths((now.steal - before.steal) / total) });
-    const found = othersBetween(before, now);
+    const found = otherCpuUse(before, now);
     if (found !== undefined) others.push({ ...stretch, ...found });
     before = now;
   };

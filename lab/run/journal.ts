@@ -11,7 +11,7 @@ interface HostTime {
 
 /** The clock of a run, and its events. */
 export interface Journal {
-  /** The run's zero on `labClock`, in milliseconds. */
+  /** When the run began, on `labClock`. Event times count from here. */
   readonly zeroMs: number;
   readonly startedAt: Date;
   /** Event times are recomputed on each read, because the nodes' clock offsets become more accurate during the run. */
@@ -19,7 +19,7 @@ export interface Journal {
   /** Monitor output that did not become an event. It is kept because a server that loses power may not have written it to disk. */
   readonly lines: [folder: string, line: string][];
   nowMs(): number;
-  /** Records an event with a time of `labClock` (default: now). Drops and counts it if there are too many. */
+  /** Records an event at `hostMs` on `labClock` (default: now). Events beyond `eventLimit` are only counted, in `dropped`. */
   note(event: Undated, hostMs?: number, uncertaintyMs?: number): void;
   /** Records an event whose time is computed by `when` on each read, so that later clock readings can refine it. */
   noteDatedBy(event: Undated, when: () => HostTime): void;

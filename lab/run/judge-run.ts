@@ -44,12 +44,12 @@ export function judgeRun(
   const others = judgeAlso(standardChecks);
   // List these two checks only if they find something. Older records lack the events they need, so a pass would mislead.
   const crash = judgeAlso([noKernelCrash]).filter(({ verdict }) => verdict === 'fail');
-  const unrest = judgeAlso([cameToRest]).filter(({ verdict }) => verdict !== 'pass');
+  const notAtRest = judgeAlso([cameToRest]).filter(({ verdict }) => verdict !== 'pass');
   const inapplicable = [
     ...(record.twin?.writes === false ? [noAcknowledgedWriteLost] : []),
     ...(lacksReplicas(record.twin) ? [replicasIdentical] : []),
   ];
-  const runResults = [...crash, ...own, ...others, ...unrest, ...extraResults].filter(
+  const runResults = [...crash, ...own, ...others, ...notAtRest, ...extraResults].filter(
     (each) => !isNamedIn(inapplicable, each),
   );
   const results = [...runResults, ...judgeServices(record, runResults)];
@@ -59,7 +59,7 @@ export function judgeRun(
 const clientChecks: readonly Check[] = [stallWithinBudget, noAcknowledgedWriteLost, noFailedOperation];
 
 /**
- * Returns a verdict for each of several services, from its own clients.
+ * If the cluster has several services, returns a verdict for each, based only on the clients of that service.
  * @param results the results for the whole run; only checks that appear there are run for each service
  */
 function judgeServices(record: RunRecord, results: readonly CheckResult[]): CheckResult[] {
@@ -77,12 +77,12 @@ function judgeServices(record: RunRecord, results: readonly CheckResult[]): Chec
     const loss = clients.some(({ lost }) => lost === null)
       ? 'loss unknown'
       : `${clients.reduce((sum, { lost, damaged }) => sum + (lost ?? 0) + (damaged ?? 0), 0)} writes lost`;
-    const wrong = own.flatMap(({ name, verdict }) => (verdict === 'pass' ? [] : `; see ${name}`));
+    const seeAlso = own.flatMap(({ name, verdict }) => (verdict === 'pass' ? [] : `; see ${name}`));
     return {
       name: `service ${title}`,
       service: title,
       verdict: overall(own, record.broken),
-      message: `${names.join(' and ')}: longest stall ${longest.toFixed(1)} s, ${loss}${wrong.join('')}`,
+      message: `${names.join(' and ')}: longest stall ${longest.toFixed(1)} s, ${loss}${seeAlso.join('')}`,
     };
   });
 }

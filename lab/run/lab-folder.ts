@@ -40,7 +40,7 @@ export interface KnownLab {
   dirty: boolean;
 }
 
-/** The folder of all labs made in this working folder. */
+/** Returns the `.lab` folder, which holds all labs that were created from `cwd`. */
 export function labsHome(cwd: string): string {
   return resolve(cwd, '.lab');
 }

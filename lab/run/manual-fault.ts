@@ -13,8 +13,8 @@ export interface ManualFaultOptions {
 }
 
 /**
- * Injects a fault outside a scenario. It is healed if it cannot be proven, or if the command is interrupted.
- * @returns the proof, in sentences
+ * Injects a fault outside a scenario. Heals it again if its effect cannot be confirmed, or if the command is interrupted.
+ * @returns sentences that describe the proof that the fault took effect
  * @throws TimeoutError if there is no proof
  */
 export async function injectManually(
@@ -64,7 +64,7 @@ export async function injectManually(
 async function waitForFirstFrame({ network }: Lab, node: string, signal: AbortSignal): Promise<void> {
   if (network.observer !== 'guests') return;
   await waitFor(
-    `a frame of ${node}`,
+    `network traffic from ${node}`,
     async () =>
       (await network.lastFrameFromMs(node)) === null
         ? { done: false, state: 'none yet' }

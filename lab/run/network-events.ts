@@ -9,26 +9,20 @@ import type { TimelineEvent } from '../results/timeline.ts';
 /** Within this time, identical segments count as one. */
 const repeatedWithinMs = 1000;
 
-/** The source of a frame, and the uncertainty of its time. */
-interface Observer {
-  source: 'fabric' | 'capture';
-  uncertaintyMs: number;
-}
-
 /** Returns a function that records frames as events. @param addresses the service addresses */
-export function networkEventNotes(
+export function networkEventRecorder(
   lab: Lab,
   journal: Journal,
   addresses: readonly string[],
-  observer: () => Observer,
+  observer: () => { source: 'fabric' | 'capture'; uncertaintyMs: number },
 ): (seen: NetworkEvent) => void {
   const nodeAt = nodesByAddress(lab);
   const isRepeated = repeatDetector();
   return (seen) => {
     if (seen.kind === 'tcp' && seen.again !== true && seen.silentMs === undefined && isRepeated(seen)) return;
     const { source, uncertaintyMs } = observer();
-    const meaning = eventOfFrame(seen, addresses, nodeAt);
-    if (meaning !== undefined) journal.note({ source, ...meaning }, seen.atMs, uncertaintyMs);
+    const event = eventOfFrame(seen, addresses, nodeAt);
+    if (event !== undefined) journal.note({ source, ...event }, seen.atMs, uncertaintyMs);
   };
 }
 

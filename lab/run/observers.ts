@@ -8,7 +8,7 @@ import { together } from '../util/concurrent.ts';
 import { clientsOf, serversOf } from '../machines/topology.ts';
 import { addressWatch } from '../stack/address-watch.ts';
 import type { Journal } from './journal.ts';
-import { networkEventNotes } from './network-events.ts';
+import { networkEventRecorder } from './network-events.ts';
 import type { LabSpec } from './spec.ts';
 import type { EventKind } from '../results/event-kinds.ts';
 import { watchSelfResets } from './consoles.ts';
@@ -25,7 +25,7 @@ export interface Observers {
 
 const maxLines = 100_000;
 const calibrateEveryMs = 2000;
-/** The time uncertainty of an event that has no timestamp, so that its arrival time is used. */
+/** An event without a timestamp is dated by its arrival on the host, with this uncertainty. */
 const arrivalUncertaintyMs = 50;
 
 export async function startObservers(
@@ -47,7 +47,7 @@ export async function startObservers(
   if (source === 'capture') await Promise.all(lab.machines.map((machine) => machine.calibrate(8)));
   const resets = await watchSelfResets(lab, journal);
   const addresses = [service.address, ...(service.furtherAddresses ?? [])];
-  const noteNetworkEvent = networkEventNotes(lab, journal, addresses, () => ({
+  const noteNetworkEvent = networkEventRecorder(lab, journal, addresses, () => ({
     source,
     uncertaintyMs: networkEventUncertaintyMs(lab),
   }));
@@ -109,11 +109,11 @@ export async function startObservers(
   const onMonitorEnded = async ({ node, command }: Monitor, isUnexpected: boolean): Promise<void> => {
     const resetCheck = resetChecks.get(node) ?? hasReset(node).finally(() => resetChecks.delete(node));
     resetChecks.set(node, resetCheck);
-    const isWatched = await resetCheck.then(
+    const isExplained = await resetCheck.then(
       (reset) => reset || !isUnexpected,
       () => false,
     );
-    if (isWatched) return;
+    if (isExplained) return;
     noteUnwatched(node, `a monitor ended, so its events are missing from now on: ${command.slice(0, 100)}`);
   };
   /** Restarts the monitors of a fenced node after its boot. It may serve again long before its fault is healed. */
@@ -185,19 +185,19 @@ export async function startObservers(
 }
 
 function noteLine(journal: Journal, machine: Machine, monitor: Monitor, line: string, hostMs: number): void {
-  let meaning;
+  let parsed;
   try {
-    meaning = monitor.parse(line);
+    parsed = monitor.parse(line);
   } catch (error) {
     const text = `unreadable line: ${messageOf(error)}: ${line.slice(0, 200)}`;
     journal.note({ source: 'lab', node: machine.name, kind: 'log', text });
     return;
   }
-  if (meaning === undefined) {
+  if (parsed === undefined) {
     if (journal.lines.length < maxLines) journal.lines.push([`nodes/${machine.name}`, line]);
     return;
   }
-  const { guestMs, ...event } = { ...meaning, kind: meaning.kind as EventKind };
+  const { guestMs, ...event } = { ...parsed, kind: parsed.kind as EventKind };
   const arrival = { hostMs, uncertaintyMs: arrivalUncertaintyMs };
   journal.noteDatedBy({ ...event, node: machine.name }, () =>
     guestMs === undefined ? arrival : (machine.wallClock.toHost(guestMs, hostMs) ?? arrival),

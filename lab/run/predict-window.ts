@@ -6,7 +6,7 @@ import type { Settings, Stack } from '../stack.ts';
 import type { OpenedWindow } from './stage.ts';
 import { sum } from '../results/figures.ts';
 
-/** The run that is predicted. Earlier runs must be of the same kind. */
+/** The run whose stalls are predicted. `record` has the fields that an earlier run must match to be used. */
 export interface PredictedRun {
   stack: Stack;
   settings: Settings;
@@ -46,6 +46,7 @@ export function timingOf(window: OpenedWindow, stack: Stack, settings: Settings)
   if (window.cause !== 'none') {
     const timing = stack.timing(window.takeover, settings);
     const timersFromZero = timing.timers.map((timer) => ({ ...timer, leastSeconds: 0, likelySeconds: 0 }));
+    // If the old server keeps serving while its peer declares it dead (`servesOn`), the timers may add nothing to the stall.
     return window.servesOn === true ? { ...timing, timers: timersFromZero } : timing;
   }
   const { outageMs = 0, minOutageMs = window.eachOutageMs ?? outageMs, outageEnds } = window;
@@ -61,9 +62,9 @@ export function timingOf(window: OpenedWindow, stack: Stack, settings: Settings)
   return {
     timers: window.outageMs !== undefined && isTimed ? [outage] : [],
     clients: {
-      mostSeconds: (awaySeconds) => awaySeconds + 5,
+      mostSeconds: (outageSeconds) => outageSeconds + 5,
       grows: window.outageMs !== undefined,
-      from: 'the back-off of TCP, and what DRBD holds back while it reconnects',
+      from: 'the back-off of TCP, and the time for which DRBD blocks writes while it reconnects',
     },
     settings: [],
   };
@@ -88,17 +89,11 @@ function differingSettings(a: Settings, b: Settings): string[] {
 function stallOf({ stalls, worst, stallSeconds, phases }: Window, timing: Timing): EarlierStall[] {
   const last = phases.at(-1);
   const open = stalls.some((stall) => stall.client === worst && stall.open);
-  if (
-    open ||
-    stallSeconds === null ||
-    last === undefined ||
-    !isClientPhase(last.name) ||
-    last.seconds === null
-  )
-    return [];
+  if (open || stallSeconds === null) return [];
+  if (last === undefined || !isClientPhase(last.name) || last.seconds === null) return [];
   const clientPhases = phases.filter(({ name }) => isClientPhase(name));
-  const before = phases.filter(({ name }) => !isClientPhase(name));
-  if (before.length > 0 && before.every(({ seconds }) => seconds === null)) return [];
+  const clusterPhases = phases.filter(({ name }) => !isClientPhase(name));
+  if (clusterPhases.length > 0 && clusterPhases.every(({ seconds }) => seconds === null)) return [];
   const clientSeconds = sum(clientPhases.map(({ seconds }) => seconds ?? 0));
   return [{ timing, awaySeconds: stallSeconds - clientSeconds, clientSeconds }];
 }
@@ -107,6 +102,6 @@ function basisOf(stalls: number, record: PredictedRun['record'], { settings }: T
   const kind = `${record.scenario} on ${record.stack} and this kind of host`;
   if (stalls === 0) return `there is no earlier run of ${kind}`;
   const runs = stalls === 1 ? '1 earlier run' : `${stalls} earlier runs`;
-  const but = settings.length === 0 ? '' : ` but for ${settings.join(', ')}`;
-  return `from ${runs} of ${kind}, with the same settings${but}`;
+  const except = settings.length === 0 ? '' : ` but for ${settings.join(', ')}`;
+  return `from ${runs} of ${kind}, with the same settings${except}`;
 }

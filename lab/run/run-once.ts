@@ -86,7 +86,7 @@ export async function runUnattended(
   return finished.record;
 }
 
-/** False if the lab never came up, so that nothing ran. */
+/** Returns false if the lab never came up. Such a record has an error in `broken`, and no accelerator. */
 export function cameUp({ broken, accelerator }: Pick<RunRecord, 'broken' | 'accelerator'>): boolean {
   return broken === null || accelerator !== 'none';
 }

@@ -20,7 +20,7 @@ import type { StartLockWatch } from './writers/nfs-lock.ts';
 import { buildRecord, emptyRecord } from './build-record.ts';
 import { watchConsoles } from './consoles.ts';
 import { delayFirstFault, drawFaultDelay, type Repeat } from './fault-delay.ts';
-import { comparisonOf, gatherFinalState, collectLogs, readVersions } from './final-state.ts';
+import { replicaComparison, gatherFinalState, collectLogs, readVersions } from './final-state.ts';
 import { hostFacts } from './host-facts.ts';
 import { startJournal, type Journal } from './journal.ts';
 import { judgeRun } from './judge-run.ts';
@@ -60,7 +60,7 @@ const lockAnswerMs = 120_000;
 const lockAnswerWithoutServerMs = 10_000;
 
 /**
- * Restores the lab, runs a scenario on it, and keeps the record. The caller holds the lab's lock.
+ * Restores the lab, runs a scenario on it, and saves the record. The caller holds the lab's lock.
  *
  * If the test setup fails, the record has the verdict `unknown`. The function throws only if the run is interrupted, this host cannot run
  * the lab, or the results folder cannot be written.
@@ -147,8 +147,9 @@ async function measure(
         applications.conclude(recovered && isAtRest, inner),
       );
     const data = await session.stopWriters();
-    let held = placementFingerprint(waiting.watch.state);
-    const hasMoved = (): boolean => isMoving(waiting) || placementFingerprint(waiting.watch.state) !== held;
+    let placement = placementFingerprint(waiting.watch.state);
+    const hasMoved = (): boolean =>
+      isMoving(waiting) || placementFingerprint(waiting.watch.state) !== placement;
     await progress.step('check the file lock', () =>
       session.checkLock(recovered && isAtRest ? lockAnswerMs : lockAnswerWithoutServerMs, inner),
     );
@@ -162,17 +163,17 @@ async function measure(
         }
       });
     await readBack();
-    // If the scenario's last command moved the service only now, read back again. Always waiting for this would slow every run.
+    // If the service has moved since the writers stopped, read back again. Waiting for such a move up front would slow every run.
     if (isAtRest && hasMoved()) {
       const text =
         'the service moved after the writers had stopped, so that stall was not measured; end the scenario with stage.rest()';
       journal.note({ source: 'lab', kind: 'moved-unmeasured', text });
       isAtRest = await finishMove();
-      held = placementFingerprint(waiting.watch.state);
+      placement = placementFingerprint(waiting.watch.state);
       await readBack();
     }
     await progress.step('read the final state', async () => {
-      const replicas = comparisonOf(found.readBacks, journal);
+      const replicas = replicaComparison(found.readBacks, journal);
       [found.final, found.versions] = await Promise.all([
         isAtRest ? gatherFinalState(spec, lab, { expectedActive, replicas, journal, waiting }) : null,
         readVersions(lab, stack.versionsCommand),
@@ -192,7 +193,7 @@ async function measure(
     if (signal.aborted || failure.error instanceof InterruptedError) throw new InterruptedError();
     if (!(failure.error instanceof LabError)) throw failure.error;
     journal.note({ source: 'lab', kind: 'broken', text: failure.error.message });
-    progress.note(`the run broke: ${failure.error.message}`);
+    progress.note(`the run was aborted: ${failure.error.message}`);
   }
   await noteCrashes();
   const files = await collectLogs(lab, stack.logFiles);

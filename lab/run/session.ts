@@ -65,7 +65,7 @@ export function newSession(parts: SessionParts): Session {
         writers.push(await startWriter(lab, name, service?.workload ?? workload, zeroMs));
       }
       await applications.start(signal);
-      return { observers: bothOf(observers, watchdogs), writers, applications };
+      return { observers: combineObservers(observers, watchdogs), writers, applications };
     },
 
     checkLock: async (timeoutMs, signal) => {
@@ -78,25 +78,19 @@ export function newSession(parts: SessionParts): Session {
     },
 
     close: async ({ hurry }) => {
-      const applicationResults = await applications.stop();
+      const results = await applications.stop();
       data ??= await salvage(writers);
       const locks = (await lock?.stop()) ?? null;
       const load = (await watchdogs?.stop()) ?? null;
       await observers?.stop({ hurry });
       const pcaps = (await stopCaptures?.().catch(() => [])) ?? [];
-      return {
-        data,
-        locks,
-        load,
-        pcaps,
-        ...(applicationResults.length > 0 && { applications: applicationResults }),
-      };
+      return { data, locks, load, pcaps, ...(results.length > 0 && { applications: results }) };
     },
   };
 }
 
 /** Makes the observers and the watchdogs leave and rejoin a node together. */
-function bothOf(observers: Observers, watchdogs: Watchdogs | undefined): FaultParts['observers'] {
+function combineObservers(observers: Observers, watchdogs: Watchdogs | undefined): FaultParts['observers'] {
   return {
     leave: (node) => {
       observers.leave(node);
@@ -116,7 +110,7 @@ async function salvage(writers: readonly RunningWriter[]): Promise<WriterData[]>
 }
 
 /**
- * Captures every frame of every network into `<folder>/<network>.pcap`. Returns a function that stops and returns the file names.
+ * Captures every frame of every network into `<folder>/<network>.pcap`. The returned function stops that, and lists the files.
  * @throws HostError if the provider does not support it
  */
 async function startCaptures(lab: Lab, folder: string): Promise<() => Promise<string[]>> {

@@ -5,13 +5,13 @@ import { hasVirtualTime, labClock } from '../util/lab-clock.ts';
 import { messageOf } from '../util/errors.ts';
 import { waitFor, type PollResult } from '../util/wait.ts';
 
-/** Longer than any service's start script takes. */
+/** Added to the detection time, to cover the slowest start script of a service. */
 const quietMs = 20_000;
 const settleWithinMs = 600_000;
 
 /**
- * In virtual time, a cluster is paused between lab commands. This lets it react to the last command, by running it until the active server
- * and the replica states have been unchanged for longer than the time it takes to detect a dead server.
+ * Lets the cluster react to the last lab command; in virtual time it is paused between commands. Waits until the active server
+ * and the replica states have been unchanged for longer than it takes to detect a dead server.
  */
 export async function letSettle(
   lab: Lab,

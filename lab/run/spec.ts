@@ -14,7 +14,7 @@ export interface LabSpec {
   edition: Edition;
   settings: Settings;
   provider: Provider;
-  /** The longest stall that passes. Without it, the stack calculates it from its settings. */
+  /** The longest stall that passes. If unset, the stack calculates a limit from its settings. */
   maxStallSeconds?: number | undefined;
   /** True if the command takes the lab down after its run. */
   isTemporary?: boolean | undefined;

@@ -1,5 +1,5 @@
 import { isActive, isInSync, serversThat, type ClusterState } from '../results/state/cluster-state.ts';
-import { waitForCluster, blameCluster, type Waiting } from './cluster-waits.ts';
+import { waitForCluster, blameCluster, type WaitContext } from './cluster-waits.ts';
 import { InterruptedError, NotRecoveredError, InfrastructureError, UsageError } from '../util/errors.ts';
 import type { Lab } from '../provider.ts';
 import type { Stage } from '../scenario.ts';
@@ -26,7 +26,7 @@ export type StageCluster = Pick<
 interface StageClusterParts {
   spec: LabSpec;
   lab: Lab;
-  waiting: Waiting;
+  waiting: WaitContext;
   log: Pick<StageLog, 'step' | 'note'>;
   /** Sets the server that should be active at the end of the run. */
   expectActive: (node: string) => void;
@@ -51,7 +51,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
     timeoutMs: number,
     accept: (holders: string[]) => T | undefined,
     {
-      eventsSuggestDone = (holders: string[]) => accept(holders) !== undefined,
+      isWorthPolling = (holders: string[]) => accept(holders) !== undefined,
       dueMs = (): number | undefined => undefined,
     } = {},
   ): Promise<T> => {
@@ -60,16 +60,8 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       const value = accept(holders);
       return value === undefined ? { done: false, state: describe(holders) } : { done: true, value };
     };
-    return waitForCluster(
-      {
-        what,
-        timeoutMs,
-        look,
-        dueMs,
-        eventsSuggestDone: (state) => eventsSuggestDone(serversThat(state, isActive)),
-      },
-      waiting,
-    );
+    const eventsSuggestDone = (state: ClusterState): boolean => isWorthPolling(serversThat(state, isActive));
+    return waitForCluster({ what, timeoutMs, look, dueMs, eventsSuggestDone }, waiting);
   };
 
   const runCommand: Stage['runCommand'] = async (given) => {
@@ -123,7 +115,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       };
       const node = await log.step('wait until a single server is active', () =>
         untilActive(`a single server to be active for ${forMs / 1000} s`, timeoutMs, accept, {
-          eventsSuggestDone: (holders) =>
+          isWorthPolling: (holders) =>
             held === undefined ? holders.length === 1 : holders.join() !== held.by,
           dueMs: () => held && held.sinceMs + forMs,
         }),

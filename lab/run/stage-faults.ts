@@ -25,7 +25,7 @@ export interface StageFaults extends Pick<Stage, 'inject' | 'heal'> {
   readonly results: FaultResult[];
   /** Heals what is still broken, the last fault first. Errors are only logged, so that every fault is tried. Safe to call twice. */
   readonly healAll: (options?: { waitUntilHealed?: boolean }) => Promise<void>;
-  /** Marks faults as healed if a reboot or the cluster has ended them, on one node or on all. Does not heal anything itself. */
+  /** Marks the faults of `node` (default: all nodes) as healed if a reboot or the cluster has ended them. Repairs nothing. */
   readonly noteEnded: (node?: string) => Promise<void>;
 }
 
@@ -35,7 +35,7 @@ export interface FaultParts {
   observers: Pick<Observers, 'leave' | 'rejoin'>;
   writers: readonly RunningWriter[];
   applications?: Pick<Applications, 'writers' | 'untilMidWrite'>;
-  /** Records the servers that have halted themselves or crashed, which no monitor reports. */
+  /** Checks the consoles for servers that have halted themselves or crashed, because no monitor reports that. */
   noteCrashes?: () => Promise<void>;
   signal: AbortSignal;
 }
@@ -65,7 +65,7 @@ export function stageFaults(
     const { fault, context } = entry;
     if (fault.healsInside) await ensureRunning(context.node);
     const askedMs = labClock.nowMs();
-    const byCluster = await healUnlessHealed(entry, signal);
+    const byCluster = await healUnlessEnded(entry, signal);
     const text = byCluster ?? `${fault.title} on ${context.node} ends`;
     const details = byCluster === undefined ? {} : ({ shows: 'ended-by-cluster' } as const);
     log.noteSince(askedMs, text, 'fault-lifted', context.node, fault.name, details);
@@ -168,7 +168,7 @@ export function stageFaults(
         try {
           if (waitUntilHealed) await log.step(`heal ${what}`, () => heal(entry));
           else {
-            await healUnlessHealed(entry, new AbortController().signal);
+            await healUnlessEnded(entry, new AbortController().signal);
             [entry.result.healedMs, entry.result.healedAt] = timesNow(journal);
           }
         } catch (error) {
@@ -180,8 +180,8 @@ export function stageFaults(
   };
 }
 
-/** Heals a fault. If the cluster has already ended it (e.g. by fencing the node), returns a description of how instead. */
-async function healUnlessHealed(
+/** Heals a fault. If the cluster has already ended it (e.g. by fencing the node), only returns a text that says how. */
+async function healUnlessEnded(
   { fault, context, injectedMs }: ActiveFault,
   signal: AbortSignal,
 ): Promise<string | undefined> {

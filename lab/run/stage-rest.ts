@@ -1,5 +1,5 @@
 import { isActive, isPrimary, serversThat, type ClusterState } from '../results/state/cluster-state.ts';
-import type { Waiting } from './cluster-waits.ts';
+import type { WaitContext } from './cluster-waits.ts';
 import { isRedundant } from './stage-cluster.ts';
 import type { StageFaults } from './stage-faults.ts';
 
@@ -14,7 +14,7 @@ function isHealthy(state: ClusterState): boolean {
 }
 
 /** Returns true if the service is stopping, starting, or down but may still return. A standby starting its replica does not count. */
-export function isMoving({ watch }: Waiting): boolean {
+export function isMoving({ watch }: WaitContext): boolean {
   const active = serversThat(watch.state, isActive);
   // Ignore `takeover`, because heartbeat does not always log its end. During a real takeover, no server is active anyway.
   const busy = serversThat(
@@ -22,7 +22,9 @@ export function isMoving({ watch }: Waiting): boolean {
     (server) => isPrimary(server) && server.busy.length > 0 && !server.busy.includes('takeover'),
   );
   return (
-    watch.isComplete && (active.length === 0 || busy.length > 0) && watch.nowMs() < watch.restMs(Infinity)
+    watch.isFullyObserved &&
+    (active.length === 0 || busy.length > 0) &&
+    watch.nowMs() < watch.settlesAtMs(Infinity)
   );
 }
 
@@ -37,7 +39,7 @@ export function placementFingerprint({ servers }: ClusterState): string {
  * @returns false if the cluster was still changing at the timeout
  */
 export async function untilRest(
-  { watch, signal }: Waiting,
+  { watch, signal }: WaitContext,
   timeoutMs: number,
   noteEnded: StageFaults['noteEnded'],
 ): Promise<boolean> {
@@ -55,12 +57,12 @@ export async function untilRest(
     const isFlapping = Object.values(watch.state.servers).some(({ faults }) => faults.includes('flap'));
     if (isFlapping && !seenStates.has(state)) lastNewStateMs = watch.nowMs();
     seenStates.add(state);
-    const restMs = isHealthy(watch.state)
+    const settlesAtMs = isHealthy(watch.state)
       ? watch.changedMs + healthyForMs
-      : watch.restMs(deadlineMs, isFlapping ? lastNewStateMs : Infinity);
-    if (watch.nowMs() >= restMs) return true;
+      : watch.settlesAtMs(deadlineMs, isFlapping ? lastNewStateMs : Infinity);
+    if (watch.nowMs() >= settlesAtMs) return true;
     // Not every cluster manager logs the end of each action, so count the cluster as at rest if nothing changed for half the timeout.
     if (watch.nowMs() >= deadlineMs) return watch.changedMs < deadlineMs - timeoutMs / 2;
-    await watch.next(Math.min(restMs, deadlineMs), signal);
+    await watch.next(Math.min(settlesAtMs, deadlineMs), signal);
   }
 }

@@ -4,12 +4,12 @@ import type { Timeouts } from '../stack.ts';
 import { isPrimary, serversInWords, serversThat } from '../results/state/cluster-state.ts';
 import { ClientsBlockedError, UsageError } from '../util/errors.ts';
 import { pause } from '../util/wait.ts';
-import { abandonedWaitError, blameCluster, type Waiting } from './cluster-waits.ts';
+import { abandonedWaitError, blameCluster, type WaitContext } from './cluster-waits.ts';
 import type { StageLog } from './stage-log.ts';
 import { caughtUp, untilOnSchedule, untilAllWrite, type WriterWaitOptions } from './writers.ts';
 import { inSeconds } from '../results/figures.ts';
 
-/** The part of a stage that waits for the clients' writers. */
+/** The part of the scenario's API (`Stage`) that waits for the clients' writers. */
 export type StageWriters = Pick<
   Stage,
   'clients' | 'baseline' | 'clientsWrite' | 'caughtUp' | 'writerReturns' | 'observe'
@@ -23,19 +23,19 @@ export function stageWriters(
   { takeoverMs }: Timeouts,
   intervalMs: number,
   log: StageLog,
-  { watch, signal, isOnlyRunningStep, tell }: Waiting,
+  { watch, signal, isOnlyRunningStep, tell }: WaitContext,
 ): StageWriters {
   const waitOptions = (timeoutMs: number): WriterWaitOptions => {
     const deadlineMs = watch.nowMs() + timeoutMs;
     let lastShown = '';
     const whileBlocked = (awaited: string, found: string): void => {
       const servers = serversInWords(watch.state);
-      if (watch.isComplete && servers !== lastShown && watch.nowMs() - watch.changedMs > 5000)
+      if (watch.isFullyObserved && servers !== lastShown && watch.nowMs() - watch.changedMs > 5000)
         tell(`clients are blocked; now: ${(lastShown = servers)}`);
       // If a server is primary, a client's next retry may still succeed, so wait longer. `takeoverMs / 3` is the stall budget.
       const clientRetryMs =
         serversThat(watch.state, isPrimary).length === 0 ? 0 : Math.max(slowestClientMs, takeoverMs / 3);
-      if (isOnlyRunningStep() && watch.nowMs() >= watch.restMs(deadlineMs) + clientRetryMs)
+      if (isOnlyRunningStep() && watch.nowMs() >= watch.settlesAtMs(deadlineMs) + clientRetryMs)
         throw abandonedWaitError(awaited, `${found}; ${servers}`, watch, ClientsBlockedError);
     };
     return { timeoutMs, signal, whileBlocked };

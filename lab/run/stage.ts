@@ -7,7 +7,7 @@ import { ClientsBlockedError, EventMissedError, NotRecoveredError, UsageError } 
 import type { Progress } from '../util/progress.ts';
 import { round } from './journal.ts';
 import type { LabSpec } from './spec.ts';
-import type { Waiting } from './cluster-waits.ts';
+import type { WaitContext } from './cluster-waits.ts';
 import { watchCluster } from './cluster-watch.ts';
 import { stageCluster } from './stage-cluster.ts';
 import { stageFaults, type FaultParts, type StageFaults } from './stage-faults.ts';
@@ -37,7 +37,7 @@ export interface StageResult {
 export interface OpenStage extends Pick<StageFaults, 'healAll' | 'noteEnded'> {
   stage: Stage;
   result: StageResult;
-  waiting: Waiting;
+  waiting: WaitContext;
   /** Waits for a takeover that is still in progress after the scenario. Returns false if the cluster never comes to rest. */
   finishMove: () => Promise<boolean>;
 }
@@ -54,7 +54,7 @@ export function openStage(parts: StageParts): OpenStage {
   const timeouts = stack.patience(settings);
   const log = stageLog(journal, progress, signal);
   const servers = serversOf(lab.topology).map(({ name }) => name);
-  const waiting: Waiting = {
+  const waiting: WaitContext = {
     watch: watchCluster(journal, servers, stack.waits?.(settings)),
     signal,
     tell: progress.note.bind(progress),

@@ -32,7 +32,7 @@ const healthTimeoutMs = 120_000;
 interface UpOptions {
   /** Provisions the lab again, even if it exists. */
   fresh?: boolean;
-  /** Restores the lab from its snapshot, even if it runs and is healthy. */
+  /** Restores the lab from its snapshot, even if it is running and healthy. */
   pristine?: boolean;
   /** Called with the console output and log files of a lab that did not become healthy. */
   onFailedLogs?: (files: ReadonlyMap<string, string>) => Promise<void>;
@@ -234,10 +234,9 @@ async function untilHealthy(
 }
 
 function sameLab(stored: LabDescription, spec: LabSpec): boolean {
-  const hasSamePlanHash = stored.ownStack?.plan === spec.ownStack?.plan;
   return (
     stored.stack === spec.stack.name &&
-    hasSamePlanHash &&
+    stored.ownStack?.plan === spec.ownStack?.plan && // `plan` is a hash.
     stored.edition === spec.edition &&
     stored.provider === spec.provider.name &&
     sameSettings(stored.settings, buildSettingsOf(spec.settings))

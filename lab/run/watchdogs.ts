@@ -24,8 +24,10 @@ const watch = perlCommand(program, guestEveryMs / 1000, lateMs / 1000);
 /** Runs the watchdog with real-time priority if the guest has chrt(1), so that it is late only if the guest itself gets no CPU time. */
 export const watchdogCommand = `chrt -f 10 true 2>/dev/null && exec chrt -f 10 ${watch}; exec ${watch}`;
 
-/** Parses a line of watchdog.pl's output. */
-export function parsePace(line: string): { guestMs: number; wakes: number; worstLateMs: number } | undefined {
+/** Parses a line of watchdog.pl's output: `pace <time> <number of wake-ups> <longest delay>`. */
+export function parseWatchdogLine(
+  line: string,
+): { guestMs: number; wakes: number; worstLateMs: number } | undefined {
   const [, guestMs, wakes, worstLateMs] = /^pace (\d+\.\d+) (\d+) (\d+\.\d+)$/.exec(line) ?? [];
   if (guestMs === undefined || wakes === undefined || worstLateMs === undefined) return undefined;
   return { guestMs: Number(guestMs), wakes: Number(wakes), worstLateMs: Number(worstLateMs) };
@@ -59,7 +61,7 @@ export async function startWatchdogs(lab: Lab, journal: Journal): Promise<Watchd
   const start = async (machine: Machine): Promise<void> => {
     if (running.has(machine.name)) return;
     const command = await machine.stream(watchdogCommand, (line, hostMs) => {
-      const pace = parsePace(line);
+      const pace = parseWatchdogLine(line);
       if (pace === undefined) return;
       const mapped = machine.wallClock.toHost(pace.guestMs, hostMs)?.hostMs ?? hostMs;
       note(machine.name, guestEveryMs, mapped, pace.wakes, pace.worstLateMs);

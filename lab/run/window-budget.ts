@@ -1,4 +1,4 @@
-import { undisturbedBudget } from './analysis/outage.ts';
+import { noTakeoverBudget } from './analysis/outage.ts';
 import { tightBudget } from './analysis/tight-budget.ts';
 import type { Window } from '../results/record.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
@@ -20,7 +20,7 @@ export function budgetOf(
     };
   const budget =
     window.cause === 'none'
-      ? undisturbedBudget(window)
+      ? noTakeoverBudget(window)
       : withTakeoverDelay(stack.budget(window.takeover, settings), window.heldUpMs);
   if (phases === undefined) return budget;
   // Even if no takeover is expected, the service may restart, and its clients then wait as they would after a crash.
@@ -30,8 +30,8 @@ export function budgetOf(
 }
 
 /**
- * Returns the budget of an additional service. The scenario does not know which server runs that service. If its address moved, it gets its
- * own takeover budget or the first service's budget, whichever is larger; otherwise it gets the first service's budget.
+ * Returns the budget of an additional service. The scenario cannot say whether that service will move, so the events decide.
+ * The default is the first service's budget. If the address moved, the service's own takeover budget is used if it is larger.
  * @param events the events of the window
  */
 export function additionalServiceBudget(
@@ -53,17 +53,13 @@ function withTakeoverDelay(budget: Budget, heldUpMs: number | undefined): Budget
   if (heldUpMs === undefined) return budget;
   const seconds = Math.ceil(heldUpMs / 1000);
   const from = 'the scenario keeps the cluster from taking over for this long';
+  const backoff = 'TCP doubles the time between retries';
   return {
     seconds: budget.seconds + 2 * seconds,
     terms: [
       { name: 'held up', seconds, from, phases: ['no-quorum', 'fence-failed', 'fence'] },
       ...budget.terms,
-      {
-        name: 'retransmission',
-        seconds,
-        from: 'TCP doubles the time between retries',
-        phases: ['reconnect'],
-      },
+      { name: 'retransmission', seconds, from: backoff, phases: ['reconnect'] },
     ],
   };
 }

@@ -7,7 +7,7 @@ import { pause, waitFor, type PollResult } from '../util/wait.ts';
 const requiredWrites = 20;
 /** A writer counts as on schedule if it is at most this far behind. */
 const caughtUpMs = 500;
-/** Lateness is ignored for this many writes at the start: they open the file, and a restored machine has cold caches. */
+/** Lateness is only judged after this many writes: the first ones open the file, and a restored machine has cold caches. */
 const warmUpWrites = 5;
 /** How long a writer is observed before it can be called too slow. */
 const minObservationMs = 15_000;
@@ -27,10 +27,10 @@ export interface WriterWaitOptions {
 /** Waits until every client has had 20 more writes acknowledged. @throws InfrastructureError if a writer ended */
 export async function untilAllWrite(
   writers: readonly RunningWriter[],
-  bounds: WriterWaitOptions,
+  options: WriterWaitOptions,
 ): Promise<void> {
   const before = new Map(writers.map((writer) => [writer.client, writer.acknowledged]));
-  await waitForAll(writers, `${requiredWrites} acknowledged writes from each client`, bounds, (writer) => {
+  await waitForAll(writers, `${requiredWrites} acknowledged writes from each client`, options, (writer) => {
     const writes = writer.acknowledged - (before.get(writer.client) ?? 0);
     return writes < requiredWrites ? String(writes) : undefined;
   });
@@ -59,13 +59,13 @@ export function tooSlow(earlier: Backlog, now: Backlog, leftMs: number): boolean
  */
 export async function caughtUp(
   writers: readonly RunningWriter[],
-  bounds: WriterWaitOptions,
+  options: WriterWaitOptions,
   now: () => number = () => labClock.nowMs(),
 ): Promise<string | undefined> {
-  const deadlineMs = now() + bounds.timeoutMs;
+  const deadlineMs = now() + options.timeoutMs;
   const first = new Map<string, Backlog>();
   const slow = new Set<string>();
-  await waitForAll(writers, 'the writers to get back on schedule', bounds, (writer) => {
+  await waitForAll(writers, 'the writers to get back on schedule', options, (writer) => {
     const late = lateness(writer, caughtUpMs);
     if (late === undefined || writer.behindMs === undefined) return late;
     const { client, behindMs, acknowledged } = writer;

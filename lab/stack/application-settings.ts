@@ -22,7 +22,7 @@ const definitions: [name: string, description: string, schema: Setting['schema']
   [
     'client.files',
     'Files or folders for your client, relative to the working folder.',
-    listOf(/\s*,\s*/, z.string().regex(/^[^,]+$/, 'must be paths without a comma')),
+    listOf(/\s*,\s*/, z.string().regex(/^[^,]+$/, 'paths must not contain commas')),
   ],
   [
     'client.packages',

@@ -45,7 +45,7 @@ export interface FaultTargets {
     stateCommand: string;
     /** How long the replication waits for a silent peer before it continues alone. */
     silenceMs: number;
-    /** The device-mapper device under each replica, with a single linear target. Empty if the service stores no data. */
+    /** The backing disk of each replica: a device-mapper device with one linear target. Empty if the service stores no data. */
     backingDisk: string;
     /** Where the active server mounts the data. */
     mountPoint: string;

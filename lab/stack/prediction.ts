@@ -2,7 +2,7 @@ import type { Prediction } from '../results/record.ts';
 import { median, thousandths } from '../util/statistics.ts';
 import { sum } from '../results/figures.ts';
 
-/** What the settings predict about a stall. */
+/** The parts of a stall that can be calculated from the settings. */
 export interface Timing {
   /** The timers that add to the stall on any host. Each has a range, because its length depends on when the fault happens. */
   timers: readonly {
@@ -70,7 +70,7 @@ export function predict(
   const longestOutage = Math.max(0, most + mostWork + margin);
   const client = Math.min(clients.mostSeconds(outage), clientSecondsOf(timing, earlier, outage));
   const fromSeconds = least + leastWork - margin - intervalMs / 1000;
-  // An earlier stall below its floor shows that the timers need not block the clients. The band may then go below the floor.
+  // If an earlier stall was shorter than its floor, the timers do not always block the clients, so let the band go lower.
   const doesFloorApply = earlier.every(
     (each) =>
       each.awaySeconds + each.clientSeconds >= totalOf(each.timing, 'leastSeconds') - intervalMs / 1000,
@@ -85,7 +85,7 @@ export function predict(
     terms: [
       ...timers.map(({ name, likelySeconds, from }) => ({ name, seconds: thousandths(likelySeconds), from })),
       {
-        name: 'beside the timers',
+        name: 'cluster actions',
         seconds: thousandths(medianWork),
         from: `the median outage of earlier runs, minus their timers (${leastWork.toFixed(1)} to ${mostWork.toFixed(1)} s)`,
       },

@@ -11,7 +11,7 @@ export interface Axis {
   values: string[];
 }
 
-/** One combination of a grid, with all settings of the stack. */
+/** One combination of the values that a sweep tries. `settings` also has the settings that do not vary. */
 export interface Cell {
   /** Only the settings that the sweep varies. */
   at: Readonly<Record<string, SettingValue>>;
@@ -62,6 +62,7 @@ export function cellsOf(stack: Stack, edition: Edition, base: Settings, axes: re
     [{}],
   );
   // Pass on only what the user set. An explicit default would override recommended=on, or the values in a twin's files.
+  // `asWritten` lists the settings for which those files keep their own values.
   const isGiven = (name: string): boolean =>
     'asWritten' in base
       ? name !== 'asWritten' && !keepsFileValues(base, name)

@@ -97,7 +97,7 @@ export function flagSetting(settings: Settings, name: string): boolean {
   return value;
 }
 
-/** @param line where the name was given, for the message */
+/** @param line a prefix for the error message, e.g. `lab.yaml, line 3: ` */
 function settingNamed(stack: Pick<Stack, 'name' | 'settings'>, name: string, line = ''): Setting {
   const setting = allSettingsOf(stack).find((each) => each.name === name);
   if (setting !== undefined) return setting;
@@ -105,7 +105,6 @@ function settingNamed(stack: Pick<Stack, 'name' | 'settings'>, name: string, lin
   throw new UsageError(`${line}${stack.name} has no setting ${inQuotes(name)}`, didYouMean(name, names));
 }
 
-/** @param line where the value was given, for the message */
 function parse(stack: Pick<Stack, 'name'>, setting: Setting, value: unknown, line = ''): Settings[string] {
   const parsed = setting.schema.safeParse(value);
   if (parsed.success) return parsed.data;

@@ -22,7 +22,7 @@ export interface CachedBuild<T> {
   waitMs: number;
   /** Returns the finished build, or undefined when there is none or it is damaged. */
   find(): Promise<T | undefined>;
-  /** Builds it into the folder `out`. `work` is removed afterwards. */
+  /** Writes the result to the folder `out`. `work` is a scratch folder, which is removed afterwards. */
   build(folders: { work: string; out: string }, progress: Progress): Promise<void>;
 }
 
@@ -55,7 +55,7 @@ export async function cachedBuild<T>(
       }
       const built = await spec.find();
       if (built === undefined)
-        throw new InfrastructureError(`${what} is incomplete in ${join(folder, target)}`);
+        throw new InfrastructureError(`${what} in ${join(folder, target)} is incomplete`);
       return built;
     } finally {
       await lock.release();

@@ -2,7 +2,7 @@ import type { Stats } from 'node:fs';
 import { lstat, readdir, readlink } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** Returns the status of all files below a folder. Files that cannot be read are left out. */
+/** Returns the `lstat` results of all files below a folder. Files that cannot be read are left out. */
 export async function fileStatsIn(folder: string): Promise<Stats[]> {
   const entries = await readdir(folder, { withFileTypes: true, recursive: true }).catch(() => []);
   const files = entries.filter((entry) => entry.isFile()).map((entry) => join(entry.parentPath, entry.name));

@@ -11,7 +11,7 @@ export const durationPattern = /^(?=\d)(?:(\d{1,3})d)?(?:(\d{1,4})h)?(?:(\d{1,5}
 export function durationSeconds(text: string, what: string): number {
   const [, days = '0', hours = '0', minutes = '0'] = durationPattern.exec(text) ?? [];
   const seconds = ((Number(days) * 24 + Number(hours)) * 60 + Number(minutes)) * 60;
-  if (durationPattern.test(text) && seconds > 0) return seconds;
+  if (seconds > 0) return seconds;
   throw new UsageError(`${what}: ${inQuotes(text)} is not a valid duration`, 'write e.g. 4h, 90m or 1h30m');
 }
 

@@ -71,8 +71,9 @@ export class TimeoutError extends InfrastructureError {
   }
 }
 
+/** The cluster could not be provisioned or started. */
 export class StartError extends InfrastructureError {
-  /** What the last command printed, which may be a long status. */
+  /** The output of the last command. It may be long, e.g. the full cluster status. */
   readonly output: string;
   /** The resource that the cluster manager could not start. */
   readonly resource: string | undefined;
@@ -93,6 +94,7 @@ export class NotRecoveredError extends InfrastructureError {}
 /** The clients did not write again in time. */
 export class ClientsBlockedError extends NotRecoveredError {}
 
+/** An event that the scenario waited for did not occur. */
 export class EventMissedError extends NotRecoveredError {}
 
 export class InterruptedError extends LabError {

@@ -76,7 +76,7 @@ async function newClaim(file: string, here: ProcessPlace | undefined): Promise<C
   };
 }
 
-/** Makes one attempt. Returns the lock, or the process that holds it. */
+/** Tries once to take the lock. Returns the lock, or else the process that holds it. */
 async function tryToHold(
   file: string,
   mine: Claim,
@@ -190,10 +190,10 @@ async function describeHolder(
       : ` ${placeInWords(place, here)}`;
   return {
     process: `process ${pid}${where}`,
-    purpose: purpose === '' ? 'taking it' : purpose,
+    purpose: purpose === '' ? 'acquiring the lock' : purpose,
     hint:
       state === 'alive'
-        ? 'wait until it has finished, or end that process'
+        ? 'wait until it has finished, or stop that process'
         : `wait until it has finished; if it was killed, delete ${file}`,
   };
 }

@@ -68,7 +68,7 @@ export async function replaceOwnFile(
   const isLink = (await lstat(file).catch(() => undefined))?.isSymbolicLink() === true;
   const existing = isLink ? '' : ((await readIfExists(file)) ?? '');
   if (existing !== '' && !isOwn(existing))
-    throw new Error(`${file} was not written by lab; move it, or name another folder`);
+    throw new Error(`${file} was not written by lab; move it, or choose another folder`);
   await replaceFile(file, text, options);
 }
 

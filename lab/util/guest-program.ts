@@ -21,7 +21,7 @@ export function guestProgram(file: URL, values: Readonly<Record<string, string |
   });
 }
 
-/** Returns the commands of a shell program without its comments, for a plan or a script that is not kept in the guest. */
+/** Returns the lines of a shell program without its comments, to be run directly (e.g. by a plan) rather than installed. */
 export function guestCommands(file: URL, values?: Readonly<Record<string, string | number>>): string[] {
   const lines = guestProgram(file, values).trimEnd().split('\n');
   return lines.filter((line) => !line.startsWith('#'));

@@ -5,7 +5,7 @@ export interface LabClock {
   after(ms: number, callback: () => void): () => void;
 }
 
-/** If a timer fires more than this late, the host was not just busy: this process was stopped, e.g. with Ctrl-Z, or the host slept. */
+/** A timer that is late by more than this means that the process was suspended (e.g. by Ctrl-Z), or that the host slept. */
 const longestDelayMs = 2000;
 
 /**

@@ -6,7 +6,7 @@ import { hostname } from 'node:os';
 export interface ProcessPlace {
   host: string;
   boot: string;
-  pids: string;
+  pids: string; // The inode number of the PID namespace.
 }
 
 /** PROC_PID_INIT_INO of Linux: the namespace of the host itself. */

@@ -44,7 +44,7 @@ export async function runProgram(
   options: ProgramOptions,
 ): Promise<ProgramEnd> {
   const { timeoutMs, cwd, env, input, signal, endWith, graceMs = 5000, detaches = false, onLine } = options;
-  if (signal?.aborted === true) throw new InterruptedError();
+  if (isAborted(signal)) throw new InterruptedError();
   const [file, ...words] = [...(endWith === undefined ? [] : diesWithParent(endWith)), program];
   const running = execa(file, [...words, ...args], {
     all: true,

@@ -45,7 +45,7 @@ async function pollUntilDone<T>(
     const seen = await checkOnce(check, Math.max(remainingMs, lastCheckMs), signal, clock);
     if (seen === 'no answer') {
       const before = state === '' ? '' : `; before that: ${state}`;
-      throw new TimeoutError(awaited, timeoutMs, `a check that did not answer${before}`);
+      throw new TimeoutError(awaited, timeoutMs, `no response to the last check${before}`);
     }
     if (seen.done) return seen.value;
     state = seen.state;

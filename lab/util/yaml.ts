@@ -47,7 +47,7 @@ function rejectUnicodeSpaces(text: string, file: string): void {
     const code = odd[0].charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
     throw new UsageError(
       `${file}, line ${i + 1}: contains a special space or invisible character (U+${code})`,
-      'type this line again',
+      'retype this line',
     );
   }
 }

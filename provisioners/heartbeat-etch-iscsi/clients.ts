@@ -66,7 +66,7 @@ export function lunClients(settings: Settings): Clients {
         ...writers.map(({ client }) => awaitDisk(diskOf(client, ha))),
         printRecords(writers, (client) => diskOf(client, ha)),
       ].join('\n'),
-    // Before one client reads the LUN of another, all clients unmount, and log out and in again to drop their cached blocks.
+    // `work` reads other clients' LUNs. First unmount every LUN, and log out and back in to drop the cached blocks.
     whileReading: async (lab, signal, work) => {
       const onAll = (command: string): Promise<unknown> =>
         Promise.all(clients.map((name) => lab.machine(name).exec(command, { timeoutMs: 120_000, signal })));
@@ -131,7 +131,7 @@ async function writeHealth(lab: Reachable, signal?: AbortSignal): Promise<Health
   const [token, path] = [hexToken('health', 16), `${mountPoint}/.health`];
   const command = `echo ${token} > ${path} && sync ${path} && echo 3 > /proc/sys/vm/drop_caches && cat ${path}`;
   const messages = ['can write to its LUN and read it back', 'cannot use its LUN'] as const;
-  const wrongContent = (stdout: string) => (stdout.trim() === token ? [] : ['it read something else']);
+  const wrongContent = (stdout: string) => (stdout.trim() === token ? [] : ['the data read back is wrong']);
   return [
     ...(await clientsReadEachOther(lab, filesIn(`${layout.nfsMountPoint}/${layout.recordsFolder}`), signal)),
     ...(await onEachClient(lab, messages, () => command, signal, wrongContent)),

@@ -23,7 +23,7 @@ import {
 } from '../parts/heartbeat/nfs-howto.ts';
 import { awaitDisk, initiatorTimes, iscsidConf, loginCommand } from '../parts/iscsi/iscsi-initiator.ts';
 import { targetConf, targetDropIn, targetResourceScript } from '../parts/iscsi/iscsi-target.ts';
-import { kernelTimes } from '../parts/nfs/nfs-client.ts';
+import { defaultNfsTimes } from '../parts/nfs/nfs-client.ts';
 import { section } from './article.ts';
 import { diskOf, layout, lunFiles, lunOf, portal, topology } from './layout.ts';
 import { bondOptions, mysqlOptions, targetOf } from './settings.ts';
@@ -48,7 +48,7 @@ export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
       bonding(settings),
       disks(settings),
       timeSection(machines, layout.haLog, section.time),
-      nfsServerSection(section.nfs, settings, kernelTimes),
+      nfsServerSection(section.nfs, settings, defaultNfsTimes),
       drbdSection(section.drbdInstall, machines, settings, { disk: volumePath(layout.volume) }),
       replicatedDevice(settings),
       {
@@ -186,10 +186,6 @@ function initiator(settings: Settings): PlanSection {
   const ha = flagSetting(settings, 'iscsi.ha');
   const at = portal(ha);
   const [firstClient = '', secondClient = ''] = clients;
-  const mountLun = (name: string): string[] => [
-    ...fstabCommands(diskOf(name, ha), clientMountPoint, 'ext4'),
-    `mount ${clientMountPoint}`,
-  ];
   return {
     title: 'iSCSI clients',
     articleSection: section.initiator,
@@ -208,30 +204,22 @@ function initiator(settings: Settings): PlanSection {
         `iscsiadm -m discovery -t sendtargets -p ${at.address}`,
         loginCommand(at),
       ]),
-      ...clients.map((name) =>
-        run(
-          [name],
-          `Create a file system on ${layout.lunNames[lunOf(name)] ?? ''} and mount it`,
-          [
-            awaitDisk(diskOf(name, ha)),
-            `mkfs.ext4 -q -F -b 4096 -m 0 -J size=4 -E nodiscard,lazy_itable_init=0,lazy_journal_init=0 ${diskOf(name, ha)}`,
-            ...mountLun(name),
-          ],
-          {
-            why: 'The path identifies the LUN; names such as sda can change. With noauto, the disk is mounted by hand after the login, as in the article.',
-            // A recreated client runs these commands instead, to keep the file system on its LUN.
-            onReplacement: [
-              awaitDisk(diskOf(name, ha)),
-              `blkid -p ${diskOf(name, ha)} || mkfs.ext4 -q ${diskOf(name, ha)}`,
-              ...mountLun(name),
-            ],
-          },
-        ),
-      ),
+      ...clients.map((name) => {
+        const disk = diskOf(name, ha);
+        const mkfs = `mkfs.ext4 -q -F -b 4096 -m 0 -J size=4 -E nodiscard,lazy_itable_init=0,lazy_journal_init=0 ${disk}`;
+        const mount = [...fstabCommands(disk, clientMountPoint, 'ext4'), `mount ${clientMountPoint}`];
+        const title = `Create a file system on ${layout.lunNames[lunOf(name)] ?? ''} and mount it`;
+        return run([name], title, [awaitDisk(disk), mkfs, ...mount], {
+          why: 'The path identifies the LUN; names such as sda can change. With noauto, the disk is mounted by hand after the login, as in the article.',
+          // A recreated client runs these commands instead, to keep the file system on its LUN.
+          onReplacement: [awaitDisk(disk), `blkid -p ${disk} || mkfs.ext4 -q ${disk}`, ...mount],
+        });
+      }),
     ],
   };
 }
 
+const nfsSource = `${layout.service}:${layout.exported}`;
 const nfsClients: PlanSection = {
   title: 'NFS clients',
   text: 'The article never mounts its export. Here the clients do, so that it can be checked.',
@@ -241,12 +229,7 @@ const nfsClients: PlanSection = {
       clients,
       `Mount it at ${nfsMountPoint}`,
       [
-        ...fstabCommands(
-          `${layout.service}:${layout.exported}`,
-          nfsMountPoint,
-          'nfs',
-          'hard,proto=tcp,vers=3',
-        ),
+        ...fstabCommands(nfsSource, nfsMountPoint, 'nfs', 'hard,proto=tcp,vers=3'),
         `mountpoint -q ${nfsMountPoint} || mount ${nfsMountPoint}`,
       ],
       { timeoutMs: 180_000 },

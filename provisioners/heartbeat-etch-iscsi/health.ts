@@ -55,6 +55,8 @@ export async function serverHealth(
   const isRight =
     serving.length === 1 && (flagSetting(settings, 'iscsi.ha') || serving[0] === layout.preferred);
   const problem =
-    serving.length === 0 ? `no server serves ${luns}: ${found}` : `${luns} are wrongly served by ${found}`;
+    serving.length === 0
+      ? `no server serves ${luns}: ${found}`
+      : `unexpectedly, ${luns} are served by ${found}`;
   return [...conditions, condition(`one server serves ${luns}`, found, !isRight && problem)];
 }

@@ -1,4 +1,4 @@
-import { Topology, type Node } from '../../lab/machines/topology.ts';
+import { addressOn, Topology, type Node } from '../../lab/machines/topology.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { firstExtentMib } from '../parts/cluster/lvm.ts';
 import { clients, fourMachines, node } from '../parts/cluster/machines.ts';
@@ -37,7 +37,7 @@ export const layout = {
   /** The device that disk faults act on. A logical volume is already a device-mapper device, so no extra one is needed. */
   dataDisk: 'vol-data',
   volume: { physicalVolume: '/dev/loop0', group: 'vol', name: 'data' },
-  /** Extents of the volume group that stay free, for snapshots. */
+  /** Space that is left free in the volume group for snapshots. */
   spareMib: 8,
   dataOffsetMib: firstExtentMib,
   /** The folder of the LUN files: on the replicated device (iscsi.ha=on), or on the server's own disk as in the article. */
@@ -51,7 +51,7 @@ export const layout = {
   nic: 'bond0',
 } as const;
 
-/** The files behind the LUNs on a server that serves them. */
+/** Returns the paths of the LUNs' backing files. Here and below, `ha` is the value of the setting iscsi.ha. */
 export function lunFiles(ha: boolean): string[] {
   const folder = ha ? layout.lunFolder : layout.localLunFolder;
   return layout.lunNames.map((name) => `${folder}/${name}`);
@@ -59,8 +59,7 @@ export function lunFiles(ha: boolean): string[] {
 
 /** Returns where the clients reach the target: at the service address with iscsi.ha=on, otherwise at the first server. */
 export function portal(ha: boolean): Portal {
-  const serverCidr = current.nodes.find(({ name }) => name === layout.preferred)?.bonds?.[0]?.address ?? '';
-  return { iqn: layout.iqn, address: ha ? layout.service : (serverCidr.split('/')[0] ?? '') };
+  return { iqn: layout.iqn, address: ha ? layout.service : addressOn(current, layout.preferred, 'cluster') };
 }
 
 /** Returns the index of a client's own LUN file. Only one machine may mount each file system. */

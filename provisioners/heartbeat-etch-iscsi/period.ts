@@ -11,7 +11,7 @@ import {
   timeSection,
   howtoDrbdConf,
 } from '../parts/heartbeat/nfs-howto-period.ts';
-import { cardsOfVagrant, drbdConfStep, initialSyncStep, notRun } from '../parts/period-edition.ts';
+import { vagrantNicNote, drbdConfStep, initialSyncStep, notRun } from '../parts/period-edition.ts';
 import { section } from './article.ts';
 import { bondingSection, initiatorSection, mysql, targetSection } from './period-openqrm.ts';
 
@@ -26,7 +26,7 @@ export function periodPlan(settings: Settings): PlanContent {
     introduction: [
       notRun,
       'The servers are called MASTER and SLAVE. Their network cards eth0, eth1 and eth2 are bonded as bond0; DRBD uses eth3. The article describes no client, and ends before the installation of openQRM.',
-      cardsOfVagrant,
+      vagrantNicNote,
     ],
     sections: [
       { title: 'Motivation', articleSection: section.motivation, steps: [] },
@@ -118,7 +118,7 @@ const drbdSources = run(
   { why: 'Corrected: the article installs kernel-headers, which Etch calls linux-headers.' },
 );
 
-/** Returns the shared how-to's drbd.conf as this article formats it: no first blank line, no indentation, single spaces. */
+/** Returns drbd.conf. It is the one from the heartbeat-sarge article, with the whitespace changed to match this article. */
 function drbdConf(protocol: string, rateMib: number): string {
   const text = howtoDrbdConf(protocol, rateMib, '/dev/dm-0', [
     { name: 'MASTER', label: 'MASTER', address: '192.168.2.1' },

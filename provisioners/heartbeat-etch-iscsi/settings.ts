@@ -41,13 +41,8 @@ export const settings: readonly Setting[] = [
     schema: oneOf(...bondModes),
   },
   milliseconds('bond.miimon', 'Interval at which the link of each card is checked.', 100, 10),
-  milliseconds('bond.updelay', 'How long a card must have a link again before it is used.', 200, 0),
-  milliseconds(
-    'bond.downdelay',
-    'How long a card may be without a link before it is taken out of use.',
-    200,
-    0,
-  ),
+  milliseconds('bond.updelay', 'How long a link must be back up before its card is used.', 200, 0),
+  milliseconds('bond.downdelay', 'How long a link must be down before its card is disabled.', 200, 0),
   {
     name: 'iscsi.ha',
     description:
@@ -85,14 +80,8 @@ export const settings: readonly Setting[] = [
   recommendedSetting,
 ];
 
-function milliseconds(name: string, description: string, value: number, min: number): Setting {
-  return {
-    name,
-    description,
-    unit: 'ms',
-    defaults: both(value),
-    schema: millisecondsBetween(min, 60_000),
-  };
+function milliseconds(name: string, description: string, ms: number, min: number): Setting {
+  return { name, description, unit: 'ms', defaults: both(ms), schema: millisecondsBetween(min, 60_000) };
 }
 
 export function validate(values: Settings): string[] {
@@ -111,12 +100,12 @@ export function validate(values: Settings): string[] {
   if (flagSetting(values, 'iscsi.ha') && value('iscsi.replacementTimeout') <= value('deadtime'))
     problems.push(
       contradiction(values, 'iscsi.replacementTimeout', 'deadtime') +
-        'the clients would give up their disk before the other server takes over',
+        'the clients would get I/O errors before the other server takes over',
     );
   if ((value('iscsi.noopInterval') === 0) !== (value('iscsi.noopTimeout') === 0))
     problems.push(
       contradiction(values, 'iscsi.noopInterval', 'iscsi.noopTimeout') +
-        'set both to 0 or neither: open-iscsi replaces a single 0 by its default',
+        'set both to 0 or neither: if only one is 0, open-iscsi uses its default instead',
     );
   return problems;
 }

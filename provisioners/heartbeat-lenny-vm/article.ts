@@ -3,8 +3,8 @@ import { debianLenny } from '../../lab/machines/platforms/debian-lenny.ts';
 import { serverWithCable, type Article } from '../parts/period-edition.ts';
 
 /**
- * The article's machines. Its network cards eth0 and eth1 are eth1 and eth2 here, because providers use eth0 themselves. It mentions
- * no client, no address of a virtual machine and no size of /dev/sdb; the address and the size here are examples.
+ * The article's machines. Their eth0 and eth1 are eth1 and eth2 here, because the provider reserves eth0. The article has no
+ * clients. It gives neither the virtual machine's address nor the size of /dev/sdb, so those two values are made up.
  */
 const machines = Topology.parse({
   domain: 'example.org',
@@ -26,7 +26,6 @@ export const article: Article = {
   language: 'de',
   platform: debianLenny,
   topology: () => machines,
-  // The article names no virtual machine, so this address is an example.
   service: { address: '192.168.0.20', network: 'lan' },
   preferred: 'hauptserver',
 };

@@ -4,7 +4,7 @@ import { flagSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
 import { timeLine } from '../parts/heartbeat/heartbeat-steps.ts';
-import { cardsOfVagrant, drbdConfStep, notRun } from '../parts/period-edition.ts';
+import { vagrantNicNote, drbdConfStep, notRun } from '../parts/period-edition.ts';
 import { section } from './article.ts';
 import { heartbeatDefaults } from './settings.ts';
 
@@ -19,7 +19,7 @@ export function periodPlan(settings: Settings): PlanContent {
     introduction: [
       notRun,
       'The office reaches the servers on eth0. A cable connects the eth1 cards of the two servers. The article names no client, and no virtual machine.',
-      cardsOfVagrant,
+      vagrantNicNote,
     ],
     sections: [
       {

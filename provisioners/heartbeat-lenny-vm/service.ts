@@ -97,7 +97,7 @@ export const vmHealth: HealthCheck = async (
   lab,
   { thorough, active, signal = new AbortController().signal },
 ) => {
-  const failure = `the check of the file system of ${vm} failed`;
+  const failure = `the file system check of ${vm} failed`;
   const cleanAtBoot = `${vm} responds, and its file system was clean at boot`;
   const atBoot = await checkThat(cleanAtBoot, failure, async () => {
     const request = httpRequest({ address, port }, 'GET', fsckReportPage);
@@ -113,7 +113,7 @@ export const vmHealth: HealthCheck = async (
   };
   const onDisks = await checkThat(`the file system of ${vm} is clean on both replicas`, failure, async () => {
     const [server, ...more] = active;
-    if (server === undefined || more.length > 0) return ['none or both of the servers are active'];
+    if (server === undefined || more.length > 0) return ['it needs exactly one active server'];
     return (
       await withFsfreeze(lab, server, layout, () => Promise.all(serverNames(lab).map(problemsOn)), signal)
     ).flat();

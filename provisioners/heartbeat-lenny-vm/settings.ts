@@ -30,8 +30,8 @@ export const settings: readonly Setting[] = [
     name: 'vm.autostart',
     description:
       'Whether heartbeat starts and stops the virtual machine. With off, as in the article, heartbeat only moves the ' +
-      'disk: the virtual machine is started once by hand, and stays off after a failover. The period edition is always ' +
-      'off.',
+      'disk: the virtual machine is started once by hand, and stays off after a failover. In the period edition it is ' +
+      'always off.',
     defaults: { period: false, current: true },
     schema: flag,
   },
@@ -52,14 +52,14 @@ export const settings: readonly Setting[] = [
   {
     ...resyncRateSetting(10),
     description:
-      'Bandwidth of a resync, e.g. 10M. 0 uses the default of DRBD, as in the article, which is only 250 KiB/s.',
+      'Bandwidth of a resync, e.g. 10M. 0 keeps the DRBD default of only 250 KiB/s, as the article does.',
     defaults: { period: 0, current: 10 },
     schema: mebibytesBetween(0, 4096),
   },
   httpTimeoutSetting,
   {
     ...writeIntervalSetting,
-    description: `${writeIntervalSetting.description} The virtual machine runs inside another one and cannot handle much more.`,
+    description: `${writeIntervalSetting.description} The nested virtual machine cannot keep up with a much shorter interval.`,
     defaults: both(250),
   },
   systemSetting,

@@ -87,10 +87,8 @@ function disks(settings: Settings): PlanSection {
 }
 
 function client(settings: Settings): PlanSection {
-  const options = nfsMountOptions(
-    textSetting(settings, 'nfs.version'),
-    textSetting(settings, 'nfs.mountOptions'),
-  );
+  const version = textSetting(settings, 'nfs.version');
+  const options = nfsMountOptions(version, textSetting(settings, 'nfs.mountOptions'));
   const source = `${layout.service}:${layout.exported}`;
   const folder = layout.clientMountPoint;
   return {

@@ -12,7 +12,7 @@ import {
   timeSection,
   howtoDrbdConf,
 } from '../parts/heartbeat/nfs-howto-period.ts';
-import { cardsOfVagrant, drbdConfStep, initialSyncStep, notRun } from '../parts/period-edition.ts';
+import { vagrantNicNote, drbdConfStep, initialSyncStep, notRun } from '../parts/period-edition.ts';
 import { section } from './article.ts';
 
 const servers = ['server1', 'server2'];
@@ -25,7 +25,7 @@ export function periodPlan(settings: Settings): PlanContent {
     introduction: [
       notRun,
       'The commands assume Debian as it was in 2005; the network card is eth0, as in the article.',
-      cardsOfVagrant,
+      vagrantNicNote,
     ],
     sections: [
       { title: 'My setup', articleSection: section.setup, steps: [] },

@@ -41,7 +41,7 @@ export interface Manager {
   parse: Monitor['parse'];
   /** The manager's logs and configuration files that are saved with the record of a run. */
   files: readonly string[];
-  /** Checks the manager's status on a server. The first condition must be the one about membership, because `allMembers` reads only it. */
+  /** Checks the manager's status on a server. Put the membership condition first: `allMembers` ignores the others. */
   status(server: string, others: readonly string[]): Reading<Health>;
   networks: Pick<FaultTargets['networks'], 'heartbeat' | 'serialLine' | 'quorum'>;
   targets: Pick<
@@ -111,7 +111,7 @@ export interface Volume {
 /** A disk that a helper machine exports to all servers over iSCSI. */
 export interface SharedDisk {
   node: string;
-  /** The device-mapper device on that node. */
+  /** The device-mapper device behind the disk on the helper machine. */
   dataDisk: string;
   /** The file systems on the disk. Each may be mounted by only one server at a time. */
   mountPoints: readonly string[];
@@ -169,7 +169,7 @@ export interface Clients {
   phases(server: string): PhaseMarker[];
   /** Returns the longest time that the clients add to a stall after the service was unavailable for `outageSeconds`. */
   terms(outageSeconds: number, takeover: Takeover): Budget['terms'];
-  /** Returns what the prediction of a stall needs in addition to `terms`. */
+  /** Describes the clients' delay for predicting a stall, e.g. whether it grows with the outage. `terms` gives its maximum. */
   timing(takeover: Takeover): Omit<Timing['clients'], 'mostSeconds'>;
   monitors?: (client: string) => Monitor[];
   health: HealthCheck;
@@ -184,7 +184,7 @@ export interface Clients {
   whileReading?: <T>(lab: Reachable, signal: AbortSignal, work: () => Promise<T>) => Promise<T>;
 }
 
-/** Commands for a server, and what their output means. All readings of a server are combined into one script, to save time. */
+/** Commands to run on a server, and a parser for their output. To save time, all of a server's readings run as one script. */
 export interface Reading<T> {
   /** Commands by name. Readings that use the same name must use the same command, because only one of them is run. */
   commands: Readonly<Record<string, string>>;

@@ -40,7 +40,7 @@ export async function compareReplicas(
     : await verify(lab, server, volume, signal);
 }
 
-/** Returns whether all replicas were read completely, are equal, and are still in sync. */
+/** Returns whether all replicas are equal and in sync. To catch a short read, cksum's byte count must match the `size` line. */
 export function checksumsMatch(printed: readonly string[], minor: number): boolean {
   const sums = printed.map((text) => {
     const state = parseProcDrbd(text, minor);

@@ -49,7 +49,7 @@ export function targetsOf({ manager, volumes, sharedDisk, services }: ClusterMod
     },
     ...(attach && {
       clientReturns: (client: string) => ({
-        ...commandOn(client, `${client} has its mount again`, attach(client)),
+        ...commandOn(client, `${client} remounts its storage`, attach(client)),
         timeoutMs: 300_000,
       }),
     }),

@@ -8,8 +8,8 @@ import { parseEncoded } from './replicas.ts';
 import { activeServers, serverNames, withOnlyClientsOf } from './server-state.ts';
 
 /**
- * Reads the records of each writer on the other clients and from every replica. Then DRBD compares the replicas block by block. The
- * writers must have stopped.
+ * Reads back what each client wrote, both from the other clients and directly from every replica. Then compares the replicas
+ * block by block. The writers must have stopped.
  * @throws InfrastructureError if a client cannot read
  */
 export async function readBack(
@@ -31,7 +31,7 @@ export async function readBack(
   }
   const unread = all.flatMap((each) => each.unread ?? []);
   const compared = all.map(({ replicas }) => replicas);
-  // Report replicas that differ, or else replicas that were not compared, or else the result of the first service.
+  // Report the worst comparison: a mismatch ranks above "not compared", which ranks above a match.
   const [worst = compared[0] ?? null] = [
     ...compared.filter((each) => each !== null && 'identical' in each && !each.identical),
     ...compared.filter((each) => each === null || !('identical' in each)),

@@ -32,6 +32,7 @@ export function printEncoded(paths: readonly string[]): string {
     .join('; ');
 }
 
+/** Decodes the output of `printEncoded`, one line per writer. `reader` names who read the files, e.g. `replica nfs01`. */
 export function parseEncoded(
   stdout: string,
   reader: string,
@@ -67,20 +68,16 @@ export function filesOn(
 }
 
 /**
- * Reads the writers' records from every replica, below DRBD, which bypasses every cache of the service. A replica that is not UpToDate is
- * marked `cutOff`, and may be unreadable: its server can be powered off, or in the middle of a resync.
+ * Returns a function that reads the writers' records from every replica's backing file, bypassing the service's caches.
+ * `cutOff` marks a replica that is not UpToDate. Errors in reading one are ignored: its server may be off or resyncing.
  * @param script returns the script that `runOnReplicaCopy` runs, which prints a line of base64 for each writer
  */
 export function replicaReader(replica: Replica, script: (writers: readonly WriterData[]) => string): Stored {
   return async (lab, active, writers, signal) => {
     const { minor } = replica;
-    const state =
-      minor === undefined
-        ? undefined
-        : parseProcDrbd(
-            (await lab.machine(active).exec('cat /proc/drbd', { timeoutMs: 60_000, signal })).stdout,
-            minor,
-          );
+    const readState = async (): Promise<string> =>
+      (await lab.machine(active).exec('cat /proc/drbd', { timeoutMs: 60_000, signal })).stdout;
+    const state = minor === undefined ? undefined : parseProcDrbd(await readState(), minor);
     const { disk = 'UpToDate', peerDisk = 'UpToDate' } = state ?? {};
     const read = async (node: string): Promise<Texts | string> => {
       const cutOff = (node === active ? disk : peerDisk) !== 'UpToDate';
@@ -153,26 +150,21 @@ export async function runOnReplicaCopy(
   signal: AbortSignal,
 ): Promise<string> {
   const offset = dataOffsetMib === undefined ? '' : ` -o ${dataOffsetMib}MiB`;
-  const { stdout } = await lab
-    .machine(node)
-    .exec(
-      [
-        'set -e',
-        'name=lab-replica-$$; snapshot=/dev/mapper/$name; original=; changes=; file=',
-        'export TMPDIR=/dev/shm; folder=$(mktemp -d)',
-        `trap 'cd /; umount "$folder" 2>/dev/null || :; dmsetup remove --retry $name 2>/dev/null || :; for loop in $original $changes; do losetup -d $loop; done; rm -f "$file"; rmdir "$folder"' EXIT`,
-        `original=$(losetup -f --show -r${offset} ${dataImage})`,
-        'file=$(mktemp)',
-        `truncate -s ${copyOnWriteMib}M "$file"`,
-        'changes=$(losetup -f --show "$file")',
-        'rm "$file"',
-        'dmsetup create $name --table "0 $(blockdev --getsz $original) snapshot $original $changes N 8"',
-        ...(snapshotMountOptions === undefined
-          ? []
-          : [`mount ${snapshotMountOptions} $snapshot "$folder"`, 'cd "$folder"']),
-        script,
-      ].join('\n'),
-      { timeoutMs: 50_000, signal },
-    );
-  return stdout;
+  const command = [
+    'set -e',
+    'name=lab-replica-$$; snapshot=/dev/mapper/$name; original=; changes=; file=',
+    'export TMPDIR=/dev/shm; folder=$(mktemp -d)',
+    `trap 'cd /; umount "$folder" 2>/dev/null || :; dmsetup remove --retry $name 2>/dev/null || :; for loop in $original $changes; do losetup -d $loop; done; rm -f "$file"; rmdir "$folder"' EXIT`,
+    `original=$(losetup -f --show -r${offset} ${dataImage})`,
+    'file=$(mktemp)',
+    `truncate -s ${copyOnWriteMib}M "$file"`,
+    'changes=$(losetup -f --show "$file")',
+    'rm "$file"',
+    'dmsetup create $name --table "0 $(blockdev --getsz $original) snapshot $original $changes N 8"',
+    ...(snapshotMountOptions === undefined
+      ? []
+      : [`mount ${snapshotMountOptions} $snapshot "$folder"`, 'cd "$folder"']),
+    script,
+  ].join('\n');
+  return (await lab.machine(node).exec(command, { timeoutMs: 50_000, signal })).stdout;
 }

@@ -8,6 +8,7 @@ import type { Manager, Reachable, Reading, ServiceModel, Volume } from './cluste
 export type Output = (name: string) => string;
 export type Answer = { server: string } & ({ output: Output } | { error: string });
 
+/** Returns the servers of a volume or service, or all servers if it lists none. */
 export function serverNames(
   { topology }: Reachable,
   of: { servers?: readonly string[] } = {},
@@ -58,7 +59,7 @@ function sectionOf(text: string, name: string): string {
   return section?.slice(header.length).trim() ?? '';
 }
 
-/** Returns whether a server runs all of a service (`active`) or none of it (`idle`). An idle server may be a second Primary. */
+/** Returns whether a server runs all of a service (`active`) or none of it (`idle`). `idle` ignores the DRBD role. */
 export function serviceStateOf(
   { parts, minors }: ServiceModel,
   output: Output,

@@ -50,6 +50,7 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
       const head = { stack: described.name, edition: 'current', settings } as const;
       return withReservedSpace(completePlan(plan(settings, secrets), topology(settings), head), logFiles);
     },
+    // `anatomy` is the public name for the fault targets: the daemons, networks and disks that faults act on.
     anatomy: (edition, settings) => (edition === 'current' ? targetsOf(cluster(settings)) : undefined),
     service: () => ({
       address: addresses[0],
@@ -112,6 +113,7 @@ function monitorsOf(
     ...servers.flatMap((name) => [
       ...(volumes.some((volume) => serverNames(lab, volume).includes(name)) ? [drbdEvents(name)] : []),
       ...(sharedDisk === undefined ? [] : [mountEvents(name, sharedDisk.mountPoints)]),
+      // Without any storage, acquiring the service address counts as a promotion.
       ...(volumes.length === 0 && sharedDisk === undefined
         ? [addressAsReplica(name, services[0].addresses[0])]
         : []),

@@ -6,14 +6,14 @@ import { drbdSilenceMs } from '../parts/cluster/drbd.ts';
 import { budgetOf, sum, termsOf } from './budget.ts';
 import type { ClusterModel } from './cluster-model.ts';
 
-/** Returns the phases of a takeover in their order: those of the manager, of the service, and of its clients. */
+/** Returns the phases of a takeover in order: first the cluster manager's, then the service's, then the clients'. */
 export function takeoverPhases(
   { manager, services: [service] }: ClusterModel,
   takeover: Takeover,
 ): PhaseMarker[] {
   const { to, failed } = takeover;
   const starts = service.starts(to);
-  // If the address is the first resource, it comes up even in a failed takeover, before DRBD can refuse the promotion.
+  // A failed takeover keeps the `address` phase if it comes first: the address is up before DRBD can refuse the promotion.
   const untilFailure = starts.filter(({ name }, n) => n === 0 && name === 'address');
   return [
     ...manager.phases(takeover),
@@ -29,6 +29,7 @@ export function takeoverBudget(
   service = services[0],
 ): Budget {
   const serviceTerms = service.terms?.(takeover) ?? [];
+  // The manager's allowance covers only the start phases for which the service has no budget term of its own.
   const starts = service
     .starts(takeover.to)
     .map(({ name }) => name)
@@ -55,7 +56,7 @@ export function takeoverTiming(
 /** The time limit for booting an emulated machine. */
 const bootSeconds = 240;
 
-/** Returns the time limits of waits; they do not affect the verdict. */
+/** Returns how long lab waits for a takeover, for redundancy and for a failback. These are timeouts, not stall budgets. */
 export function timeLimits(model: ClusterModel): Timeouts {
   const { manager, volumes, services } = model;
   const seconds = (cause: Takeover['cause']): number =>
@@ -68,7 +69,10 @@ export function timeLimits(model: ClusterModel): Timeouts {
   };
 }
 
-/** Returns the manager's waits, with a `quietMs` long enough for DRBD to drop a silent peer and try to reconnect (connect-int, 10 s). */
+/**
+ * Returns the manager's reaction times. `quietMs` is how long nothing must happen before the cluster counts as at rest. It is
+ * raised to at least the time that DRBD needs to drop a silent peer and try to reconnect (connect-int, 10 s).
+ */
 export function waitsOf({ manager: { waits }, volumes }: ClusterModel): Waits {
   const drbdMs = volumes.map(({ silenceMs = drbdSilenceMs }) => silenceMs + 10_000);
   return { ...waits, quietMs: Math.max(waits.quietMs, ...drbdMs) };

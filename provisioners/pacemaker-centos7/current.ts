@@ -3,22 +3,22 @@ import type { PlanSection, PlanStep } from '../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
-import { drbdResourceStep, equalReplicas, whileMounted } from '../parts/cluster/drbd-steps.ts';
+import { drbdResourceStep, bringUpInSync, whileMounted } from '../parts/cluster/drbd-steps.ts';
 import { mapperCommands, createImagesStep, dataDisk, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
 import { clients, first, hostsStep, servers } from '../parts/cluster/machines.ts';
 import { timeSection } from '../parts/guest/clock.ts';
 import { packages, run, file, wait } from '../parts/guest/steps.ts';
 import { systemTitle } from '../parts/guest/system.ts';
-import { kernelTimes, mountRespondsStep } from '../parts/nfs/nfs-client.ts';
+import { defaultNfsTimes, mountRespondsStep } from '../parts/nfs/nfs-client.ts';
 import { nfs4ServerSteps, unusedNfsUnits } from '../parts/nfs/nfs-server.ts';
 import { bootDelaySeconds } from '../parts/pacemaker/corosync-unit.ts';
 import { drbdFencing, fences, fenceAgentSteps } from '../parts/pacemaker/fencing.ts';
 import {
   mountCommand,
   corosyncSteps,
-  removeFirstPlaceStep,
+  removePreferenceStep,
   serviceRunsStep,
-  standbyStep,
+  waitForStandbyStep,
   loadConfigurationStep,
 } from '../parts/pacemaker/nfs-cluster.ts';
 import { patchAgent } from '../parts/pacemaker/nfsserver-agent.ts';
@@ -93,33 +93,25 @@ function softwareSection(settings: Settings): PlanSection {
         'xfsprogs',
       ]),
       ...(hasNfsdcld(settings)
-        ? nfs4ServerSteps(settings, kernelTimes, layout.clientsDirectory)
+        ? nfs4ServerSteps(settings, defaultNfsTimes, layout.clientsDirectory)
         : nfsServerSteps(unusedNfsUnits(settings))),
     ],
   };
 }
 
 function nfsServerSteps(unusedUnits: readonly string[]): PlanStep[] {
+  const units = 'nfs-server.service nfs-client.target nfs-blkmap.service';
+  const stateUnits = 'nfsdcld.service rpc-statd.service rpc-statd-notify.service';
+  const commands = [
+    ['systemctl disable --no-reload', units, ...unusedUnits].join(' '),
+    'systemctl mask --no-reload nfsdcld.service',
+    'systemctl daemon-reload',
+    ['systemctl stop', units, stateUnits, ...unusedUnits].join(' '),
+  ];
   return [
-    run(
-      servers,
-      'Stop NFS, and do not start it at boot',
-      [
-        [
-          'systemctl disable --no-reload nfs-server.service nfs-client.target nfs-blkmap.service',
-          ...unusedUnits,
-        ].join(' '),
-        'systemctl mask --no-reload nfsdcld.service',
-        'systemctl daemon-reload',
-        [
-          'systemctl stop nfs-server.service nfs-client.target nfs-blkmap.service nfsdcld.service rpc-statd.service rpc-statd-notify.service',
-          ...unusedUnits,
-        ].join(' '),
-      ],
-      {
-        why: 'Pacemaker starts NFS. nfsdcld serves only NFSv4 clients; it would keep a file in /var/lib/nfs open, so that the resource agent could not unmount it.',
-      },
-    ),
+    run(servers, 'Stop NFS, and do not start it at boot', commands, {
+      why: 'Pacemaker starts NFS. nfsdcld serves only NFSv4 clients; it would keep a file in /var/lib/nfs open, so that the resource agent could not unmount it.',
+    }),
     run(servers, 'Start rpcbind, now and at every boot', ['systemctl enable --now rpcbind.service'], {
       why: 'On Debian the resource agent starts statd without the rpcbind that it needs.',
     }),
@@ -145,7 +137,7 @@ function drbdSection(settings: Settings): PlanSection {
             ]),
           ]),
       drbdResourceStep(machines, settings, layout, { fencing: drbdFencing(settings) }),
-      ...equalReplicas(resource),
+      ...bringUpInSync(resource),
       run([first], 'Create the file system', [`drbdadm primary ${resource}`, `mkfs.xfs -q -K ${device}`], {
         why: 'XFS, as in the article. -K skips discarding blocks, which is useless on a new file.',
       }),
@@ -222,8 +214,8 @@ function pacemaker(settings: Settings): PlanSection {
       }),
       loadConfigurationStep(settings),
       serviceRunsStep(exported, `grep -q '^${device} ${mountPoint} ' /proc/mounts`),
-      removeFirstPlaceStep('From now on, as in the article, no server is preferred.'),
-      standbyStep(device),
+      removePreferenceStep('From now on, as in the article, no server is preferred.'),
+      waitForStandbyStep(device),
       wait([first], 'Pacemaker to be idle', idleCommand, {
         why: 'As in the article, the first monitor action of DRBD is delayed by a minute. Until then Pacemaker would not react to a failure.',
         timeoutMs: 180_000,

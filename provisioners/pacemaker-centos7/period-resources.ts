@@ -5,13 +5,12 @@ import { fenceDeviceOf, fences, quorumPolicy } from '../parts/pacemaker/fencing.
 /** The article's pcs commands, adjusted to the settings. */
 
 export function propertyCommands(settings: Settings): string[] {
+  const loadThreshold = numberSetting(settings, 'loadThreshold');
   return [
     `sudo pcs property set stonith-enabled="${String(fences(settings))}"`,
     `sudo pcs property set no-quorum-policy="${quorumPolicy(fences(settings))}"`,
     'sudo pcs property set start-failure-is-fatal="false"',
-    ...(numberSetting(settings, 'loadThreshold') === 80
-      ? []
-      : [`sudo pcs property set load-threshold="${numberSetting(settings, 'loadThreshold')}%"`]),
+    ...(loadThreshold === 80 ? [] : [`sudo pcs property set load-threshold="${loadThreshold}%"`]),
     `sudo pcs resource defaults migration-threshold="${numberSetting(settings, 'migrationThreshold')}"`,
     `sudo pcs resource defaults resource-stickiness="${String(settings['stickiness'])}"`,
     `sudo pcs resource defaults failure-timeout="${numberSetting(settings, 'failureTimeout')}s"`,

@@ -1,8 +1,8 @@
-import type { PlanSection, PlanStep } from '../../lab/stack/plans/plan.ts';
+import type { PlanSection } from '../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
-import { loopDiskUnit } from '../parts/cluster/loop-disk.ts';
+import { loopDiskService, loopDiskUnit } from '../parts/cluster/loop-disk.ts';
 import { file, run, wait } from '../parts/guest/steps.ts';
 import { drbdFencing, fenceAgentSteps, fences } from '../parts/pacemaker/fencing.ts';
 import { section } from './article.ts';
@@ -18,7 +18,6 @@ import {
 
 const all = ['sv01', 'sv02', 'nfs01', 'nfs02'];
 const servers = ['nfs01', 'nfs02'];
-const attachLoop = 'sudo losetup /dev/loop0 /var/opt/drbddisk';
 const agentFile = '/usr/lib/ocf/resource.d/heartbeat/nfsserver';
 
 /** The article's own commands and files. They are only printed, never run. */
@@ -86,27 +85,19 @@ export function periodPlan(settings: Settings): PlanContent {
 function drbd(settings: Settings): PlanSection {
   const sizeMib = numberSetting(settings, 'drbd.size');
   const disks = [{ device: '/dev/loop0', image: '/var/opt/drbddisk', sizeMib }];
-  const boot: PlanStep[] = flagSetting(settings, 'autostart')
-    ? [
-        file(
-          servers,
-          '/etc/systemd/system/lab-loop-disks.service',
-          loopDiskUnit(disks, ['pacemaker.service']),
-        ),
-        run(servers, 'Attach the loop device at every boot', [
-          'sudo systemctl enable lab-loop-disks.service',
-        ]),
-      ]
-    : [];
+  const bootSteps = [
+    file(servers, `/etc/systemd/system/${loopDiskService}`, loopDiskUnit(disks, ['pacemaker.service'])),
+    run(servers, 'Attach the loop device at every boot', [`sudo systemctl enable ${loopDiskService}`]),
+  ];
   return {
     title: 'DRBD',
     articleSection: section.drbd,
     steps: [
       run(servers, 'Make the disk', [
         `sudo fallocate -l ${sizeMib % 1024 === 0 ? `${sizeMib / 1024}G` : `${sizeMib}M`} /var/opt/drbddisk`,
-        attachLoop,
+        'sudo losetup /dev/loop0 /var/opt/drbddisk',
       ]),
-      ...boot,
+      ...(flagSetting(settings, 'autostart') ? bootSteps : []),
       file(
         servers,
         '/etc/drbd.d/nfs.res',

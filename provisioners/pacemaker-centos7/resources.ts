@@ -137,10 +137,6 @@ function startStop(timeout: number): Operation[] {
 }
 
 function monitor(settings: Settings, timeout: number): Operation {
-  return {
-    name: 'monitor',
-    interval: numberSetting(settings, 'monitorInterval'),
-    timeout,
-    onFail: 'restart',
-  };
+  const interval = numberSetting(settings, 'monitorInterval');
+  return { name: 'monitor', interval, timeout, onFail: 'restart' };
 }

@@ -25,14 +25,14 @@ import { corosyncUnitSettings } from '../parts/pacemaker/corosync-unit.ts';
 import { drbdFencing, fences, fencingDelaySetting } from '../parts/pacemaker/fencing.ts';
 import { tokenSetting } from '../parts/pacemaker/nfs-cluster.ts';
 
-/** Settings for safeguards that the how-to article behind this stack lacks. */
+/** Optional safeguards. The article that this stack follows has none of them. */
 const safeguards: readonly Setting[] = [
   fencingDelaySetting(0),
   ...corosyncUnitSettings(false),
   onOffSetting(
     'portblock',
-    'Whether the port of NFS is closed while the service moves, so that clients wait instead of being refused. The new ' +
-      'server then resets their connections, and they return at once.',
+    'Whether the NFS port is blocked while the service moves, so that clients wait instead of being refused. The new ' +
+      'server then resets their connections, and they reconnect at once.',
   ),
   nfsVersionSetting('NFS version that the clients mount with.'),
   onOffSetting(
@@ -87,7 +87,7 @@ export const settings: readonly Setting[] = [
   },
   {
     name: 'migrationThreshold',
-    description: 'Failures of a resource on a server after which it moves to the other one.',
+    description: 'How many times a resource may fail on a server before it moves to the other server.',
     defaults: both(5),
     schema: wholeNumberBetween(1, 1_000_000),
   },
@@ -143,7 +143,7 @@ export const settings: readonly Setting[] = [
   {
     name: 'nfsserver.monitorTimeout',
     description:
-      'Time limit for the monitor action of the NFS server, which is restarted if it takes longer. The article has 10 ' +
+      'Time limit for monitoring the NFS server. If the monitor times out, NFS is restarted. The article has 10 ' +
       's, which can be too short without hardware virtualisation.',
     ...wholeSeconds({ period: 10, current: 60 }, { min: 2, max: 600 }),
   },
@@ -169,8 +169,7 @@ export const settings: readonly Setting[] = [
   },
   {
     ...resyncRateSetting(10),
-    description:
-      'Bandwidth of a resync, e.g. 10M. 0 uses the default of DRBD, as in the article, which is slow.',
+    description: 'Bandwidth of a resync, e.g. 10M. 0 keeps the slow DRBD default, as the article does.',
     defaults: { period: 0, current: 10 },
     schema: mebibytesBetween(0, 4096),
   },
@@ -180,7 +179,7 @@ export const settings: readonly Setting[] = [
   ),
   {
     ...writeIntervalSetting,
-    description: `${writeIntervalSetting.description} Without hardware virtualisation, the 100 ms of the article are too short.`,
+    description: `${writeIntervalSetting.description} Without hardware virtualisation, the article's 100 ms is too short.`,
     defaults: { period: 100, current: 200 },
   },
   systemSetting,
@@ -230,7 +229,7 @@ export function validate(values: Settings): string[] {
   if (fencingDelaySeconds(values) > 0 && values['fencing'] !== 'host')
     problems.push(`fencing.delay=${fencingDelaySeconds(values)} needs fencing=host`);
   if (hasNfsdcld(values) && version === '3')
-    problems.push('nfsdcld=on needs nfs.version=4.1 or 4.2: it knows nothing about NFSv3 clients');
+    problems.push('nfsdcld=on needs nfs.version=4.1 or 4.2: nfsdcld does not track NFSv3 clients');
   if (version !== '3' && values['nfsserver'] !== 'agent')
     problems.push(
       `nfs.version=${version} needs nfsserver=agent: clients can reclaim their state only from a server that has just started`,

@@ -13,9 +13,9 @@ import { drbdFencing, fenceAgentSteps, fences } from '../parts/pacemaker/fencing
 import {
   corosyncSteps,
   mountCommand,
-  removeFirstPlaceStep,
+  removePreferenceStep,
   serviceRunsStep,
-  standbyStep,
+  waitForStandbyStep,
   loadConfigurationStep,
 } from '../parts/pacemaker/nfs-cluster.ts';
 import { idleCommand } from '../parts/pacemaker/pacemaker-steps.ts';
@@ -124,8 +124,8 @@ function pacemaker(settings: Settings): PlanSection {
       file([first], cib, cibOf(settings)),
       loadConfigurationStep(settings),
       serviceRunsStep(exported),
-      removeFirstPlaceStep('From now on, the service stays where it is.'),
-      standbyStep(`${device} ${mountPoint}`),
+      removePreferenceStep('From now on, the service stays where it is.'),
+      waitForStandbyStep(`${device} ${mountPoint}`),
       wait([first], 'Pacemaker to be idle', idleCommand),
     ],
   };

@@ -58,7 +58,7 @@ export function drbdConfStep(
 /** Sentences that the introductions of the period plans share. */
 export const notRun =
   'These are the original commands and files of the article, which have not been run. Only what cannot work as printed was corrected; see the errata.';
-export const cardsOfVagrant =
+export const vagrantNicNote =
   'If you create the machines with lab vagrantfile, Vagrant takes eth0, so the number of each network card is one higher than in these files.';
 
 export function initialSyncStep(servers: readonly string[], hours: number, why: string): PlanStep {

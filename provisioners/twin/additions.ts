@@ -86,13 +86,14 @@ function unsetOptionsOf(configuration: Configuration): Setting[] {
   }));
 }
 
+/** Returns the name and value of each option that the settings add to the user's files. */
 export function addedOptions(configuration: Configuration, settings: Settings): [string, string][] {
   return additionsOf(configuration).flatMap(({ name }) =>
     name in settings && !keepsFileValues(settings, name) ? [[name, String(settings[name])]] : [],
   );
 }
 
-/** Commas are rejected, because they separate the values of a sweep. */
+/** Rejects commas, which separate the values of a sweep. Settings that end in `options` are exempt, e.g. `rw,sync`. */
 const singleValue = plainValueSchema.refine((value) => !String(value).includes(','), 'expected one value');
 const schemaOf = (name: string): Setting['schema'] =>
   name.endsWith('options') ? plainValueSchema : singleValue;

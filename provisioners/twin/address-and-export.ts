@@ -31,7 +31,10 @@ export function withAddressAndExport(
       addAddress(copy, movingWith(copy, data).at(-1) ?? data, options.address);
     }
     if (options.export !== undefined && exportsOf(copy).length === 0) {
-      addCaveat(data.at, `The files have no export. ${options.export} of lab.yaml is exported to everyone.`);
+      addCaveat(
+        data.at,
+        `The files have no export. The twin exports ${options.export} from lab.yaml to all hosts.`,
+      );
       const source: Source = {
         file: 'lab.exports',
         kind: 'exports',
@@ -48,6 +51,7 @@ export function withAddressAndExport(
   return { ...cluster, configurations: [withAdditions(first), ...others.map(withAdditions)] };
 }
 
+/** Adds an IPaddr2 resource to haresources or the CIB. It starts after `last`, on the same server. */
 function addAddress(configuration: Configuration, last: Resource, ip: string): void {
   const { cib, haresources = [], sources } = configuration;
   const { at } = last;

@@ -45,14 +45,14 @@ export function correctionSteps(
       return fencePeerStep(nodes);
     }),
     ...firstOfType('portblock').flatMap(({ at }) => {
-      addCaveat(at, `portblock is corrected, so that it finds its own rule. ${hint}`);
+      addCaveat(at, `portblock is corrected, so that it finds its own iptables rule. ${hint}`);
       return [
         portblockStep(nodes),
         run(nodes, 'Use it', ['cd /usr/lib/ocf/resource.d', 'cp lab/portblock heartbeat/']),
       ];
     }),
     ...firstOfType('iSCSITarget').map(({ at }) => {
-      addCaveat(at, `iSCSITarget is corrected, so that LIO listens without the parameter portals. ${hint}`);
+      addCaveat(at, `iSCSITarget is corrected, so that LIO listens even if 'portals' is not set. ${hint}`);
       return run(nodes, 'Let the agent create the default portal', [
         "sed -i 's/if \\[ $portal != ${OCF_RESKEY_portals_default} \\] ;/if true;/' /usr/lib/ocf/resource.d/heartbeat/iSCSITarget",
       ]);
@@ -60,7 +60,7 @@ export function correctionSteps(
     ...firstOfType('nfsserver').map(({ at }) => {
       addCaveat(
         at,
-        `nfsserver is made to use systemd, because the init script does not stop nfsdcld. ${hint}`,
+        `nfsserver uses systemd instead of the init script, which does not stop nfsdcld. ${hint}`,
       );
       return run(nodes, 'Let the agent control NFS through systemd', [
         'chmod 644 /etc/init.d/nfs-kernel-server',

@@ -2,7 +2,7 @@ import { audit } from '../../lab/own-cluster/audit/audit.ts';
 import { keepsFromStarting } from '../../lab/own-cluster/audit/finding.ts';
 import type { Topology } from '../../lab/machines/topology.ts';
 import type { OwnCluster, Configuration } from '../../lab/own-cluster/cluster.ts';
-import { collectHint, reactorManages } from '../../lab/own-cluster/input/collect.ts';
+import { collectHint, reactorWarning } from '../../lab/own-cluster/input/collect.ts';
 import { secretStandIn } from '../../lab/util/secrets.ts';
 import {
   managerOf,
@@ -24,7 +24,7 @@ import { layoutOf, type Layout } from './layout.ts';
 import { topologyOf } from './machines.ts';
 import type { ManagerDesign } from './manager.ts';
 import { pacemakerManager } from './pacemaker/manager.ts';
-import { usedServices, type UsedService } from './services/choose.ts';
+import { usedServices, type TestedService } from './services/choose.ts';
 import { systems, type System } from './system.ts';
 
 /** The parts of a twin that do not depend on its settings. */
@@ -32,7 +32,7 @@ export interface Design extends Layout {
   topology: Topology;
   manager: ManagerDesign;
   /** The services that clients use. Scenarios target the first service. */
-  testedServices: [UsedService, ...UsedService[]];
+  testedServices: [TestedService, ...TestedService[]];
 }
 
 /** Derives a twin from the user's files. @throws NoTwinError if they lack something, or use an unsupported feature */
@@ -60,7 +60,7 @@ export function designOf(given: OwnCluster, options: TwinOptions, addCaveat: Inp
     );
   const system = systemFor(configuration, options, addCaveat);
   const input = { configuration, options, system, start, addCaveat };
-  reportSystem(input);
+  addSystemCaveats(input);
   const layout = layoutOf(cluster, input);
   const testedServices = usedServices(layout);
   const clients = testedServices.flatMap(({ clientSetup }) => clientSetup.clients);
@@ -77,6 +77,7 @@ function systemFor(
   options: TwinOptions,
   addCaveat: Input['addCaveat'],
 ): System {
+  // Look for a resource whose parameters Debian 12's agent rejects, but a later version (`since`) accepts.
   const newer = configuration.cib?.refusals.find(({ since }) => since !== undefined);
   const [resource] = membersOf(configuration, newer?.id ?? '');
   if (newer !== undefined && resource !== undefined) {
@@ -99,7 +100,7 @@ const softwareOf = {
   keepalived: ['keepalived'],
 } as const;
 
-function reportSystem({ configuration, options, system, start, addCaveat }: Input): void {
+function addSystemCaveats({ configuration, options, system, start, addCaveat }: Input): void {
   const { release, versions } = system;
   const names = ['DRBD', ...softwareOf[managerOf(configuration) ?? 'pacemaker']] as const;
   const caveat =
@@ -116,11 +117,11 @@ function reportSystem({ configuration, options, system, start, addCaveat }: Inpu
 
 /** Throws if twins cannot run this kind of cluster. Called before the check for missing files, as adding them would not help. */
 function ensureSupported({ configurations: [configuration], unchecked }: OwnCluster): void {
-  const reactor = unchecked.find(({ text }) => text === reactorManages);
+  const reactor = unchecked.find(({ text }) => text === reactorWarning);
   if (reactor !== undefined && managerOf(configuration) === undefined)
     throw new NoTwinError(
       reactor.at,
-      'twins have no drbd-reactor',
+      'twins do not support drbd-reactor',
       'they run Pacemaker, heartbeat or keepalived',
     );
   const guest = resourcesOf(configuration).find(({ type }) =>
@@ -145,7 +146,7 @@ function ensureSupported({ configurations: [configuration], unchecked }: OwnClus
     throw new NoTwinError(
       needs9.at,
       'only DRBD 9 supports this line, and twins run DRBD 8.4',
-      'remove it in a copy of the files, if you want to see the cluster without it',
+      'to test the cluster without this line, remove it from a copy of the files',
     );
   const [selfReplicator] = selfReplicating(configuration).filter(isPromotable);
   if (selfReplicator !== undefined && !has('drbd', 'filesystem', 'lun'))
@@ -157,6 +158,6 @@ function ensureSupported({ configurations: [configuration], unchecked }: OwnClus
   for (const { params, at } of resourcesOf(configuration, 'filesystem')) {
     const type = valueOf(params, 'fstype') ?? '';
     if (clusterFileSystems.includes(type))
-      throw new NoTwinError(at, `twins have no ${type}`, 'twins have one active server');
+      throw new NoTwinError(at, `twins have no ${type}`, 'they have only one active server');
   }
 }

@@ -36,8 +36,8 @@ export function hasSharedData(configuration: Configuration): boolean {
 }
 
 /**
- * Returns whether the cluster only moves addresses and services that need no disk. Returns false if a keepalived script other than a check
- * is missing, because that script might mount a disk.
+ * Returns whether none of the cluster's resources needs a disk. Returns false if keepalived.conf names a script (other than a
+ * health check) that the user did not provide, because that script might mount a disk.
  */
 export function keepsNoData(configuration: Configuration): boolean {
   const { drbd, keepalived } = configuration;

@@ -39,10 +39,9 @@ export function layoutOf(cluster: OwnCluster, input: Input): Layout {
   const first = { address, group, serviceType: serviceTypeOf(input, group, input.options, 0) };
   const networks = networksOf(input, servers, address);
   const services = [first];
-  for (const other of resourcesOf(configuration, 'address').filter(
-    (each) => ipOf(each) !== '' && ipOf(each) !== ipOf(address),
-  )) {
+  for (const other of resourcesOf(configuration, 'address')) {
     const ip = ipOf(other);
+    if (ip === '' || ip === ipOf(address)) continue;
     const members = movingWith(configuration, other);
     const isUsable = hasData(members) && !services.some((each) => each.group.includes(other));
     if (isUsable && services.length < maxServices && isWithin(networks.all[0], ip))
@@ -93,7 +92,7 @@ function serviceAddress({ configuration, options, start }: Input): Resource {
     start,
     `the service address ${options.address === undefined ? '' : `${options.address} `}is missing; found ${found.join(', ') || 'no resource'}`,
     all.length === 0
-      ? 'give the whole configuration, or set twin.address in lab.yaml'
+      ? 'provide the complete configuration, or set twin.address in lab.yaml'
       : `set twin.address to ${all.map(ipOf).join(' or ')}`,
   );
 }

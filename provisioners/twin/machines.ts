@@ -10,7 +10,7 @@ import { NoTwinError } from './input.ts';
 import { nthAddress } from './ipv4.ts';
 import { ipOf, type Layout } from './layout.ts';
 
-/** `addressFile` stores the address at which the provider reaches the machine. `leaseFile` exists if it came from DHCP. */
+/** `addressFile` stores the address at which the provider reaches the machine. `leaseFile` marks it as a DHCP lease. */
 const [addressFile, leaseFile] = ['/usr/local/lib/lab/address', '/usr/local/lib/lab/address-is-leased'];
 
 export interface Client {
@@ -116,7 +116,7 @@ export function machinesSection(layout: Layout, clients: readonly Client[]): Pla
       ...(source === undefined ? [] : services.map((each) => `ip route add ${each} dev eth1 src ${source}`)),
     ]),
     ...hostsOf(layout).map(({ name, addresses, routed }, s) => [
-      // hostname(1) refuses an underscore. The file is written only once, because a later boot may find the disk full.
+      // hostname(1) refuses an underscore. /etc/hostname is written only once, because the disk may be full at a later boot.
       `echo ${servers[s]?.host ?? name} >/proc/sys/kernel/hostname`,
       '[ "$(uname -n)" = "$(cat /etc/hostname)" ] || uname -n >/etc/hostname',
       ...renameNicCommands(networks.all.map(({ nic }) => nic)),

@@ -14,7 +14,7 @@ import type { Design } from './design.ts';
 import { mountPointsOf, type Layout } from './layout.ts';
 import type { ManagerDesign } from './manager.ts';
 import { serverNamed } from './servers.ts';
-import type { UsedService } from './services/choose.ts';
+import type { TestedService } from './services/choose.ts';
 import { storageHelper } from './shared-disks.ts';
 import { backingDisk, minorsOf, drbdResourcesFor } from './storage.ts';
 import { storedRecords } from './stored-records.ts';
@@ -82,7 +82,7 @@ const daemonsOfUnits: Partial<Record<ResourceKind, Daemon>> = {
 };
 
 function serviceOf(
-  { layout, clientSetup }: UsedService,
+  { layout, clientSetup }: TestedService,
   { manager, testedServices }: Design,
   settings: Settings,
 ): ServiceModel {
@@ -135,7 +135,7 @@ const phaseOfKind: Partial<Record<ResourceKind, PhaseName>> = {
   postgresql: 'database',
 };
 
-/** Returns the startup phases. Each ends when its last resource runs; a resource without a phase counts towards the next one. */
+/** Returns the startup phases. Each ends once its last resource has started. Unmapped resources count towards the next phase. */
 function startsOf(
   { group, address, serviceType }: Layout,
   manager: ManagerDesign,

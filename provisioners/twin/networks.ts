@@ -79,19 +79,14 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
   const all = groups.map((group, n): Network => {
     const known = addressesIn(group);
     const base = known[0] ?? `198.18.${n}.0`;
-    const prefix = Math.max(
-      1,
-      Math.min(group.find((each) => each.prefix !== undefined)?.prefix ?? 24, commonPrefix(known)),
-    );
+    const hintedPrefix = group.find((each) => each.prefix !== undefined)?.prefix ?? 24;
+    const prefix = Math.max(1, Math.min(hintedPrefix, commonPrefix(known)));
     const given = servers.map((_, s) => [
       ...new Set(addressesIn(group.map(({ use, at, ofServers }) => ({ use, at, address: ofServers?.[s] })))),
     ]);
     // A ucast line names the peer, so the first server's file has the address of the second server.
-    const peers = [
-      ...new Set(
-        group.flatMap(({ ofPeer = '' }) => (isIPv4(ofPeer) && !given.flat().includes(ofPeer) ? ofPeer : [])),
-      ),
-    ];
+    const ucastTargets = new Set(group.map(({ ofPeer = '' }) => ofPeer));
+    const peers = [...ucastTargets].filter((each) => isIPv4(each) && !given.flat().includes(each));
     const ucastAddresses =
       servers[0].configuration === servers[1].configuration && peers.length === 2
         ? peers
@@ -104,7 +99,7 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
         if (name !== undefined && !isIPv4(name))
           hosts.set(plainWord(name, 'the name', at), addresses[s] ?? '');
     const uses = [...new Set(group.map(({ use }) => use))];
-    const carried = uses.map((use) => (use === 'other' ? 'further addresses' : use)).join(', ');
+    const carried = uses.map((use) => (use === 'other' ? 'other addresses' : use)).join(', ');
     input.addCaveat(
       group[0]?.at ?? input.start,
       `A virtual switch carries ${carried}: ${nic}, ${servers.map(({ node }, s) => `${node} ${addresses[s] ?? ''}/${prefix}`).join(', ')}.`,
@@ -129,11 +124,8 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
     if (!isIPv4(value) && !hosts.has(value))
       hosts.set(plainWord(value, 'the name', at), takeClientNetworkAddress());
     const address = hosts.get(value) ?? value;
-    if (
-      [...all, ...helpers].some(({ addresses }) => addresses.includes(address)) ||
-      helpers.some(({ routed }) => routed === address)
-    )
-      return [];
+    const isAssigned = [...all, ...helpers].some(({ addresses }) => addresses.includes(address));
+    if (isAssigned || helpers.some(({ routed }) => routed === address)) return [];
     input.addCaveat(at, `The first client answers the pings to ${value}.`);
     return [address];
   });
@@ -163,13 +155,10 @@ function pingTargets({ configuration }: Input): Option[] {
   ];
   const heuristics = sectionsOf(configuration.corosync, 'quorum.device.heuristics')
     .flatMap(({ options }) => options)
-    .flatMap(
-      (each) =>
-        /\bping\b.* (\w[\w.-]*)"?$/
-          .exec(each.value)
-          ?.slice(1)
-          .map((value) => ({ ...each, name: 'ping', value })) ?? [],
-    );
+    .flatMap((option) => {
+      const host = /\bping\b.* (\w[\w.-]*)"?$/.exec(option.value)?.[1];
+      return host === undefined ? [] : [{ ...option, name: 'ping', value: host }];
+    });
   return wordsOf([...lists, ...heuristics], 'host_list', 'ping', 'ping_group').filter(
     ({ value }) => value !== '',
   );
@@ -196,8 +185,8 @@ function groupByNetwork(
   const known = groups
     .filter((group) => addressesIn(group).length > 0)
     .sort((a, b) => Number(has(b, 'service')) - Number(has(a, 'service')));
-  // A heartbeat link with only a card or host names joins a network that has no heartbeats yet. If it names no card, or one like eth0, it
-  // joins the first such network, because that is usually the clients' network. Otherwise it joins the last one.
+  // A heartbeat link without addresses (e.g. `bcast eth1`) is merged into a network that carries no heartbeats yet. If its card
+  // is unknown or ends in 0, pick the first such network, which is usually the clients'. Otherwise pick the last.
   for (const withoutAddresses of groups.filter((group) => addressesIn(group).length === 0)) {
     const free = known.filter(
       (group) => !has(group, 'heartbeat') && !(namesNic(group) && namesNic(withoutAddresses)),

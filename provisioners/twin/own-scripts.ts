@@ -37,7 +37,6 @@ export function unitOf({ services }: Layout, resource: Resource): string | undef
 const selfContainedTypes =
   /^(?:Dummy|Delay|Stateful|IPsrcaddr|SendArp|symlink|nfsnotify|nfs-mountd|nfs-idmapd|rpcbind|rpc-statd)(?:\.service)?$/;
 
-/** Returns whether a resource runs unchanged in the twin. */
 export function runsUnchanged(input: Input, resource: Resource): boolean {
   return (
     isProvided(input, resource) ||
@@ -45,8 +44,8 @@ export function runsUnchanged(input: Input, resource: Resource): boolean {
   );
 }
 
-/** Returns whether a resource gets a stand-in that does nothing and is not cloned. lab's record server may replace such a resource. */
-export function doesNothing(input: Input, resource: Resource): boolean {
+/** Returns whether this is an uncloned resource that the twin replaces with a dummy. lab's test server can run in its place. */
+export function becomesDummy(input: Input, resource: Resource): boolean {
   return (
     kindOf(resource) === 'other' &&
     !runsUnchanged(input, resource) &&
@@ -129,7 +128,7 @@ export function ownScriptSteps(layout: Layout): PlanStep[] {
   );
 }
 
-/** Returns the code of each distinct script. Comments may hold secrets, and are left out, as is the XML metadata of an agent. */
+/** Returns the lines of each distinct script, without comments (they may hold secrets) and without an agent's XML metadata. */
 export function quotableScripts(sources: readonly Source[]): Script[] {
   const codeIn = (line: string): string =>
     line.replace(/("[^"]*"|'[^']*')|(?<!\S)#.*|^\s*<[?/!a-z].*>$/g, '$1').replace(/\s+/g, ' ');

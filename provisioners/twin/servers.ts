@@ -81,7 +81,7 @@ function hostNames({ configuration, start, addCaveat }: Input): string[] {
     throw new NoTwinError(
       replicas.at,
       `${replicas.name} is on ${replicas.hosts.length} nodes, which only DRBD 9 can do, and twins have DRBD 8.4`,
-      'keep two of them in a copy of the files, if you want to see the cluster without the others',
+      'to test with two replicas, remove the other nodes in a copy of the files',
     );
   const [first = [], ...others] = [
     ...lists.map((list) => list.map(({ name }) => name)),
@@ -96,7 +96,7 @@ function hostNames({ configuration, start, addCaveat }: Input): string[] {
     .slice(0, count)
     .map((name) => plainWord(name, 'the host name', start));
   if (known.length < count)
-    addCaveat(start, `The files do not name all servers; they are called ${names.join(' and ')}.`);
+    addCaveat(start, `The files do not name all servers; the twin calls them ${names.join(' and ')}.`);
   return names;
 }
 

@@ -19,9 +19,8 @@ export function storageHelper({ networks }: Layout): string | undefined {
 /** Returns the disks of SBD: their device-mapper devices, and the user's paths. */
 export function sbdDisks({ configuration }: Layout): { name: string; path: string }[] {
   const sbd = sbdOf(configuration);
-  return (sbd?.disks ?? []).flatMap((path, n) =>
-    sbd === undefined ? [] : { name: `lab-sbd${n}`, path: plainWord(path, 'the disk', sbd.at) },
-  );
+  if (sbd === undefined) return [];
+  return sbd.disks.map((path, n) => ({ name: `lab-sbd${n}`, path: plainWord(path, 'the disk', sbd.at) }));
 }
 
 /**
@@ -46,7 +45,7 @@ export function sharedDisks(
   const paths = [...data, ...sbdDisks(layout)].map(({ path }) => path);
   addCaveat(
     data[0]?.user.at ?? sbdOf(configuration)?.at ?? start,
-    `All servers get ${paths.join(', ')} from the machine ${helper.name}, by iSCSI over one path on a network of its own.`,
+    `All servers get ${paths.join(', ')} from the machine ${helper.name}, over a single iSCSI path on a dedicated network.`,
   );
   const portal = { iqn, address: helper.addresses.at(-1) ?? '' };
   const tgtadm = 'tgtadm --lld iscsi --tid 1';

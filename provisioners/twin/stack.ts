@@ -58,7 +58,7 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
   const disk =
     storage.resources.length > 0 ? 'DRBD' : storage.devices.length > 0 ? 'a shared disk' : 'no disk';
   const title = `Twin of ${name}: ${clientSetups.map((clientSetup) => clientSetup.title).join(' and ')} with ${disk} and ${manager.title}`;
-  /** Collects the stand-ins, i.e. the differences from the user's cluster. They are reported while a plan is built, so this builds one. */
+  /** Lists the differences from the user's cluster, by building a throwaway plan and collecting its `addCaveat` calls. */
   const standIns = (values: Settings): StandIn[] => {
     const found = new Map<string, StandIn>();
     const reporting = designOf(cluster, options, ({ file, line }, text) =>
@@ -123,6 +123,7 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
 
 function settingsOf({ configuration, servers, testedServices, storage }: Design): Setting[] {
   const volumes = Math.max(1, storage.devices.filter(({ logical }) => logical !== undefined).length);
+  const databases = resourcesOf(configuration, 'mariadb', 'postgresql').length;
   const settings = [
     ...tunablesOf(configuration).map(({ setting, written }) => ({
       ...setting,
@@ -131,10 +132,7 @@ function settingsOf({ configuration, servers, testedServices, storage }: Design)
     ...new Map(
       testedServices.flatMap(({ clientSetup }) => clientSetup.settings).map((each) => [each.name, each]),
     ).values(),
-    withDefault(
-      sizeSetting(64),
-      64 * volumes * (1 + resourcesOf(configuration, 'mariadb', 'postgresql').length),
-    ),
+    withDefault(sizeSetting(64), 64 * volumes * (1 + databases)),
     withDefault(writeIntervalSetting, testedServices[0].clientSetup.records === undefined ? 100 : 250),
     agentsSetting,
     ...additionsOf(configuration),

@@ -28,7 +28,7 @@ export interface Device {
   /** The number of the DRBD device or shared disk. For a logical volume, this is the device that holds its volume group. */
   minor: number;
   logical?: { group: string; name: string };
-  /** Set for a path below /dev/drbd/by-res if the files of DRBD are missing. */
+  /** Set for a path below /dev/drbd/by-res if the DRBD configuration is missing. */
   volume?: { resource: string; number: number };
 }
 
@@ -38,7 +38,7 @@ export const backingDisk = (minor: number): string => `lab-data${minor}`;
 /** The file behind a device-mapper device. */
 export const imageOf = (disk: string): string => `/var/lib/lab/${disk}.img`;
 
-/** Returns the commands that make the nth disk of a machine, at each boot. */
+/** Returns the commands that set up a machine's nth disk. They run at each boot. */
 export function diskCommands(name: string, mib: number, n: number): string[] {
   return [
     `mkdir -p /var/lib/lab; truncate -s ${mib}M ${imageOf(name)}`,
@@ -92,7 +92,7 @@ export function storageOf(
     if (!dataServers.every(({ host }) => hosts.some((each) => each.name === host)))
       throw new NoTwinError(
         at,
-        `${name} has no section 'on' for ${dataServers.map(({ host }) => host).join(' and ')}`,
+        `${name} has no 'on' section for ${dataServers.map(({ host }) => host).join(' and ')}`,
         'in a twin, all resources are on the same two servers, and none is floating or stacked',
       );
     const paths = volumesOf({ hosts }).flatMap(({ disk, metaDisk }) => [
@@ -110,7 +110,7 @@ export function storageOf(
       'the service has no data on DRBD or on a shared disk',
       configuration.keepalived === undefined
         ? 'add the resource that mounts its file system, and tie it to the address'
-        : 'add the scripts that keepalived calls, with their commands drbdadm and mount /dev/drbd<number> <folder>',
+        : "add the scripts that keepalived calls; lab looks for 'drbdadm' and 'mount /dev/drbd<number> <folder>' in them",
     );
   const disks = new Set(given.flatMap(volumesOf).map(({ disk }) => disk));
   if (disks.size > 0)
@@ -191,7 +191,7 @@ function devicesOf({ configuration }: Input, used: readonly Pick<Device, 'path' 
       throw new NoTwinError(
         user.at,
         `the files do not show that ${path} is on DRBD`,
-        'add the files of DRBD, or name the device /dev/drbd<number>',
+        'add the DRBD configuration, or name the device /dev/drbd<number>',
       );
     taken.add(minor);
     minorByGroup.set(group, minor);
@@ -199,7 +199,7 @@ function devicesOf({ configuration }: Input, used: readonly Pick<Device, 'path' 
   });
 }
 
-/** Returns DRBD resources for devices that the files do not define. Configurations from forums often lack the files of DRBD. */
+/** Returns DRBD resources for devices that the files do not define. Configurations from forums often lack drbd.conf. */
 function addedResources(
   { configuration, start, addCaveat }: Input,
   servers: readonly Server[],
@@ -215,8 +215,8 @@ function addedResources(
   if (given.length > 0 && stray !== undefined)
     throw new NoTwinError(
       stray.at,
-      `the files of DRBD do not define ${undefinedDevices[0]?.path ?? drbdNames([stray]).join('')}`,
-      `they have ${given.map(({ name }) => name).join(', ')}; add the missing file`,
+      `the DRBD files do not define ${undefinedDevices[0]?.path ?? drbdNames([stray]).join('')}`,
+      `they define only ${given.map(({ name }) => name).join(', ')}; add the missing file`,
     );
   const minors = new Map(drbdNames(unknown).map((name) => [name, [] as Pick<Volume, 'number' | 'minor'>[]]));
   for (const { user, minor, volume } of undefinedDevices) {
@@ -229,7 +229,7 @@ function addedResources(
     const at = stray?.at ?? start;
     addCaveat(
       at,
-      `The files do not define the DRBD resource ${plainWord(name, 'the name', at)}; it has no options of its own.`,
+      `The files do not define the DRBD resource ${plainWord(name, 'the name', at)}; the twin adds it, with no resource-specific options.`,
     );
     const volumes = (own.length > 0 ? own : [{ number: 0, minor: 100 + n }]).map(({ number, minor }) => ({
       number,

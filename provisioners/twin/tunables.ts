@@ -59,12 +59,13 @@ export function asWrittenSetting(settings: readonly Setting[], perServer: readon
     const values = new Set(tunables.map((each) => each?.setting.defaults.current));
     return current !== '' && (values.size > 1 || tunables.some(hasSeveralValues)) ? `${name}=${current}` : [];
   });
-  const description = 'Your files differ in these settings. Each file keeps its value unless you use --set.';
+  const description =
+    'Your files disagree on these settings. Each file keeps its value unless you use --set.';
   const setting = { name: 'asWritten', description, schema: z.string() };
   return differing.length === 0 ? [] : [withDefault(setting, differing.join('; '))];
 }
 
-/** Returns the settings of one server. Where the servers differ and `--set` gave no value, its own files apply. */
+/** Returns the settings of one server. If the servers' files disagree and `--set` gave no value, this server's value is used. */
 export function serverSettings(configuration: Configuration, settings: Settings): Settings {
   const fromOwnFiles = tunablesOf(configuration).map(
     ({ setting }) => [setting.name, setting.defaults.current] as const,
@@ -139,7 +140,7 @@ function keepalivedTunables({ keepalived }: Configuration): Tunable[] {
       .filter((each) => ['interval', 'timeout', 'fall', 'rise'].includes(each.name))
       .flatMap((each) => tunableIfSet(`${name}.${each.name}`, 'An option of a vrrp_script.', each)),
   );
-  const description = 'Seconds between two advertisements of VRRP; the standby takes over after three.';
+  const description = 'Seconds between VRRP advertisements; the standby takes over after missing three.';
   return [
     ...tunableIfSet('advert_int', description, ...written('advert_int')),
     ...tunableIfSet('preempt_delay', 'An option of keepalived.', ...written('preempt_delay')),
@@ -155,7 +156,8 @@ function corosyncTunables(configuration: Configuration): Tunable[] {
   const options = corosyncOptions(configuration, /^(?:totem|quorum)\.\w+$/);
   const consensus = optionOf(options, 'consensus');
   const tokenHelp = 'Silence after which Corosync forms a new membership.';
-  const consensusHelp = 'How long Corosync then waits for the lost server; at least 1.2 times the token.';
+  const consensusHelp =
+    'How long Corosync waits for a lost server after the token timeout; at least 1.2 times token.';
   return [
     milliseconds('token', tokenHelp, tokenMs, optionOf(options, 'token')),
     ...(consensus === undefined ? [] : [milliseconds('consensus', consensusHelp, tokenMs, consensus)]),
@@ -215,7 +217,7 @@ function pacemakerTunables({ cib }: Configuration): Tunable[] {
     options.flatMap((each) => tunableIfSet(`${owner}.${each.name}`, description, each));
   const timeout = {
     name: 'op_defaults.timeout',
-    description: 'Time limit of operations that have none.',
+    description: 'Timeout of operations that do not set their own.',
     unit: 's',
     schema: secondsBetween(1, 3600),
   };

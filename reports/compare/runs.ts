@@ -2,7 +2,7 @@ import { digestOf } from '../../lab/results/digest.ts';
 import { withImplied } from '../../lab/results/implied-settings.ts';
 import type { RunRecord, Window } from '../../lab/results/record.ts';
 import type { RunSummary } from '../../lab/results/run-summary.ts';
-import { phasesOf, versionsBehind } from '../../lab/results/summarise.ts';
+import { phasesOf, versionsOfRun } from '../../lab/results/summarise.ts';
 import { firstDifferenceOf, type FirstDifference } from './parting.ts';
 import { phaseChanges, type PhaseChange } from '../night/phases.ts';
 import { thousandths } from '../../lab/util/statistics.ts';
@@ -79,7 +79,7 @@ export function compareRuns(a: ComparedRun, b: ComparedRun): RunComparison {
     windows: windowsOf(a.record.windows, b.record.windows, comparable),
     errors: errorsOf(a.summary.errors, b.summary.errors),
     settings: differing(withImplied(a.summary.settings), withImplied(b.summary.settings)),
-    versions: differing(flatVersions(versionsBehind(a.record)), flatVersions(versionsBehind(b.record))),
+    versions: differing(flatVersions(versionsOfRun(a.record)), flatVersions(versionsOfRun(b.record))),
     parting: firstDifferenceOf(a.record, b.record),
     digests: { a: virtualDigest(a), b: virtualDigest(b) },
   };

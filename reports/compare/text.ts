@@ -49,19 +49,19 @@ function runHead(side: string, run: RunSide, width: number, paint: Paint): strin
 
 /** Says whether two runs in virtual time are identical, or where they first differ. */
 export function firstDifferenceLines(
-  parting: RunComparison['parting'],
+  difference: RunComparison['parting'],
   width: number,
   { a, b } = { a: 'A', b: 'B' },
 ): string[] {
-  if (parting === null) return [];
-  if (parting === 'identical')
+  if (difference === null) return [];
+  if (difference === 'identical')
     return ['The runs are identical: everything happened at the same microsecond.'];
   const side = (name: string, text: string | null): string[] =>
     text === null ? [] : hanging(`  ${name}  `, printable(text), width);
   return [
-    `The runs are identical for ${(parting.atMs / 1000).toFixed(3)} s, then they differ:`,
-    ...side(a, parting.a),
-    ...side(b, parting.b),
+    `The runs are identical for ${(difference.atMs / 1000).toFixed(3)} s, then they differ:`,
+    ...side(a, difference.a),
+    ...side(b, difference.b),
   ];
 }
 

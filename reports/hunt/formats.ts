@@ -55,7 +55,7 @@ function resultOf({ outcome }: Try): string {
   if (harm !== undefined) return headlineOf(harm);
   if (unavoidableHarm !== undefined) return `no finding, but ${unavoidableHarm}`;
   if (whyInconclusive !== undefined) return `unknown: ${whyInconclusive}`;
-  return isMissed ? 'a step missed its moment' : 'no harm';
+  return isMissed ? 'a step could not be executed' : 'no harm';
 }
 
 function findingSection(finding: HuntFinding, n: number): Html {

@@ -34,7 +34,7 @@ export function detailsOf({ harm, seen, firstTry, windows, replay, remedy }: Hun
     ...windows.map(({ step, holds: longestHarmfulDelay, fails: harmlessDelay }) =>
       longestHarmfulDelay === 0
         ? `It does not happen if step ${step} comes ${harmlessDelay ?? 0} s later.`
-        : `Step ${step} may also come ${longestHarmfulDelay} s later${harmlessDelay === null ? '' : `, but not ${harmlessDelay} s`}.`,
+        : `It still happens if step ${step} comes ${longestHarmfulDelay} s later${harmlessDelay === null ? '' : `, but not ${harmlessDelay} s`}.`,
     ),
     replay === undefined
       ? 'It has not been reduced to the fewest steps and replayed yet.'
@@ -77,7 +77,7 @@ export function gapsOf({ tries, actions }: Hunt): string[] {
         ]),
     ...(unused.length === 0 ? [] : [`Never tried: ${unused.join(', ')}.`]),
     ...(unseen.length === 0 ? [] : [`No step was tried ${unseen.join('; nor ')}.`]),
-    'A hunt cannot see races between several processors of a server, or disks that ignore flushes.',
+    'A hunt cannot see races between the CPUs of a server, or disks that ignore flushes.',
   ];
 }
 

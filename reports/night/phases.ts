@@ -2,7 +2,7 @@ import type { PhaseSummary, RunSummary } from '../../lab/results/run-summary.ts'
 import { distributionOf, thousandths } from '../../lab/util/statistics.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 
-/** Returns the first window's phases in order, each with its median over the runs that observed its end, and the last run's setting. */
+/** Returns the median of each phase of the first window, ignoring runs that missed its end. `governedBy` is the last run's. */
 export function phaseMedians(runs: readonly Pick<RunSummary, 'phases'>[]): PhaseSummary[] {
   const all = runs.flatMap(({ phases }) => phases);
   return [...groupBy(all, ({ name }) => name)].map(([name, occurrences]) => ({

@@ -20,7 +20,7 @@ export interface RunView {
   page: string | null;
 }
 
-/** What the reports show of a cell. */
+/** The report data for a cell, i.e. one scenario on one stack. */
 export interface CellView {
   /** An anchor for links within a page, e.g. `cell-3`. It is generated, so that a cell's key never becomes part of the markup. */
   id: string;
@@ -222,7 +222,7 @@ export function stallChange({ medianSeconds, beforeSeconds, judged }: CellView):
   return `${stall}, was ${shortSeconds(beforeSeconds)}${change}`;
 }
 
-/** What explains the verdict of a cell: its findings, the phase that changed most, and what else changed. */
+/** Explains a cell's verdict: its findings, the phase that changed most, and changed settings or versions (`suspects`). */
 export function detailsOf({ findings, judged: { phase, suspects } }: CellView): string[] {
   return [
     ...findings.map(({ kind, message }) => `${findingWords[kind]}: ${message}`),

@@ -51,10 +51,7 @@ function summaryOf(records: readonly [RunRecord, ...RunRecord[]], hostClass: str
   // A run that broke before its machines started has the accelerator 'none', so prefer another run.
   const first = records.find((record) => record.accelerator !== 'none') ?? records[0];
   const judged = records.filter((record) => shownVerdict(record) !== 'unknown');
-  const windows = groupBy(
-    judged.flatMap((record) => record.windows),
-    ({ name }) => name,
-  );
+  const windows = judged.flatMap((record) => record.windows);
   return {
     stack: first.stack,
     edition: first.edition,
@@ -66,7 +63,7 @@ function summaryOf(records: readonly [RunRecord, ...RunRecord[]], hostClass: str
     verdicts: countVerdicts(records),
     broken: records.filter((record) => record.broken !== null).length,
     seeds: seedsOf(records),
-    windows: [...windows].map(([name, group]) => windowSummary(name, group)),
+    windows: [...groupBy(windows, ({ name }) => name)].map(([name, group]) => windowSummary(name, group)),
   };
 }
 
@@ -77,16 +74,13 @@ export function seedsOf(records: readonly RunRecord[]): number[] {
 
 function windowSummary(name: string, windows: readonly Window[]): WindowSummary {
   const stalled = windows.filter((window) => window.stallSeconds !== null);
-  const phases = groupBy(
-    stalled.flatMap((window) => summedByName(window.phases)),
-    (phase) => phase.name,
-  );
+  const phases = stalled.flatMap((window) => summedByName(window.phases));
   return {
     name,
     stallSeconds: distributionOf(stalled.map((window) => window.stallSeconds ?? 0)),
     open: stalled.filter(isStallUnfinished).length,
     surprising: stalled.filter(isSurprising).length,
-    phases: [...phases].map(([phase, group]) => {
+    phases: [...groupBy(phases, (each) => each.name)].map(([phase, group]) => {
       const seconds = group.flatMap((each) => each.seconds ?? []);
       return { name: phase, seconds: distributionOf(seconds), unobserved: group.length - seconds.length };
     }),

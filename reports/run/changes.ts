@@ -132,11 +132,8 @@ function wasTakeoverBlocked({ phases }: Window): boolean {
 /** Returns false for a short phase, because advice on it would distract from the phases that matter. */
 function deservesAdvice({ name, seconds }: Phase, window: Window): boolean {
   // Give no advice on fencing if no server could take over afterwards, because quicker fencing would not have helped.
-  if (
-    name === 'fence' &&
-    window.phases.some((phase) => phase.name === 'no-data' || phase.name === 'server-boot')
-  )
-    return false;
+  const lackedStandby = window.phases.some((phase) => ['no-data', 'server-boot'].includes(phase.name));
+  if (name === 'fence' && lackedStandby) return false;
   return (seconds ?? 0) >= Math.max(minGainSeconds, 0.05 * (window.stallSeconds ?? 0));
 }
 
@@ -149,8 +146,8 @@ interface Gain {
   savesSeconds: number;
 }
 
-/** `shouldSaveSeconds` is the gain that the shorter timer would give if the client retried immediately. */
-type PossibleGain = Gain & { shouldSaveSeconds: number };
+/** `idealSeconds` is the gain that the shorter timer would give if the client retried immediately. */
+type PossibleGain = Gain & { idealSeconds: number };
 
 /** Changes that would save less than this are not suggested. */
 const minGainSeconds = 0.5;
@@ -160,9 +157,9 @@ function bestGain(phase: Phase, window: Window, record: AdviceInput): Gain | und
   // Estimate no gain if the takeover did not succeed, or if the stall has not ended and its length is therefore unknown.
   if (isStallUnfinished(window) || wasTakeoverBlocked(window)) return undefined;
   const gains = allGains(phase, window, record).filter(({ savesSeconds }) => savesSeconds >= minGainSeconds);
-  // The least risky gain comes first. Take the first that saves at least half of `shouldSaveSeconds`, or else the largest.
+  // The changes are sorted safest first. Take the first that achieves half its ideal saving, or else the one that saves most.
   return (
-    gains.find(({ savesSeconds, shouldSaveSeconds }) => savesSeconds >= shouldSaveSeconds / 2) ??
+    gains.find(({ savesSeconds, idealSeconds }) => savesSeconds >= idealSeconds / 2) ??
     gains.sort((a, b) => b.savesSeconds - a.savesSeconds)[0]
   );
 }
@@ -174,18 +171,18 @@ function allGains(phase: Phase, window: Window, { settings, events }: AdviceInpu
     return shorterDetections(settings).map((tuning) => ({
       tuning,
       savesSeconds: savedByDetection(window, phase, tuning, events),
-      shouldSaveSeconds: Math.min(seconds, tuning.presentSeconds) - tuning.mostSeconds,
+      idealSeconds: Math.min(seconds, tuning.presentSeconds) - tuning.mostSeconds,
     }));
   if (phase.name === 'release' && isFailback(window)) {
     const tuning = noFailback(settings);
-    return tuning === undefined ? [] : [{ tuning, savesSeconds: stallSeconds, shouldSaveSeconds: 0 }];
+    return tuning === undefined ? [] : [{ tuning, savesSeconds: stallSeconds, idealSeconds: 0 }];
   }
   const shorterTimeo = phase.name === 'reconnect' ? timeoTuning(settings) : undefined;
   // A shorter timeo helps only if the client waited for the full timeo.
   if (shorterTimeo === undefined || Math.abs(stallSeconds - shorterTimeo.timeoSeconds) > 2) return [];
   const retrySeconds =
     shorterTimeo.repeatedAfterSeconds.find((at) => at > stallSeconds - seconds) ?? stallSeconds;
-  return [{ tuning: shorterTimeo, savesSeconds: stallSeconds - retrySeconds, shouldSaveSeconds: 0 }];
+  return [{ tuning: shorterTimeo, savesSeconds: stallSeconds - retrySeconds, idealSeconds: 0 }];
 }
 
 function aboutPhase({ name, seconds, governedBy }: Phase): Pick<Change, 'phase' | 'seconds' | 'governedBy'> {
@@ -223,7 +220,7 @@ function changeFrom({ tuning, savesSeconds }: Gain, phase: Phase, window: string
   };
 }
 
-/** Returns changes that shorten the time without new file locks: no second start of the NFS server, and shorter grace periods. */
+/** Returns changes that let clients take locks again sooner: no failback, a shorter grace period, or a newer NFS version. */
 function lockChanges({ phases, seconds }: LockWait, { settings, windows }: AdviceInput): Change[] {
   const secondsOf = (name: string): number => phases.find((phase) => phase.name === name)?.seconds ?? 0;
   const changes: Change[] = [];
@@ -233,22 +230,16 @@ function lockChanges({ phases, seconds }: LockWait, { settings, windows }: Advic
   };
   const downAgain = phases.find(({ name }) => name === 'away-again');
   const graceSeconds = Number(settings['nfs.graceTime'] ?? 90);
-  if (windows.some(isFailback))
-    add(
-      noFailback(settings),
-      downAgain,
-      seconds - secondsOf('away') - graceSeconds - secondsOf('lock-retry'),
-    );
+  // Without a failback, clients would wait only for the first outage (`away`), one grace period and their own retry.
+  const failbackSeconds = seconds - secondsOf('away') - graceSeconds - secondsOf('lock-retry');
+  if (windows.some(isFailback)) add(noFailback(settings), downAgain, failbackSeconds);
   const graces = phases.filter(({ name }) => name.startsWith('lock-grace'));
   const [longest] = graces.toSorted((a, b) => (b.seconds ?? 0) - (a.seconds ?? 0));
   const shorter = shorterGrace(settings);
   add(shorter, longest, sum(graces.map((grace) => Math.max(0, (grace.seconds ?? 0) - Number(shorter?.to)))));
   // With a newer NFS version, locking resumes as soon as writing does.
-  add(
-    newerNfs(settings),
-    longest,
-    seconds - Math.max(...windows.map(({ stallSeconds }) => stallSeconds ?? 0)),
-  );
+  const longestStallSeconds = Math.max(...windows.map(({ stallSeconds }) => stallSeconds ?? 0));
+  add(newerNfs(settings), longest, seconds - longestStallSeconds);
   return changes;
 }
 

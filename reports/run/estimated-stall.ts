@@ -33,7 +33,7 @@ export function savedByDetection(
   events: RunRecord['events'],
 ): number {
   const stallSeconds = window.stallSeconds ?? 0;
-  // Cap the phase at the current timeout. During any extra time the server still answered, e.g. with a hanging disk.
+  // Cap detection at the current timeout. If it took longer, the server kept sending heartbeats at first, e.g. with a hung disk.
   const detectSeconds = Math.min(detect.seconds ?? 0, presentSeconds);
   const reconnect = window.phases.findLast(({ name }) => name === 'reconnect');
   const clientSeconds = reconnect?.seconds ?? 0;

@@ -9,8 +9,8 @@ import { wrap } from '../shared/terminal-text.ts';
 import { mainOutage } from './stall-sentences.ts';
 
 /**
- * Quotes the user's scripts and resource definitions that the main outage's story or the phases mention, in up to `height`
- * lines. `lab` cannot see inside a running script, so it shows the code without blaming a particular line.
+ * Quotes, in up to `height` lines, the user's scripts and resource definitions that are named in the outage timeline or in a
+ * phase. `lab` cannot see inside a running script, so it shows the code without blaming a particular line.
  */
 export function excerptLines(record: RunRecord, scripts: Script[], height: number, width: number): string[] {
   const { story = happeningsOf(record).happenings, startMs = Infinity } = mainOutage(record) ?? {};
@@ -33,7 +33,8 @@ export function excerptLines(record: RunRecord, scripts: Script[], height: numbe
   return excerpts.reduce<string[]>((lines, code, n) => {
     const left = height - lines.length;
     // Reserve two output lines for the next excerpt, if there is room.
-    return [...lines, ...fitted(code, story, n < excerpts.length - 1 && left > 5 ? left - 2 : left, width)];
+    const reserved = n < excerpts.length - 1 && left > 5 ? 2 : 0;
+    return [...lines, ...renderExcerpt(code, story, left - reserved, width)];
   }, []);
 }
 
@@ -42,10 +43,10 @@ const namesIn = ({ text }: { text: string }): string[] =>
   (text.match(/(?<=[/:])[\w.-]+(?![\w./-])/g) ?? []).map((name) => basename(name, '.service'));
 
 /**
- * Renders as much code as fits, around the line that the story cites or whose message it quotes. Without such a line, a script is left out
- * unless at least half of it fits.
+ * Renders as much of a script as fits, centred on the first line that is cited in the story or that printed a quoted message.
+ * If there is no such line, shows the start of the script, or nothing if less than half of it fits.
  */
-function fitted(code: Script, story: readonly Happening[], height: number, width: number): string[] {
+function renderExcerpt(code: Script, story: readonly Happening[], height: number, width: number): string[] {
   const notes = story.map(({ setting }) => setting).join();
   // Search the code for the first and last 15 characters of each logged message, because the middle is often a variable.
   const ends = story

@@ -169,7 +169,7 @@ function longestStallSentence(window: Window, stall: Window['stalls'][number] | 
 function hardwareOf({ accelerator, host }: RunRecord): string[] {
   if (accelerator !== 'virtual' || host['mips'] === undefined) return [];
   return [
-    `In virtual time, the CPU did ${host['mips']} million instructions per second, and a flush of a disk took ${host['flushMs']} ms.`,
+    `In virtual time, the CPU executed ${host['mips']} million instructions per second, and a disk flush took ${host['flushMs']} ms.`,
   ];
 }
 
@@ -200,7 +200,7 @@ export function lateHeartbeats({ events, faults }: Pick<RunRecord, 'events' | 'f
   const untilMs = events.find(({ kind }) =>
     /^(?:order|fenced|reset-itself|halted-itself|kernel-crashed)$/.test(kind),
   )?.atMs;
-  // A late heartbeat is logged on arrival, when the fault may be healed, so its whole delay (`ms`) is compared with each fault.
+  // Ignore a heartbeat if a fault overlaps any part of its delay (`ms`). It is logged on arrival, possibly after the healing.
   const late = events.filter(
     ({ kind, atMs, ms = 0 }) =>
       kind === 'peer-late' &&

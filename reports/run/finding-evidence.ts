@@ -58,7 +58,7 @@ export function factsOf(record: RunRecord) {
 }
 type Facts = ReturnType<typeof factsOf>;
 
-/** Describes the harm if the run shows that the finding caused it. `about` lists the finding's servers, resources or values. */
+/** Returns what went wrong if the run confirms the finding. `about` lists the finding's servers, resources or values. */
 type Evidence = (facts: Facts, about: readonly string[]) => string | false | undefined;
 
 const hasFinding = ({ record }: Facts, id: FindingId): boolean =>
@@ -100,7 +100,7 @@ const lockLost: Evidence = ({ record: { locks, faults }, moves, split }) =>
   moves.some(({ to }) => to.fromMs < (locks.lostMs ?? 0)) &&
   'a file lock was lost at the failover';
 
-/** Confirms that nothing restarted a dead service. Requires a single service, as the record does not show whose daemon died. */
+/** Confirms that nothing restarted a dead service. Skipped if there are several services: it is not recorded which one died. */
 const staysDown: Evidence = ({ record, sole, stalledMs, during, unnoticed }, about) =>
   about.length > 0 &&
   record.clients.every(({ service }) => service === undefined) &&
@@ -151,7 +151,7 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     (sole?.name === 'link-cut' || record.scenario === 'cluster-link-cut') &&
     during('peer-dead').length > 0 &&
     (split !== undefined || during('fenced').length > 0) &&
-    'the servers lost each other when one link failed',
+    'the servers lost contact when one link failed',
   'clients-unwatched': ({ record, sole, unnoticed, stalledMs, during }) =>
     (record.scenario === 'service-cable-cut' || (sole?.name === 'link-cut' && unnoticed.length > 0)) &&
     stalledMs > reactionMs &&
@@ -205,16 +205,11 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     const resourceEvents = all('resource-starting', 'resource-started', 'resource-failed').filter(
       ({ subject }) => subject === id,
     );
-    const { node } =
-      resourceEvents.find(({ kind, node = '', atMs }, n) => {
-        const server = history.findLast(({ event }) => event.atMs <= atMs)?.state.servers[node];
-        return (
-          kind === 'resource-starting' &&
-          resourceEvents[n + 1]?.kind === 'resource-failed' &&
-          server &&
-          !isPrimary(server)
-        );
-      }) ?? {};
+    const node = resourceEvents.find(({ kind, node = '', atMs }, n) => {
+      const server = history.findLast(({ event }) => event.atMs <= atMs)?.state.servers[node];
+      const isFailedStart = kind === 'resource-starting' && resourceEvents[n + 1]?.kind === 'resource-failed';
+      return isFailedStart && server && !isPrimary(server);
+    })?.node;
     return node !== undefined && `${id} failed to start on ${node} without its data`;
   },
   'address-elsewhere': (facts, about) => {
@@ -239,7 +234,8 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     !isBlocked &&
     'the service stopped instead of moving',
   'fails-back': ({ record: { faults }, moves, split, all }) => {
-    // Find a move back to the server that had all the faults, which no command and no failure of the other server explains.
+    // Find a move back to the server that all earlier faults hit. Ignore it if an operator command (`order`) or a failure of
+    // the other server came first, because that could have caused the move.
     const failback = moves.find(({ from, to }) => {
       const earlier = faults.filter(({ injectedMs }) => (injectedMs ?? 0) < to.fromMs);
       return (

@@ -55,7 +55,7 @@ export function findingLines(found: readonly ConfirmedFinding[], width: number):
   ];
 }
 
-/** Says how to prevent two active servers, or a takeover with old data; empty if neither happened, or if a finding has that remedy. */
+/** Returns advice if two servers were active or one took over with old data, unless a confirmed finding already gives it. */
 export function preventionSentence(record: RunRecord): string {
   const { twin, settings } = record;
   const { split, isFenced, stale } = factsOf(record);
@@ -83,11 +83,11 @@ const preventionAdvice = {
   heartbeat: {
     split: 'Fencing prevents two active servers. It needs stonith_host in ha.cf for each server.',
     stale:
-      'A fencing policy in DRBD prevents a takeover with old data, with dopd and a second path for heartbeats.',
+      'A fencing policy in DRBD prevents a takeover with old data. It needs dopd and a second heartbeat link.',
   },
   keepalived: {
     split:
       'keepalived cannot fence, so it cannot prevent two active servers. A longer advert_int rides out longer pauses.',
-    stale: 'keepalived cannot know that a replica is old, so monitor the connection of DRBD.',
+    stale: 'keepalived cannot detect an outdated replica, so monitor the DRBD connection.',
   },
 };

@@ -1,7 +1,7 @@
 import { sum } from '../../lab/results/figures.ts';
 import { isClientPhase, phaseLabel } from '../../lab/results/phases.ts';
 import { worstOf, type RunRecord, type Window } from '../../lab/results/record.ts';
-import { unnoticedSeconds } from '../../lab/results/stalls-outside-windows.ts';
+import { toleratedSeconds } from '../../lab/results/stalls-outside-windows.ts';
 import { outagesOf, type Outage } from '../../lab/results/state/story/outages.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { listed, moment, shortSeconds } from '../shared/figures.ts';
@@ -18,7 +18,7 @@ export function mainOutage(record: RunRecord): Outage | undefined {
   return outagesOf(record).toSorted((a, b) => rank(b) - rank(a) || b.seconds - a.seconds)[0];
 }
 
-/** Returns the budget of an outage; undefined outside all windows. */
+/** Returns the stall limit that applies to an outage; undefined if no window measured that outage. */
 function budgetOf({ client, startMs, endMs }: Outage, { windows }: RunRecord): Window['budget'] | undefined {
   const overlapsOutage = (stall: Window['stalls'][number]): boolean =>
     stall.client === client && stall.startMs < endMs && stall.endMs > startMs;
@@ -27,7 +27,7 @@ function budgetOf({ client, startMs, endMs }: Outage, { windows }: RunRecord): W
 }
 
 export const isOverLimit = (outage: Outage, record: RunRecord): boolean =>
-  failedStallCheck(record) && outage.seconds > (budgetOf(outage, record)?.seconds ?? unnoticedSeconds);
+  failedStallCheck(record) && outage.seconds > (budgetOf(outage, record)?.seconds ?? toleratedSeconds);
 
 export function stallSentences(record: RunRecord): string[] {
   const [outages, main] = [outagesOf(record), mainOutage(record)];
@@ -56,7 +56,7 @@ export function stallSentences(record: RunRecord): string[] {
   ];
 }
 
-/** Returns a clause such as ` when nfs01 is halted`. The title of a window is used only if it is a clause about a machine. */
+/** Returns a clause such as ` when nfs01 is halted`. Uses the window's title if it names a machine, else an event or a time. */
 function whenClause(
   { windows: [window], trigger, startMs, story, isClean }: Outage,
   previous: Outage | undefined,
@@ -73,6 +73,7 @@ function whenClause(
   return occasion === undefined ? ` from ${moment(startMs)} of the run` : ` when ${occasion.text}`;
 }
 
+/** Returns a clause with the causes of an outage or, if none is known, with its longest phase; may be empty. */
 function becauseClause({ causes, unexplainedSeconds, windows, seconds }: Outage): string {
   const unknown =
     unexplainedSeconds > 0
@@ -84,8 +85,8 @@ function becauseClause({ causes, unexplainedSeconds, windows, seconds }: Outage)
     phases.slice(lastNonClient + 1).map((each) => (each.name === 'reconnect' && each.seconds) || 0),
   );
   const retries =
-    retrySeconds > Math.max(seconds / 4, unnoticedSeconds)
-      ? `; the last ${shortSeconds(retrySeconds)} are the clients' retries`
+    retrySeconds > Math.max(seconds / 4, toleratedSeconds)
+      ? `; the last ${shortSeconds(retrySeconds)} are spent waiting for the clients to retry`
       : '';
   if (causes.length > 0) return `, because ${causes.join(', and ')}${retries}${unknown}`;
   const [longest] = phases.toSorted((a, b) => (b.seconds ?? 0) - (a.seconds ?? 0));
@@ -99,14 +100,13 @@ function becauseClause({ causes, unexplainedSeconds, windows, seconds }: Outage)
 export function limitSentence(record: RunRecord): string {
   const main = mainOutage(record);
   const budget = main === undefined ? worstOf(record.windows)?.budget : budgetOf(main, record);
-  const [hasBudgetCheck, hasStallWhenOwedCheck] = stallChecks.map((check) =>
-    record.checks.some(({ name }) => name === check),
-  );
+  const hasBudgetCheck = record.checks.some(({ name }) => name === 'stall-within-budget');
+  const hasStallCheck = record.checks.some(({ name }) => stallChecks.includes(name));
   if (record.windows.length === 0) return '';
-  if (budget?.terms[0]?.name === 'max-stall' && (hasBudgetCheck === true || hasStallWhenOwedCheck === true))
-    return `The limit for a stall is ${shortSeconds(budget.seconds)} (--max-stall)${hasBudgetCheck === true ? '' : ', not counting time when no server could safely run the service'}.`;
-  if (hasBudgetCheck !== true)
-    return `This scenario has no limit for a stall${hasStallWhenOwedCheck === true ? '; --max-stall sets one' : '; to set one, add the check stallWithinBudget'}.`;
+  if (budget?.terms[0]?.name === 'max-stall' && hasStallCheck)
+    return `The limit for a stall is ${shortSeconds(budget.seconds)} (--max-stall)${hasBudgetCheck ? '' : ', not counting time when no server could safely run the service'}.`;
+  if (!hasBudgetCheck)
+    return `This scenario has no limit for a stall${hasStallCheck ? '; --max-stall sets one' : '; to set one, add the check stallWithinBudget'}.`;
   if (budget === undefined) return 'Outside the windows of the scenario, the limit for a stall is 5 s.';
   const source =
     budget.terms[0]?.name === 'no takeover'
@@ -120,8 +120,8 @@ export function limitSentence(record: RunRecord): string {
 }
 
 /** Returns the stall of a client as a cell of a table. */
-export function stallIn(window: Window, client: string): string {
-  const stall = window.stalls.find((each) => each.client === client);
-  if (stall === undefined && window.without === client) return 'not measured';
+export function stallIn({ stalls, without: excludedClient }: Window, client: string): string {
+  const stall = stalls.find((each) => each.client === client);
+  if (stall === undefined && client === excludedClient) return 'not measured';
   return stall === undefined ? 'no writes' : `${stall.open ? '> ' : ''}${shortSeconds(stall.seconds)}`;
 }

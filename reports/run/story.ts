@@ -15,7 +15,7 @@ export interface Story {
   seconds: number;
   /** The names of the windows that measured the outage. */
   windows: string[];
-  /** True for the story that matters most. */
+  /** True for the one story that the terminal report shows. */
   isMain: boolean;
   rows: StoryRow[];
 }
@@ -139,8 +139,8 @@ export function timelineLines(
   });
 }
 
-/** Which rows a shortened story keeps, with how many quotes each. The weight `noted` stands for all rows that have a note. */
-type DetailLevel = [quotes: number, weights: string, wraps?: boolean];
+/** One way to shorten a story. `weights` lists the kinds of row to keep; `noted` keeps every row that has a note. */
+type DetailLevel = [quotesPerRow: number, weights: string, wraps?: boolean];
 
 const essentials: DetailLevel = [2, 'trigger repair serious trouble noted', true];
 /** From the most detailed to the least. The first level whose lines fit is used. */
@@ -179,15 +179,13 @@ export const essentialHeight = ({ rows }: Story, width: number, paint: Paint): n
 /** Fits a story into about `maxLines` lines by dropping minor rows. If it is still too long, refers to `lab explain`. */
 export function storyLines({ title, rows }: Story, maxLines: number, width: number, paint: Paint): string[] {
   const versions = detailLevels.map((level) => linesAt(rows, level, width, paint));
-  const [room, shortest = []] = [
-    Math.max(maxLines - 1, Math.min(6, linesAt(rows, essentials, width, paint).length)),
-    versions.at(-1),
-  ];
+  const room = Math.max(maxLines - 1, Math.min(6, linesAt(rows, essentials, width, paint).length));
+  const shortest = versions.at(-1) ?? [];
   // Keep the last command, because it may be what ended the outage.
   const command = rows.findLast(({ weight, quotes = [] }) => weight === 'trigger' && quotes.length > 0);
   const commandLines = timelineLines(command ? [command] : [], width, paint, false);
   const end = shortest.lastIndexOf(commandLines.at(-1) ?? '') < room - 1 ? [] : commandLines;
-  // Do not cut before a line that continues a sentence.
+  // Do not cut in the middle of a wrapped event, whose continuation lines are indented by 11 spaces.
   const cutAt = shortest.findLastIndex((line, n) => n < room - end.length && !/^ {11}\w/.test(line));
   const lines = versions.find(({ length }) => length <= room) ?? [
     ...shortest.slice(0, cutAt),

@@ -44,7 +44,7 @@ export function renderTerminal(record: RunRecord, options: Layout, scripts: Scri
   const head = headLines(record, width, paint);
   const findings =
     record.verdict === 'pass' && story === undefined ? [] : findingLines(confirmedFindings(record), width);
-  const advice = [...findings, ...adviceLines(record, width, story === undefined)];
+  const advice = [...findings, ...adviceLines(record, width, story !== undefined)];
   const surprises = story === undefined ? missedPredictionLines(record, width, paint) : [];
   const room =
     screenLines -
@@ -112,19 +112,16 @@ interface Column {
 }
 
 function columnsOf({ clients, windows, twin }: RunRecord): Column[] {
-  const missing = (writes: number | null): string => (writes === null ? 'unread' : count(writes));
+  const countOrUnread = (writes: number | null): string => (writes === null ? 'unread' : count(writes));
+  const lostColumn: Column = { title: 'lost', cell: ({ lost }) => countOrUnread(lost) };
+  const damagedColumn: Column = { title: 'damaged', cell: ({ damaged }) => countOrUnread(damaged) };
   return [
     { title: 'client', cell: ({ name }) => name },
-    ...windows.map((window) => ({
-      title: window.name,
-      cell: ({ name }: ClientResult) => stallIn(window, name),
-    })),
+    ...windows.map((window): Column => ({ title: window.name, cell: ({ name }) => stallIn(window, name) })),
     { title: 'writes', cell: ({ operations }) => count(operations) },
     { title: 'errors', cell: ({ errors }) => count(sum(Object.values(errors))) },
-    ...(twin?.writes === false ? [] : [{ title: 'lost', cell: ({ lost }: ClientResult) => missing(lost) }]),
-    ...(clients.some(({ damaged }) => (damaged ?? 0) > 0)
-      ? [{ title: 'damaged', cell: ({ damaged }: ClientResult) => missing(damaged) }]
-      : []),
+    ...(twin?.writes === false ? [] : [lostColumn]),
+    ...(clients.some(({ damaged }) => (damaged ?? 0) > 0) ? [damagedColumn] : []),
   ];
 }
 
@@ -140,12 +137,12 @@ function clientLines(record: RunRecord, paint: Paint): string[] {
 const maxBarWidth = 20;
 
 /** The setting that shortens the longest stall most, and how long file locks were unavailable. */
-function adviceLines(record: RunRecord, width: number, hasNoStory: boolean): string[] {
+function adviceLines(record: RunRecord, width: number, hasStory: boolean): string[] {
   const { name, stallSeconds } = worstOf(record.windows) ?? {};
   // Give no advice on the stall if data was lost, because it would distract from the loss.
   const changes = hasLoss(record.clients) ? [] : changesOf(record);
   // Hide savings that would distract from the cause: under 25 % of the stall if a story is shown, under 10 % if it was too long.
-  const minSavingSeconds = (stallSeconds ?? 0) * (!hasNoStory ? 0.25 : failedStallCheck(record) ? 0.1 : 0);
+  const minSavingSeconds = (stallSeconds ?? 0) * (hasStory ? 0.25 : failedStallCheck(record) ? 0.1 : 0);
   // Prefer advice without a --set option if its phase took over 60 % of the stall. Otherwise take the best --set option.
   const change =
     changes.find(
@@ -163,7 +160,7 @@ function adviceLines(record: RunRecord, width: number, hasNoStory: boolean): str
     ...wrap(preventionSentence(record), width),
     ...(advice === undefined ? [] : hanging('To shorten it: ', advice, width)),
     ...(change?.lines ?? []).flatMap((line) => hanging('  ', line, width)),
-    ...(hasNoStory ? wrap(lockWaitSentence(record), width) : []),
+    ...(hasStory ? [] : wrap(lockWaitSentence(record), width)),
   ].filter((line) => line !== '');
 }
 
@@ -183,11 +180,9 @@ function stallLines(record: RunRecord, width: number, paint: Paint): string[] {
   if (rows.length === 0) return [];
   const longest = Math.max(...rows.map(({ length }) => length));
   const labelWidth = Math.max(...rows.map(({ label }) => label.length));
+  const ofWindow = window === record.windows[0] ? '' : ` of “${printable(window.name)}”`;
   return [
-    paint(
-      'bold',
-      `Where the ${shortSeconds(window.stallSeconds ?? 0)}${window === record.windows[0] ? '' : ` of “${printable(window.name)}”`} went`,
-    ),
+    paint('bold', `Where the ${shortSeconds(window.stallSeconds ?? 0)}${ofWindow} went`),
     ...rows.flatMap(({ part, length, label }) => {
       const bar = '█'.repeat(Math.max(1, Math.round((length / longest) * maxBarWidth)));
       const seconds = `${(length / 10).toFixed(1)} s`.padStart(7);

@@ -43,7 +43,7 @@ export function countVerdicts(records: readonly Judged[]): Record<Verdict, numbe
   return counts;
 }
 
-/** Sums up a run in a few short sentences, starting with the worst result and its cause. A broken run gets no figures. */
+/** Sums up a run in a few sentences, starting with the worst result and its cause. Gives no figures if the test setup broke. */
 export function verdictSentence(record: RunRecord): string {
   return verdictSentences(record).join(' ');
 }
@@ -81,7 +81,7 @@ export function verdictSentences(record: RunRecord): string[] {
     neverWroteSentence(record.clients),
     record.checks.some(({ name, verdict }) => name === 'no-failed-operation' && verdict === 'fail')
       ? ''
-      : failureSentence(record.clients),
+      : failedWritesSentence(record.clients),
     unchecked === '' ? noLossSentence(record) : isFailed ? unchecked : '',
     limitSentence(record),
     ...applications.filter((each) => !leading.includes(each)).map(({ message }) => sentence(message)),
@@ -128,7 +128,10 @@ export function checksNotPassed(record: RunRecord): (CheckResult & { isInSummary
     .sort((a, b) => a.verdict.localeCompare(b.verdict));
 }
 
-/** Reports the serious events, the first problem if no other sentence gives a cause, and any fencing that the story does not show. */
+/**
+ * Returns up to two sentences about serious events, and about fencing that the story does not show. If no other sentence
+ * gives a cause, the first problem of the run counts as serious, too.
+ */
 function incidentSentences(record: RunRecord, summarySoFar: string): string[] {
   const needsFirstProblem =
     (record.verdict !== 'pass' && summarySoFar === '') ||
@@ -150,7 +153,7 @@ function incidentSentences(record: RunRecord, summarySoFar: string): string[] {
     .map(sentence);
 }
 
-/** Lost data, two active servers and a lost lock, with their causes as far as the run shows them. */
+/** Returns sentences about lost data, two active servers and a lost lock, with their causes if these are known. */
 function harmSentences(record: RunRecord): string[] {
   const were = (n: number, what: string): string[] =>
     n === 0 ? [] : [`${counted(n, 'acknowledged write')} ${n === 1 ? 'was' : 'were'} ${what}`];
@@ -173,7 +176,7 @@ function harmSentences(record: RunRecord): string[] {
     seconds > 0 ? split : staleNode === undefined ? asyncCause : `${staleNode} took over with old data`;
   const why =
     cause === undefined ? (findings.length > 0 ? '' : `; ${lossHint(record)}`) : `, because ${cause}`;
-  // Leave out the findings whose harm is a failed fencing, because a separate sentence reports that.
+  // `harm` is the consequence that an audit finding predicts. Skip findings about fencing, which has its own sentence.
   const predicted = findings.flatMap(({ id, harm }) => (/^(?:no-fencing|fence-delay)/.test(id) ? [] : harm));
   return [
     ...(loss === '' ? (seconds > 0 ? [split] : []) : [loss + why]),
@@ -232,7 +235,7 @@ export function isStallUnfinished(window: Window): boolean {
   return window.stalls.some((stall) => stall.client === window.worst && stall.open);
 }
 
-/** How long no client could lock a file, and the settings behind most of that time; empty unless it exceeds the longest stall by 1 s. */
+/** Says how long no client could lock a file, and why; empty unless that wait was over 1 s longer than the longest stall. */
 export function lockWaitSentence(record: RunRecord): string {
   const wait = longestLockWait(record);
   if (wait === undefined || wait.seconds <= (worstOf(record.windows)?.stallSeconds ?? 0) + 1) return '';
@@ -249,7 +252,7 @@ function neverWroteSentence(clients: readonly ClientResult[]): string {
   return `${listed(silent)} could not write at all.`;
 }
 
-function failureSentence(clients: readonly ClientResult[]): string {
+function failedWritesSentence(clients: readonly ClientResult[]): string {
   const errors = sumByName(clients.map((client) => client.errors));
   const failed = sum(Object.values(errors));
   return failed === 0 ? '' : `${counted(failed, 'write')} failed with ${Object.keys(errors).join(', ')}.`;
@@ -278,7 +281,7 @@ function noLossSentence({ clients, unseenLoss, applications }: RunRecord): strin
   if (applications !== undefined) return 'The built-in writers lost no data.';
   return unseenLoss === undefined
     ? 'No data was lost.'
-    : `No loss was found, but the NFS writer of this older run could not see small losses (up to ${unseenLoss} writes of each client).`;
+    : `No loss was found, but the NFS writer of this older run may have missed small losses (up to ${unseenLoss} writes per client).`;
 }
 
 /** Failed operations by errno name, as `EIO 34, EACCES 2`; empty when there were none. */

@@ -9,7 +9,7 @@ import { escapeMarkdown, tableLine } from '../shared/markdown.ts';
 import { sum } from '../../lab/results/figures.ts';
 import { assignments, verdictSigns } from '../shared/figures.ts';
 
-/** Columns with their values, named as in the CSV of a night. */
+/** The CSV columns. They have the same names as in the CSV that `lab nightly` writes. */
 const columns: readonly Column<RunSummary>[] = [
   ['run', ({ id }) => id],
   ['stack', ({ stack }) => stack],

@@ -29,7 +29,7 @@ ${runSection(runs)}
 ${changeSection(runs)}
 ${summariseRepeats(runs.map(({ record }) => record)).map(distributionSection)}
 </main>
-<footer class="note"><p>Runs of one command, first ${runs[0]?.record.id ?? ''}.</p></footer>`;
+<footer class="note"><p>Runs of one command, starting with ${runs[0]?.record.id ?? ''}.</p></footer>`;
   return renderPage(`${verdict}: ${counted(runs.length, 'run')}`, body, { ownStyle: runsStyle });
 }
 
@@ -56,7 +56,7 @@ function runSection(runs: readonly ListedRun[]): Html {
   )}</section>`;
 }
 
-/** What would shorten the stalls of these runs, with the mean gain. */
+/** Renders the --set options that would shorten the stalls, each with the mean time that it would save. */
 function changeSection(runs: readonly ListedRun[]): Html {
   const changes = runs.flatMap(({ record }) =>
     changesOf(record).filter(({ option, savesSeconds }) => option !== null && (savesSeconds ?? 0) > 0),

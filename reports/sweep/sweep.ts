@@ -35,7 +35,7 @@ export interface SweptCell {
 
 export interface SweptWindow {
   name: string;
-  /** Runs with the verdict pass or fail. */
+  /** The stall of each run that passed or failed. `open`: it had not ended. `standing`: how it compares with the prediction. */
   measured: { id: string; seconds: number; open: boolean; verdict: Verdict; standing: Standing }[];
   distribution: Distribution | null;
   /** The prediction before the first run of the combination. */

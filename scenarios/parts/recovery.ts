@@ -94,7 +94,7 @@ function withoutStandbyMs(stage: Stage, standby: string): number {
   return Math.max(replication.silenceMs, stage.detectionMs) + (fenceLevels?.(standby)[0]?.waitMs ?? 0);
 }
 
-/** Describes a window in which the service stays, but writes wait until the active server stops waiting for the lost standby. */
+/** Returns the window options for losing the standby: no takeover, but writes block until the active server gives up on it. */
 export function standbyLossOutage(
   stage: Stage,
   standby: string,

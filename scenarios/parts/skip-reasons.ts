@@ -17,6 +17,10 @@ export function skippedWhere(
 
 export const withoutFaultTargets = skippedWhere(() => undefined);
 
+export const withoutMount = skippedWhere(({ replication }) =>
+  replication.mountPoint.startsWith('/') ? undefined : 'its servers mount no file system',
+);
+
 /** Skips clusters with a shared disk or no disk. For scenarios that test replication. */
 export const withoutReplicas = skippedWhere((targets) =>
   hasReplicas(targets)

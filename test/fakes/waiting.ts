@@ -1,9 +1,9 @@
 import { watchCluster } from '../../lab/run/cluster-watch.ts';
-import type { Waiting } from '../../lab/run/cluster-waits.ts';
+import type { WaitContext } from '../../lab/run/cluster-waits.ts';
 import { startJournal } from '../../lab/run/journal.ts';
 
 /** For a cluster that reports no events, so that waits ask it again and again. */
-export function blindWaiting(journal = startJournal()): Waiting {
+export function blindWaiting(journal = startJournal()): WaitContext {
   const watch = watchCluster(journal, ['nfs01', 'nfs02'], undefined);
   return {
     watch,

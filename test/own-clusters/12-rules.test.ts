@@ -299,6 +299,7 @@ describe('the rules of the audit', () => {
     expect(await severityFor(edited(oneLink, 'ha.cf', /external\/ipmi/g, 'ssh'))).to.equal('warning');
   });
 
+  const reversed = crm('service disks:Master', 'disks:Master service');
   const fromTemplate = (operations: string) =>
     crm(
       /primitive database pgsql (.*) op monitor.*/,
@@ -316,6 +317,8 @@ describe('the rules of the audit', () => {
     ['no-fencing', plus('group power ipmi1 ipmi2 meta target-role=Stopped'), plus('group power ipmi1 ipmi2')],
     ['unwatched', fromTemplate(''), fromTemplate('op monitor interval=20')],
     ['state-stays-behind', withStateIn('/srv/other'), withStateIn('/srv/nfs')],
+    ['fence-race', crm('delay=4', 'delay=0'), crm(/fence_ipmilan/g, 'fence_scsi', crm('delay=4', 'delay=0'))],
+    ['no-takeover', plus('property maintenance-mode=true', reversed), reversed],
     ['racy-unfencing', pacemaker, res('after-resync-target', 'unfence-peer')],
     ['unwatched', heartbeat, edited(heartbeat, 'haresources', 'backup', 'mon')],
   ];

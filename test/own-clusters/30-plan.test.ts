@@ -404,7 +404,10 @@ describe('the plan of a twin', () => {
       'interface eth0\n virtual_router_id 7\n virtual_ipaddress {\n 192.0.2.100/24\n }\n track_script {\n alive\n }';
     const files = { 'keepalived.conf': `${check}vrrp_instance front {\n ${instance}\n}\n` };
     const { stdout } = await typed('plan', folderWith(files), '--set', 'advert_int=2');
-    expect(stdout).to.include('advert_int 2').and.include('pgrep').and.include('no run can show lost data');
+    expect(stdout)
+      .to.include('advert_int 2')
+      .and.include('pgrep')
+      .and.include('data loss cannot be detected');
     expect(stdout).to.not.match(/killall|drbdadm|iscsi/);
   });
 
@@ -432,7 +435,7 @@ describe('the plan of a twin', () => {
     [cluster('pool ZFS params pool=tank', address), /twins have no ZFS/],
     [
       { 'home.res': nfs['drbd.d/home.res'] ?? '', 'home.toml': '[[promoter]]\n' },
-      /twins have no drbd-reactor/,
+      /twins do not support drbd-reactor/,
     ],
     [edited(nfs, 'haresources', /ext\d.*/, 'gfs2'), /twins have no gfs2/],
     [{ 'ha.cf': 'node a b' }, /the resources are missing.*found ha.cf/],

@@ -3,7 +3,7 @@ import { isGap, type AuditFinding } from '../../lab/own-cluster/audit/finding.ts
 
 /** Nothing runs, nothing takes over, or writes are lost. */
 const grave =
-  /\b(?:(?:are|be) lost|loses them|lack writes|discard|destroys?|old (?:or half-copied )?data|both write|nothing takes over|nothing that waits|stays down|does not start|starts no resource|refuses to start|shuts down|no quorum|loses quorum)\b/i;
+  /\b(?:(?:are|be) lost|loses them|lose writes|discard|destroys?|old (?:or half-copied )?data|both servers write|nothing takes over|nothing that waits|stays down|does not start|starts no resource|refuses to start|shuts down|no quorum|loses quorum)\b/i;
 /** What the files do not show, and the harm depends on. */
 const reservation = /\b(?:unless|may)\b/i;
 /** Clients wait, or lose a lock, but the service and its data remain. */

@@ -14,7 +14,7 @@ export const faultsWindow = 'faults';
 /** Clients count as blocked after this long without an acknowledgement. */
 const blockedMs = 10_000;
 
-/** Returns the time of the event labelled `rest`, which follows the last step; undefined if the run never got that far. */
+/** Returns when the steps ended, which is marked by an event with the label (`shows`) `rest`; undefined if there is none. */
 export function stepsEndedMs({ events }: RunRecord): number | undefined {
   return events.find(({ shows }) => shows === 'rest')?.atMs;
 }
@@ -53,7 +53,7 @@ export const servedWhenOwed: Check = {
     );
     const sinceMs = Math.min(...lastAckMs);
     if (window.endMs - sinceMs < blockedMs)
-      return { verdict: 'pass', message: 'the clients wrote while the faults lasted' };
+      return { verdict: 'pass', message: 'the clients could write despite the faults' };
     const state = periodsOf(historyOf(record), window.startMs, window.endMs).at(-1)?.state;
     if (state === undefined)
       return {

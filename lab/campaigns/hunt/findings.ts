@@ -36,7 +36,7 @@ export function findingsIn(tries: readonly Try[]): HuntFinding[] {
   );
 }
 
-/** Extra delays that test how much the timing of a step matters. The second is used only if the first avoids the violation. */
+/** Extra delays that test how much the timing of a step matters. 1 s is tried only if the violation disappears with 20 s. */
 const extraDelaysSeconds = [20, 1];
 
 /** Minimises a finding: removes the steps that it does not need, then tests how long each remaining step can be delayed. */

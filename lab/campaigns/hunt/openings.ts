@@ -15,7 +15,7 @@ const move: Step = { do: 'move', on: 'active' };
 /** Delays a step until 5 s after replication was lost, so that only one replica has the latest writes. */
 const afterReplicationLost = { after: 'replication-lost', wait: 5 };
 
-/** Findings of the audit name scenarios that would show the problem. This table has steps that provoke the same problem. */
+/** An audit finding can name a scenario that demonstrates it. This table translates such scenarios into the steps of a hunt. */
 const openingsByScenario: Readonly<Record<string, Opening>> = {
   'split-brain': partition,
   'cluster-link-cut': partition,
@@ -49,7 +49,7 @@ const commonOpenings: readonly Opening[] = [
   { steps: [{ do: 'busy-device', on: 'active' }, move] },
 ];
 
-/** Returns the names of the scenarios that the findings of an audit predict will fail, in the order of the findings (worst first). */
+/** Returns the scenarios that should fail according to an audit, in the order of its findings (worst first). */
 export function scenariosExpectedToFail(findings: readonly { id: string }[]): string[] {
   return [...new Set(findings.flatMap(({ id }) => (isFindingId(id) ? (catalogue[id].scenario ?? []) : [])))];
 }

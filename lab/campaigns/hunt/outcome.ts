@@ -105,14 +105,14 @@ function violationOf(
 ): Violation | undefined {
   const failure = (kind: Violation['kind']): string | undefined => failureIn(record, kind);
   // Ignore differing replicas in a cluster that needs an operator, and report `needs-operator` instead.
-  const counts = (kind: Violation['kind']): boolean =>
+  const isReportable = (kind: Violation['kind']): boolean =>
     kind === 'replicas-differ'
       ? failure('needs-operator') === undefined
       : !wasUnavoidable(kind, record, history);
   // If a step could not be taken, the try ended before the repair, so the cluster is not expected to be healthy.
   const isRepaired = stepsEndedMs(record) !== undefined;
   const kind = violationKinds.find(
-    (each) => failure(each) !== undefined && counts(each) && (isRepaired || each !== 'needs-operator'),
+    (each) => failure(each) !== undefined && isReportable(each) && (isRepaired || each !== 'needs-operator'),
   );
   if (kind === undefined) return undefined;
   const causeId = failure('two-active') === undefined ? causeOf(record, history, kind) : 'both-active';
@@ -263,7 +263,7 @@ function describeServer(server: ServerState): string {
   return [
     stateInWords(server),
     power !== 'up' && isBehind(server, Infinity) && 'old data',
-    // `declared dead` is a state of its own because fencing begins then. With a slow fence device, `being fenced` follows much later.
+    // List `declared dead` separately, because fencing begins then. With a slow fence device, `being fenced` comes much later.
     power === 'up' && joining === null && declaredDead && 'declared dead',
     fencing !== null && 'being fenced',
     lostQuorum && 'no quorum',

@@ -30,7 +30,7 @@ export const actionNames = [...operatorActions, 'slow-start', ...namedFaults.map
 
 /** These faults stop a server until they are healed. */
 const stoppingFaults = ['power-off', 'halt', 'freeze'];
-/** The server reboots after these faults. They are healed at once, because `lab` does not resume monitoring it until then. */
+/** These faults reboot a server. They are healed at once, because healing is what makes `lab` monitor that server again. */
 const rebootingFaults = ['reset', 'reboot'];
 
 type Servers = Record<Role, string>;
@@ -159,7 +159,7 @@ async function runStepsAndRepair(stage: Stage, steps: readonly Step[]): Promise<
       }
     }
   };
-  /** Removes the bans that moves left on servers without a fault. @returns false if there were no such bans */
+  /** Removes the ban that a `move` step left on a server, unless that server has a fault. @returns true if any was removed */
   const removeBans = async (): Promise<boolean> => {
     const { forget: removeBan } = targets.moves;
     const nodes = serversThat(stage.state(), ({ faults }) => faults.length === 0).filter((node) =>

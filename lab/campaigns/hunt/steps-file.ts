@@ -27,13 +27,11 @@ export async function readStepsFile(file: string, builtIn: readonly Scenario[]):
     const line = lineOf(['steps', n, 'do']);
     if (!actionNames.includes(action))
       throw new UsageError(`${line}: unknown action ${inQuotes(action)}`, didYouMean(action, actionNames));
-    if (
-      action === 'run' ? command === undefined || options !== undefined : (command ?? mayFail) !== undefined
-    )
-      throw new UsageError(
-        `${line}: ${action === 'run' ? 'run takes a command, and no options' : 'only run takes command and mayFail'}`,
-        'write for example { do: run, on: active, command: exportfs -ra }',
-      );
+    const hint = 'for example: { do: run, on: active, command: exportfs -ra }';
+    if (action === 'run' && (command === undefined || options !== undefined))
+      throw new UsageError(`${line}: run takes a command, and no options`, hint);
+    if (action !== 'run' && (command !== undefined || mayFail !== undefined))
+      throw new UsageError(`${line}: only run takes command and mayFail`, hint);
   }
   return scenarioOf({ name: nameOf(file, builtIn), ...parsed.data });
 }

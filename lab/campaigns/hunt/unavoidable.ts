@@ -6,7 +6,7 @@ import { periodsOf, type StateChange } from '../../results/state/history.ts';
 
 type Span = [fromMs: number, toMs: number];
 
-/** Returns true if writes failed, or the lock was lost, only during outages in which no server could serve for a time. */
+/** Excuses failed writes or a lost lock: returns true if each outage behind them included a time when no server could serve. */
 export function wasUnavoidable(
   kind: Violation['kind'],
   record: RunRecord,
@@ -40,6 +40,7 @@ function outagesWithErrors({ clients }: RunRecord): Span[] {
 /** Returns the time from the last proof that the lock was held until its loss was noticed. */
 function lockLoss({ locks }: RunRecord): Span {
   const lostMs = locks?.lostMs ?? Infinity;
+  // A refused attempt to take the lock proves that its holder still had it.
   const lastProof = locks?.tries.findLast(({ result, endMs }) => result === 'refused' && endMs < lostMs);
   return [lastProof?.startMs ?? 0, lostMs];
 }

@@ -16,19 +16,17 @@ interface CiJob {
 }
 
 export function ciJobs(cells: readonly NightCell[], shards: number, moreArgs: readonly string[]): CiJob[] {
-  return splitCells(cells, shards).flatMap((shardCells, i): CiJob[] => {
+  return splitCells(cells, shards).flatMap((shardCells, i) => {
     if (shardCells.length === 0) return [];
     const shard = { index: i + 1, of: shards };
     const shardText = `${shard.index}/${shards}`;
-    return [
-      {
-        shard,
-        name: `${shardText} ${[...new Set(shardCells.map(variantNameOf))].join(' ')}`,
-        args: ['--shard', shardText, ...moreArgs].map(shellQuote).join(' '),
-        minutes: Math.ceil(shardSeconds(shardCells, ({ estimate }) => estimate) / 60),
-        cells: shardCells.map(({ key }) => key),
-      },
-    ];
+    return {
+      shard,
+      name: `${shardText} ${[...new Set(shardCells.map(variantNameOf))].join(' ')}`,
+      args: ['--shard', shardText, ...moreArgs].map(shellQuote).join(' '),
+      minutes: Math.ceil(shardSeconds(shardCells, ({ estimate }) => estimate) / 60),
+      cells: shardCells.map(({ key }) => key),
+    };
   });
 }
 

@@ -117,7 +117,7 @@ export interface MergeRequest extends Pick<FinishRequest, 'accept' | 'notifyUrl'
 }
 
 /**
- * Merges results folders, and judges each night that is assembled from shards in the process.
+ * Merges results folders, and judges every night whose shards were joined by the merge.
  * @throws UsageError if the folders do not fit together; nothing is copied then
  */
 export async function mergeNights(

@@ -44,7 +44,7 @@ export interface NightListener {
   pending?(tasks: readonly Task[]): void;
 }
 
-/** False for an extra run that confirms a suspected regression. Skipping such a run does not make the night incomplete. */
+/** False for an extra run that was added to confirm a suspected regression. A night is complete even without such runs. */
 function isPlanned({ task: { cell, repeat } }: { task: Task }): boolean {
   return repeat <= cell.repeats;
 }

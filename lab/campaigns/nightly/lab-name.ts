@@ -5,7 +5,7 @@ import type { NightCell } from '../../results/night.ts';
 type LabOfCell = Pick<NightCell, 'stack' | 'edition' | 'label'>;
 
 export const labPrefix = 'night-';
-/** The limit for names of labs, see lab/run/lab-folder.ts. */
+/** The maximum length of a lab's name; see lab/run/lab-folder.ts. */
 const maxLength = 31;
 
 /**

@@ -53,7 +53,7 @@ interface Variant {
 }
 
 /**
- * Pairs each stack with each scenario. Skips pairs that do not apply, but throws if the stack's own entry asks for one.
+ * Pairs each stack with each scenario. Skips pairs that do not apply, but throws if a stack's own `scenarios:` lists such a pair.
  * @throws UsageError with the line of the mistake; HostError if the provider cannot run a stack that the user named
  */
 export function nightMatrix(loaded: LoadedNightConfig, choice: NightOverrides, known: KnownParts): Matrix {
@@ -135,7 +135,7 @@ function chosenVariants(
       );
   }
   if (choice.stacks === undefined) return variants;
-  return choice.stacks.flatMap((wanted) => {
+  const chosen = [...new Set(choice.stacks)].flatMap((wanted) => {
     const found = variants.filter((each) => nameOf(each) === wanted || each.stack.name === wanted);
     if (found.length > 0) return found;
     const stack = known.stacks.find(({ name }) => name === wanted);
@@ -146,6 +146,7 @@ function chosenVariants(
       );
     return [{ entry: { stack: wanted }, stack, edition: 'current' as const, label: null, at: ['stacks'] }];
   });
+  return [...new Set(chosen)];
 }
 
 /** @throws UsageError for a --set that no chosen stack has, or a top-level setting that no chosen or listed stack has */
@@ -159,7 +160,7 @@ function refuseUnusedSettings(
     const known = new Set(variants.flatMap(({ stack }) => allSettingsOf(stack).map((each) => each.name)));
     if (name === '' || known.has(name)) return;
     throw new UsageError(
-      `${where}: no stack of this night has a setting ${inQuotes(name)}`,
+      `${where}: none of this night's stacks has the setting ${inQuotes(name)}`,
       didYouMean(name, [...known]),
     );
   };

@@ -19,7 +19,7 @@ export interface CellHistory {
 }
 
 /** True for a run that did not pass, lost writes or stalled longer than predicted. The cell of such a run goes first in the next night. */
-export function isConspicuous(
+export function needsAttention(
   run: Pick<RunSummary, 'verdict' | 'lost' | 'damaged' | 'stallSeconds' | 'predicted'>,
 ): boolean {
   return (

@@ -10,7 +10,7 @@ import { freeOnHost, jobsThatFit, type FreeResources } from '../workers/room.ts'
 import { estimateOf, type MeasuredTimes } from './estimate.ts';
 import { labNameOf } from './lab-name.ts';
 import type { KnownParts, PlannedCell } from './matrix.ts';
-import { isConspicuous, tasksInOrder, type CellHistory, type Task } from './order.ts';
+import { needsAttention, tasksInOrder, type CellHistory, type Task } from './order.ts';
 import type { HasCapacity } from './schedule.ts';
 import type { RunHost } from '../../run/run-once.ts';
 import type { KnownLab, OwnStack } from '../../run/lab-folder.ts';
@@ -107,7 +107,7 @@ export async function planNight(
 function pastOf(planned: PlannedCell | undefined, runs: readonly RunSummary[]): CellHistory {
   const last = planned && runs.findLast((run) => isRunOf(run, planned.cell, planned.settings));
   if (last === undefined) return { conspicuous: false, lastRun: null };
-  return { conspicuous: isConspicuous(last), lastRun: runs.lastIndexOf(last) };
+  return { conspicuous: needsAttention(last), lastRun: runs.lastIndexOf(last) };
 }
 
 /** Describes the CPU in the same way as records do (lab/run/host-facts.ts), so that the host classes match. */
@@ -118,8 +118,8 @@ function thisHost(): Record<string, string> {
 const TestedAccelerator = z.looseObject({ name: z.string() });
 
 /**
- * Returns the accelerator to plan with. That is the accelerator of the newest run on this CPU model or, failing that, the one that was
- * tested on this host. The fallback is emulation, which is slowest. Once the night has a record, it uses the accelerator from that record.
+ * Guesses which accelerator (e.g. KVM) the night will use: that of the newest run on this CPU model, else the cached result of
+ * this host's accelerator test, else emulation (`tcg`), the slowest. The night's first run replaces the guess.
  */
 function expectedAccelerator(
   cache: string,

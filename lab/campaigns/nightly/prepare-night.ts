@@ -145,7 +145,7 @@ export async function resumedNight(
   return { night: { ...night, cells: plan.cells, hostClass: plan.hostClass }, plan, provider, without: [] };
 }
 
-/** The night to resume. @throws UsageError if there is none */
+/** Returns the night with this id or, without an id, the newest unfinished night. @throws UsageError if there is none */
 export function nightToResume(nights: readonly Night[], id: string | undefined): Night {
   if (id !== undefined) return nightNamed(id, nights);
   const unfinished = nights.findLast(({ endedAt }) => endedAt === null);

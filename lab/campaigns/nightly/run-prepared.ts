@@ -116,7 +116,7 @@ async function runWith(
     return await runNight(night, work, signal);
   } catch (error) {
     display.end();
-    host.note(`${night.id} is unfinished; 'lab nightly --resume' continues it`);
+    host.note(`${night.id} is unfinished; continue it with 'lab nightly --resume'`);
     throw error;
   } finally {
     display.end();

@@ -35,11 +35,8 @@ export function nextStep(pending: readonly Task[], state: ScheduleState, fits: H
   if (task === undefined) return { kind: 'wait' };
   const needed = secondsOf(task, state.ready);
   if (state.leftSeconds === undefined || needed <= state.leftSeconds) return { kind: 'start', task };
-  return {
-    kind: 'skip',
-    task,
-    why: `it takes about ${formatDuration(needed)}, more than the budget had left`,
-  };
+  const why = `it takes about ${formatDuration(needed)}, more than the budget had left`;
+  return { kind: 'skip', task, why };
 }
 
 function secondsOf({ cell: { estimate }, lab }: Task, ready: ReadonlySet<string>): number {
@@ -61,15 +58,12 @@ interface Forecast {
 /** Simulates a night in which everything takes as long as estimated. */
 export function forecast(
   tasks: readonly Task[],
-  {
-    ready = readyLabs(tasks),
-    budgetSeconds,
-    fits,
-  }: { ready?: ReadonlySet<string>; budgetSeconds?: number | undefined; fits: HasCapacity },
+  options: { ready?: ReadonlySet<string>; budgetSeconds?: number | undefined; fits: HasCapacity },
 ): Forecast {
+  const { ready = readyLabs(tasks), budgetSeconds, fits } = options;
   const pending = [...tasks];
   const provisioned = new Set(ready);
-  const running = new Map<Task, number>();
+  const running = new Map<Task, number>(); // The time at which each running task will end.
   const result: Omit<Forecast, 'seconds'> = { starts: [], leftOut: [] };
   let now = 0;
   for (;;) {

@@ -18,7 +18,7 @@ export interface Job {
   pool: string;
   /** The folder with the snapshot of the cluster, from which the workers make their copies. */
   shared: string;
-  /** The first run on a cluster restores or provisions it, and copies its snapshot to `shared` for the later runs. */
+  /** True for the first run on a cluster, which restores or provisions it, and copies its snapshot to `shared`. */
   isFirst: boolean;
 }
 
@@ -44,5 +44,5 @@ export interface SentError {
   stack: string | undefined;
 }
 
-/** A worker is killed this long after it is asked to stop. After half of this time, it gives up healing its faults and exits. */
+/** A worker that is asked to stop gets half of this time to heal its faults and exit. After the full time, it is killed. */
 export const stopLimitMs = 120_000;

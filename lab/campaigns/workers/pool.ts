@@ -83,7 +83,7 @@ export async function openPool({ home, program, nameAndFileOf, keepsClusters }: 
           ? spec.isTemporary === true && down(spec, { purge: false })
           : removeHome(ownFolder.home);
       await Promise.allSettled([cleaning]);
-      // The first run ended without a complete snapshot. The next run becomes the first, and copies into a new folder.
+      // If the first run failed to share its snapshot, let the next run try. Use a new folder, in case of a partial copy.
       if (isFirst && !cluster.isShared) Object.assign(cluster, { shared: newHome(), building: undefined });
       wakeWaitingRuns();
     }
@@ -96,11 +96,8 @@ export async function openPool({ home, program, nameAndFileOf, keepsClusters }: 
       for (;;) {
         while (cluster.building !== undefined) {
           const { building } = cluster;
-          await options.progress.step(
-            'wait for the cluster, which another worker prepares',
-            () => building,
-            'wait-for-lab',
-          );
+          const title = 'wait for another worker to prepare the cluster';
+          await options.progress.step(title, () => building, 'wait-for-lab');
         }
         const work = attempt(cluster, spec, scenario, options);
         running.add(work);

@@ -10,6 +10,7 @@ export function judgeCalls(
   { windows }: RunRecord,
   { mayFail, problems, extraFacts }: { mayFail: boolean; problems: Judgement[]; extraFacts: string[] },
 ): Judgement {
+  // `isBack` says whether the application was working again at the end of the run.
   const [worst] = applications.toSorted((a, b) => longestGapMs(b) - longestGapMs(a));
   if (worst === undefined || applications.every(({ isBack }) => isBack === undefined))
     return { verdict: 'unknown', message: `${who} did not run to the end` };
@@ -32,7 +33,7 @@ export function judgeCalls(
   if (flood) parts.push({ verdict: 'unknown', message: `${who} could not be measured: ${quoted(flood)}` });
   for (const { client, unfinished } of notRecovered) {
     const lastCall = unfinished ? `: call ${unfinished.call} ${callInWords(unfinished)}` : '';
-    parts.push({ verdict: 'fail', message: `${who} did not succeed again on ${client}${lastCall}` });
+    parts.push({ verdict: 'fail', message: `${who} did not recover on ${client}${lastCall}` });
   }
   if (firstFailure)
     parts.push({

@@ -66,7 +66,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       );
       const { subject, twinNotes } =
         builtIn === undefined ? await planTwin(opened, path, context) : { subject: builtIn, twinNotes: [] };
-      const stack = [
+      const stackArguments = [
         isBuiltIn || given.includes('/') ? given : `./${given}`,
         ...set.flatMap((each) => ['--set', each]),
       ];
@@ -77,7 +77,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         all.some(keepsFromStarting) ||
         scenarioNamed(scenario).unsuited?.(subject) !== undefined
           ? undefined
-          : `lab scenario ${scenario} --stack ${stack.map(shellQuote).join(' ')}`;
+          : `lab scenario ${scenario} --stack ${stackArguments.map(shellQuote).join(' ')}`;
       const found = all.map(({ isNotReproducedByTwin, ...each }) => {
         const command =
           each.severity === 'note' || isNotReproducedByTwin === true
@@ -110,13 +110,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         print(context, auditText(report, Math.min(context.stdout.columns ?? 110, 110)));
       }
       const unaccepted = findings.filter((each) => each.accepted === undefined);
-      context.exitWith(
-        unaccepted.some(({ severity }) => severity === 'serious')
-          ? exitCode.fail
-          : unaccepted.some(isGap)
-            ? exitCode.unknown
-            : exitCode.pass,
-      );
+      if (unaccepted.some(({ severity }) => severity === 'serious')) context.exitWith(exitCode.fail);
+      else context.exitWith(unaccepted.some(isGap) ? exitCode.unknown : exitCode.pass);
     });
 }
 

@@ -22,7 +22,7 @@ interface BaselineRequest {
 
 export const examples: Examples = [
   ['lab baseline show', 'accepted runs of every cell'],
-  ['lab baseline accept', 'the changes of the newest night are intended'],
+  ['lab baseline accept', 'make the newest night the new normal'],
   ['lab baseline accept night-20261121T010000Z', 'accept another night'],
   ['lab baseline reset heartbeat-sarge/hard-halt --yes', 'start a new history for a cell'],
 ];
@@ -45,10 +45,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const folder = resolve(context.cwd, options.out);
       if (!existsSync(folder))
         throw new UsageError(`there is no folder ${folder}`, 'name the results directory with --out');
-      const request = { folder, name, options };
-      if (action === 'show') await show(context, request);
-      else if (action === 'accept') await accept(context, request);
-      else await reset(context, request);
+      const actions = { show, accept, reset };
+      await actions[action](context, { folder, name, options });
     });
 }
 
@@ -65,7 +63,7 @@ async function show(context: CliContext, { folder, name, options }: BaselineRequ
   );
   const text =
     rows.length === 0
-      ? "No runs are accepted yet. 'lab baseline accept' accepts the newest night."
+      ? "No runs have been accepted yet. 'lab baseline accept' accepts the newest night."
       : table([['cell', 'runs', 'last accepted', 'kind of host'], ...rows]);
   printResult(context, options, { ...baseline, cells: Object.fromEntries(cells) }, text);
 }
@@ -89,7 +87,7 @@ async function reset(context: CliContext, { folder, name, options }: BaselineReq
   const cells = chosenCells(name, await readBaseline(folder)).map(([cell]) => cell);
   if (confirmed) await changeBaseline(folder, (current) => resetBaseline(current, name));
   if (options.json === true) printJson(context, { forgotten: confirmed, cells });
-  else if (cells.length === 0) print(context, 'No runs are accepted, so there is nothing to reset.');
+  else if (cells.length === 0) print(context, 'No runs have been accepted, so there is nothing to reset.');
   else if (confirmed) print(context, `Reset: ${cells.join(', ')}`);
   else print(context, `This would reset ${cells.join(', ')}. Confirm with --yes.`);
 }

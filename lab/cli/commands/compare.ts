@@ -106,8 +106,7 @@ async function loadAndCompareNights(
     return { night, runs: runs.filter(({ id }) => runIds.has(id)) };
   };
   const [first, second] = [withRuns(a), withRuns(b)];
-  // Runs with the same digest have the same software versions, so one record is read per digest. If all runs have the same digest, the
-  // versions do not differ and no record is read.
+  // Read one record per set of software versions (`versionsDigest`), or none if all runs used the same versions.
   const runOfDigest = new Map([...first.runs, ...second.runs].map((run) => [run.versionsDigest, run.id]));
   const read = await versionsOf(store, runOfDigest.size > 1 ? runOfDigest.values() : []);
   const versions = new Map([...runOfDigest].map(([digest, run]) => [digest, read.get(run)]));

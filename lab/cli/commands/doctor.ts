@@ -92,18 +92,18 @@ export async function inspectHost(
 }
 
 async function virtualTimeRefusal(): Promise<string | undefined> {
-  const { testClockPlugin: testClockPlugin } = await import('../../providers/qemu/virtual-time/prove.ts');
-  const gate = await testClockPlugin();
-  return 'why' in gate ? gate.why : undefined;
+  const { testClockPlugin } = await import('../../providers/qemu/virtual-time/prove.ts');
+  const result = await testClockPlugin();
+  return 'why' in result ? result.why : undefined;
 }
 
-/** Tests the accelerator by booting the kernel of a system image, if an image has been built already. */
+/** Tests whether KVM works by booting the kernel of a system image, if an image has been built already. */
 async function testAccelerator(cache: string, progress: Progress): Promise<Findings['accelerator']> {
   const kernel = kernelOfCachedImage(cache);
   if (kernel === undefined) return { name: null, why: "can be tested after the first 'lab up'" };
-  const { detectAccelerator: proveAccelerator } = await import('../../providers/qemu/accelerator.ts');
+  const { detectAccelerator } = await import('../../providers/qemu/accelerator.ts');
   return progress.step('boot a kernel to test the accelerator', () =>
-    proveAccelerator(kernel, { again: true }).catch((error: unknown) => ({
+    detectAccelerator(kernel, { again: true }).catch((error: unknown) => ({
       name: null,
       why: `the test kernel did not boot: ${messageOf(error)}`,
     })),
@@ -115,7 +115,7 @@ function renderDiagnosis({ host }: Findings, diagnosis: Diagnosis, hasColour: bo
   const colours = { ok: 'green', missing: 'red', note: 'yellow' } as const;
   const [heading = '', ...lines] = table([
     ['requirement', 'found', 'status', 'note'],
-    ...diagnosis.rows.map(({ what, found, verdict, follows }) => [what, found, verdict, follows]),
+    ...diagnosis.rows.map(({ what, found, verdict, follows: note }) => [what, found, verdict, note]),
   ]).split('\n');
   const coloured = lines.map((line, i) => {
     const verdict = diagnosis.rows[i]?.verdict ?? 'note';

@@ -83,7 +83,7 @@ async function purgeHere(context: CliContext): Promise<void> {
     await takeDown(home, name, true);
 }
 
-/** Stops one lab. If it is given by name, it may be half-built and have no description yet. */
+/** Stops one lab. A half-built lab, which has no lab.json yet, is found only if the user names it. */
 async function takeOneDown(context: CliContext, options: GlobalOptions, purge: boolean): Promise<string[]> {
   const home = labsHome(context.cwd);
   // A lab can also be specified by the path of its twin or of the user's own stack file.

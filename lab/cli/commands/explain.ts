@@ -25,7 +25,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       '[run]',
       'id, folder or record.json of a run (default: the latest run); or the id of a finding of lab audit',
     )
-    .option('--evidence', 'show what was observed for each line, and all else that the run recorded')
+    .option('--evidence', 'show what was observed for each line, and everything else that the run recorded')
     .addOption(outOption)
     .action(async (asked, _options, command) => {
       const options = command.optsWithGlobals();

@@ -42,7 +42,7 @@ import { auditStack } from '../load/built-in-files.ts';
 import { jobsOf, withRunner, type Runner } from '../workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
 
-/** The minimum for `Hunt.lag`, the most runs at once. It affects the search, so a seed gives the same hunt with 1 to 4 jobs. */
+/** `Hunt.lag` caps the parallel tries and affects which are chosen. With this minimum, 1 to 4 jobs all give the same hunt. */
 const minimumLag = 4;
 
 export const examples: Examples = [
@@ -88,7 +88,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       }
       if (options.time === 'real' || (options.provider ?? 'qemu') !== 'qemu')
         throw new UsageError(
-          'a hunt needs provider qemu and virtual time, so that its findings repeat',
+          'a hunt needs provider qemu and virtual time, so that its findings are reproducible',
           'leave out --provider and --time',
         );
       if (process.platform !== 'linux' || process.arch !== 'x64')
@@ -160,7 +160,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       if (options.quiet !== true)
         tell(
           context,
-          `hunting on ${spec.stack.name} with seed ${hunt.seed}, in virtual time so that findings repeat`,
+          `hunting on ${spec.stack.name} with seed ${hunt.seed}, in virtual time so that findings are reproducible`,
         );
       const progress = progressOf(context, options);
       await prepareHost(context, spec, progress);
@@ -203,7 +203,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
 function chosenActions({ stack, edition, settings }: LabSpec, names: string | undefined): string[] {
   const all = actionsFor(faultTargetsOf(stack, edition, settings));
   if (names === undefined) return all;
-  const chosen = names.split(',').map((each) => choiceOf(all, each.trim(), 'unknown fault of this hunt'));
+  const chosen = names.split(',').map((each) => choiceOf(all, each.trim(), 'this hunt cannot use the fault'));
   return [...new Set([...chosen, 'heal'])];
 }
 

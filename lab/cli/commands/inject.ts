@@ -4,7 +4,7 @@ import { serversOf } from '../../machines/topology.ts';
 import { inject } from '../../run/run.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { faultNamed } from '../../faults/parts/catalogue.ts';
-import { assignments, secondsOf } from '../options.ts';
+import { assignments, parseSecondsToMs } from '../options.ts';
 import { printResult } from '../output.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { ensureNodeExists, existingLab, specOf } from '../labs/request.ts';
@@ -34,7 +34,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .action(async (name, node, words, _options, command) => {
       const options = command.optsWithGlobals();
       const faultType = faultNamed(name);
-      const holdMs = options.for === undefined ? undefined : secondsOf('--for', options.for);
+      const holdMs = options.for === undefined ? undefined : parseSecondsToMs('--for', options.for);
       // A fault such as `flap` is driven by this process and cannot outlive it.
       if (faultType.endsWithProcess === true && holdMs === undefined)
         throw new UsageError(`${name} needs --for, because it ends with this command`, 'e.g. --for 30');

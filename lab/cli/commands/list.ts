@@ -149,8 +149,7 @@ async function stackListing(context: CliContext, { results }: ListRequest): Prom
 }
 
 /**
- * Lists the runs. With --json, each run has all its fields from the index. Unreadable runs come last, with the reason. Filters do not apply
- * to them, because their stack, scenario and night are unknown.
+ * Lists the runs that match the filter, then all unreadable runs, which cannot be filtered.
  * @throws UsageError if a filter has a name that is not built in and occurs in no run
  */
 async function runListing(
@@ -247,10 +246,7 @@ type RunOfStack = Pick<
 
 export type StackRuns = ReturnType<typeof stackRuns>;
 
-/**
- * Returns the latest results of each edition. Runs with the verdict `unknown` do not count.
- * @param runs oldest first
- */
+/** Returns the latest passed and the latest failed run of each edition. `runs` must be sorted oldest first. */
 export function stackRuns(stack: Stack, runs: readonly RunOfStack[]) {
   const { name, title, article = null } = stack;
   const editions = stack.editions.map((edition) => {

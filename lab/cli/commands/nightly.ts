@@ -141,8 +141,11 @@ async function prepareNight(
     return (await nightProvider(context, { ...options, provider, time }, undefined)).provider;
   };
   if (options.failed === true) {
-    const { of, prepared } = await planRerunOfFailed(host, openProvider);
-    return { prepared, why: prepared === undefined ? `all runs of ${of} passed` : `${of} ran on it` };
+    const { of: nightId, prepared } = await planRerunOfFailed(host, openProvider);
+    return {
+      prepared,
+      why: prepared === undefined ? `all runs of ${nightId} passed` : `${nightId} ran on it`,
+    };
   }
   if (resume === undefined) {
     const { provider, choice } = await nightProvider(context, options, request.loadedConfig.config.provider);

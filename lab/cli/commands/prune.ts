@@ -12,7 +12,7 @@ import { print, printJson, table, tell } from '../output.ts';
 import { pruneSpace, type CachedImage, type SavedCluster, type Space } from '../labs/prune-space.ts';
 
 export const examples: Examples = [
-  ['lab prune', 'show what takes space on the disk'],
+  ['lab prune', 'show what is using disk space'],
   ['lab prune --older-than 90d', 'list runs older than 90 days'],
   ['lab prune --older-than 90d --keep 500 --yes', 'delete them, except for the 500 newest'],
   ['lab prune --keep 20 --out lab-results/<sweep> --yes', 'delete old runs of a sweep'],
@@ -23,7 +23,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
   subcommand
     .description(
       'Show what lab keeps on the disk, and delete what you choose: old runs, frozen clusters, images. ' +
-        'Nothing is deleted without --yes. Runs that nights are compared with and whatever a running cluster uses always stay.',
+        'Nothing is deleted without --yes. Baseline runs, and files that a running cluster uses, are always kept.',
     )
     .option(
       '--older-than <days>',

@@ -30,7 +30,7 @@ import { scenarioFrom, ensureSuited } from '../load/own-scenario.ts';
 import { labOf, timingOf } from '../results/failed-runs.ts';
 
 const otherReleaseWarning =
-  'was recorded by a release of lab that ran other commands in the machines, so the times of the replay may differ';
+  'was recorded by a release of lab that ran different commands in the machines, so the times of the replay may differ';
 
 export const examples: Examples = [
   ['lab replay', 'repeat the latest run'],
@@ -82,7 +82,7 @@ interface Replay extends RequestedLab {
 }
 
 /**
- * Plans to repeat a run on its cluster.
+ * Finds the cluster, scenario and fault timing that a recorded run used.
  * @param file path of the scenario file, if the scenario is not built in
  * @throws UsageError or HostError if the run cannot be repeated here
  */
@@ -139,15 +139,12 @@ async function replayOf(
     known !== undefined &&
     // Older records do not identify their cluster. Assume that it is the same cluster if it was created before the run.
     (record.lab === null ? known.createdAt < record.startedAt : known.createdAt === record.lab.createdAt);
-  const currentVersions = {
-    qemu: (await spec.provider.expectedHost?.())?.host['qemu'],
-    image: isSameLab ? undefined : imageId(platformOf(spec.stack, edition, spec.settings)),
-  };
-  for (const [what, title] of [
-    ['qemu', 'QEMU'],
-    ['image', 'system image'],
+  const currentQemu = (await spec.provider.expectedHost?.())?.host['qemu'];
+  const currentImage = isSameLab ? undefined : imageId(platformOf(spec.stack, edition, spec.settings));
+  for (const [title, recordedVersion, currentVersion] of [
+    ['QEMU', record.host['qemu'], currentQemu],
+    ['system image', record.host['image'], currentImage],
   ] as const) {
-    const [recordedVersion, currentVersion] = [record.host[what], currentVersions[what]];
     if (recordedVersion !== undefined && currentVersion !== undefined && recordedVersion !== currentVersion)
       throw new HostError(
         `${id} was recorded with ${title} ${recordedVersion}, and this host has ${currentVersion}`,
@@ -208,7 +205,7 @@ async function replayUntil(
     );
   });
   const state = hasStopped
-    ? `stands still at ${moment(untilMs)}. Its clock only runs while a command uses it, and at the pace of the host during 'lab ssh'`
+    ? `is paused at ${moment(untilMs)}. Its clock only runs while a command uses it, and at the pace of the host during 'lab ssh'`
     : `is still running; the run ended before ${moment(untilMs)}`;
   const faultedNodes = faults.map(({ node }) => node);
   const data = { lab: spec.name, atMs: hasStopped ? untilMs : null };

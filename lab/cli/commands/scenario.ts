@@ -52,7 +52,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .addOption(seedOption)
     .addOption(maxStallOption)
     .option('--failed', 'repeat the newest runs that did not pass, with the same settings and timing')
-    .option('--check', 'check files with your own scenarios or stacks, and start nothing')
+    .option('--check', 'validate your scenario or stack files without starting anything')
     .option('--keep', 'leave the cluster running afterwards')
     .addOption(keepFailedOption)
     .option('--pcap', 'also save all network traffic')
@@ -115,7 +115,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         if (records.some(({ verdict }) => verdict !== 'pass'))
           print(context, `Repeat:  ${repeatCommand(names, options)}`);
       }
-      // If a failed run could not be repeated, it might still fail, so it counts as unknown.
+      // Count a run that --failed could not repeat as unknown, because it might still fail.
       context.exitWith(exitCodeOf(isIncomplete ? [...records, { verdict: 'unknown' }] : records));
     });
 }

@@ -11,7 +11,7 @@ import { atHostPace } from '../../util/lab-clock.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { attach } from '../../run/run.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
-import { secondsOf } from '../options.ts';
+import { parseSecondsToMs } from '../options.ts';
 import { printJson } from '../output.ts';
 import { ensureNodeExists, existingLab, specOf } from '../labs/request.ts';
 
@@ -33,7 +33,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .option('-n, --no-input', 'do not read standard input; needed in "while read" loops')
     .action(async (node, words, _options, command) => {
       const options = command.optsWithGlobals();
-      const timeoutMs = secondsOf('--timeout', options.timeout);
+      const timeoutMs = parseSecondsToMs('--timeout', options.timeout);
       const spec = await specOf(await existingLab(context, options), context);
       ensureNodeExists(spec, node);
       const lab = await attach(spec, context.signal);
@@ -104,7 +104,7 @@ async function openShell(access: ShellAccess, context: CliContext): Promise<numb
   const client = findProgram('ssh', context.env['PATH'] ?? '');
   if (client === undefined)
     throw new HostError(
-      'the ssh command is missing, which an interactive shell needs',
+      'an interactive shell needs ssh, which is not installed',
       "install it with 'apt-get install openssh-client', or give a command after --",
     );
   const folder = await mkdtemp(join(tmpdir(), 'lab-ssh-'));

@@ -1,4 +1,4 @@
-import { standingFaults } from '../../faults/parts/standing-faults.ts';
+import { activeFaults } from '../../faults/parts/standing-faults.ts';
 import { attach } from '../../run/run.ts';
 import { exitCode, messageOf } from '../../util/errors.ts';
 import { listLabs } from '../labs/known-labs.ts';
@@ -49,7 +49,7 @@ async function healthOf(lab: KnownLab & { home: string }, context: CliContext): 
     try {
       const health = await spec.stack.health(attached, spec.settings, { thorough: false, signal });
       // A cluster that has worked around a fault passes all health checks, so unhealed faults are checked separately.
-      const faults = await standingFaults(attached, signal);
+      const faults = await activeFaults(attached, signal);
       return [...health, ...faults.map((found) => failedCondition('no fault is left', 'not healed', found))];
     } finally {
       attached.close();
@@ -80,7 +80,6 @@ function renderStatus(labs: readonly KnownLab[], health: ReadonlyMap<string, Con
       .join('; '),
   ]);
   const conditions = [...health].flatMap(([name, all]) => [`\n${name}`, ...healthLines(all)]);
-  return [table([['lab', 'stack', 'edition', 'provider', 'state', 'note'], ...rows]), ...conditions].join(
-    '\n',
-  );
+  const heading = ['lab', 'stack', 'edition', 'provider', 'state', 'note'];
+  return [table([heading, ...rows]), ...conditions].join('\n');
 }

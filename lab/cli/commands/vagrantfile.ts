@@ -151,7 +151,7 @@ function chosenBox(options: BoxFlags, platform: Platform, provider: string, conf
       `give your own box with --box, or set boxes.${platform.name} in ${configFile}`,
     );
   if (version === undefined && url === undefined) return parseBox(known, '--box');
-  // The checksum does not apply to another version or address.
+  // Drop the checksum, which would not match another version or URL.
   const { checksum: _checksum, ...rest } = known;
   // Drop the URL of the public box, because Vagrant rejects a version together with the URL of a .box file.
   if (known === publicBox(platform, provider)) delete rest.url;

@@ -21,9 +21,8 @@ export function renderFish(model: CompletionModel): string {
 
 function optionWords({ flags, description, values }: OptionModel): string {
   const names = flags.map((flag) => (flag.startsWith('--') ? `-l ${flag.slice(2)}` : `-s ${flag.slice(1)}`));
-  return [...names, `-d ${quoted(description)}`, ...(values === null ? [] : ['-r', valueWords(values)])].join(
-    ' ',
-  );
+  const value = values === null ? [] : ['-r', valueWords(values)];
+  return [...names, `-d ${quoted(description)}`, ...value].join(' ');
 }
 
 function valueWords(values: Values): string {

@@ -13,10 +13,8 @@ import { mergeByCause } from '../../campaigns/hunt/findings.ts';
 import type { LabSpec } from '../../run/spec.ts';
 
 export async function newHuntFolder(results: string, { name, shard }: Hunt): Promise<string> {
-  const folder = join(
-    results,
-    `hunt-${idTime(new Date())}-${name}${shard.of === 1 ? '' : `-${shard.index}of${shard.of}`}`,
-  );
+  const suffix = shard.of === 1 ? '' : `-${shard.index}of${shard.of}`;
+  const folder = join(results, `hunt-${idTime(new Date())}-${name}${suffix}`);
   await mkdir(folder, { recursive: true });
   return folder;
 }
@@ -101,11 +99,8 @@ export function ensureSameHunt(stored: Hunt, asked: Hunt): void {
 export function mergeShards(shards: readonly Hunt[]): Hunt {
   const [first] = shards;
   const difference = differenceOf(shards);
-  if (
-    first === undefined ||
-    difference !== undefined ||
-    new Set(shards.map(({ shard }) => shard.index)).size < shards.length
-  )
+  const hasDuplicate = new Set(shards.map(({ shard }) => shard.index)).size < shards.length;
+  if (first === undefined || difference !== undefined || hasDuplicate)
     throw new UsageError(
       `these are not different shards of one hunt: ${difference ?? 'a shard is given twice'}`,
       'give each shard the same stack and options, and its own --shard',

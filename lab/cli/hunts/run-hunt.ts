@@ -88,7 +88,7 @@ export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
     hunt.findings.flatMap((finding, n) => [
       run(`replay finding ${n + 1}`, finding.steps, findingName(n + 1)).then(async (replay) => {
         const first = hunt.runs[keyOf('', finding.steps)];
-        // Digests of different record schemas cannot be compared. If the first run has another schema, run the steps once more.
+        // Compare the replay with the first run. If their record schemas differ, so do the digests: use a fresh run instead.
         const reference =
           first?.recordSchema === replay.recordSchema
             ? first
@@ -99,7 +99,7 @@ export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
       remedy &&
         run(`finding ${n + 1} with ${remedy.setting}`, finding.steps, `with ${remedy.setting}`, remedy).then(
           ({ harm = null, doubt: inconclusiveReason, isMissed }) => {
-            const why = isMissed ? 'a step missed its moment' : inconclusiveReason;
+            const why = isMissed ? 'a step could not be executed' : inconclusiveReason;
             finding.remedy = { setting: remedy.setting, harm, ...(why !== undefined && { doubt: why }) };
           },
         ),
@@ -117,8 +117,8 @@ const keyOf = (variant: string, steps: readonly Step[]): string =>
     .slice(0, 12);
 
 /**
- * Returns a function that runs a sequence of steps, or returns the stored outcome if the sequence has run before. `variant` distinguishes
- * runs of the same steps, e.g. the replay of a finding or a run with other settings.
+ * Returns a function that runs a sequence of steps, or returns the stored outcome if the sequence has run before.
+ * `variant` tells runs of the same steps apart, e.g. `finding-1` for the replay of a finding. It is '' for an ordinary try.
  */
 function stepsRunner(
   hunt: Hunt,

@@ -30,8 +30,8 @@ export async function vagrantCandidates(env: NodeJS.ProcessEnv, wanted?: string)
   const { findRivals, warningOf } = await import('../../providers/virtualbox/rivals.ts');
   const otherHypervisors = await findRivals();
   const lastWorkingKernel = await kernelOfLastStart('virtualbox', env);
-  // Some VirtualBox releases work while the KVM module is loaded. Do not warn about KVM if VirtualBox has already started a machine under
-  // this kernel, or if VirtualBox is unusable anyway.
+  // Do not warn about the KVM module if VirtualBox is unusable anyway, or has already worked under this kernel: some versions
+  // of VirtualBox can coexist with KVM.
   if (!virtualbox.usable || lastWorkingKernel === kernelRelease()) delete otherHypervisors.kvmModule;
   const warning = warningOf(otherHypervisors);
   return [

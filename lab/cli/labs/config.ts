@@ -20,7 +20,7 @@ export const configFile = 'lab.yaml';
 
 const Config = z.strictObject({
   provider: z.string().optional().describe('What runs the machines, see: lab list providers'),
-  stack: z.string().optional().describe('Cluster for commands that name none, see: lab list stacks'),
+  stack: z.string().optional().describe('Default stack, see: lab list stacks'),
   edition: z.enum(['period', 'current']).optional().describe('Default: current'),
   settings: z
     .record(z.string(), z.unknown())
@@ -47,15 +47,13 @@ export interface LabConfig extends Omit<z.infer<typeof Config>, 'boxes'> {
   lineOf: LineOf;
 }
 
-const empty: LabConfig = { lineOf: () => configFile };
-
 /**
  * Reads `<cwd>/lab.yaml`. A missing file gives an empty configuration.
  * @throws UsageError with the line number of the problem
  */
 export async function readConfig(cwd: string): Promise<LabConfig> {
   const text = await readConfigFile(join(cwd, configFile), configFile);
-  if (text === undefined) return empty;
+  if (text === undefined) return { lineOf: () => configFile };
   const config = parseConfig(text);
   const { stack } = config;
   return stack !== undefined && isPath(stack) ? { ...config, stack: resolve(cwd, stack) } : config;

@@ -27,7 +27,7 @@ export async function isRunning(
     lab.provider === 'libvirt'
       ? (await import('../../providers/libvirt/hypervisor.ts')).libvirtHypervisor()
       : (await import('../../providers/virtualbox.ts')).installedHypervisor();
-  // If the hypervisor does not respond, its machines cannot be reached and count as stopped.
+  // Treat the lab as stopped if the hypervisor does not respond.
   return (await runsOnVagrant(home, lab.name, hypervisor).catch(ignoring(LabError))) ?? false;
 }
 
@@ -62,7 +62,7 @@ export async function rememberHome({ env }: Pick<CliContext, 'env'>, home: strin
   }
 }
 
-/** Returns all existing homes: the one in the working folder and those in the index. Removes deleted homes from the index. */
+/** Returns all existing `.lab` folders, from the working folder and from the index. Drops deleted ones from the index. */
 export async function knownHomes({ env, cwd }: Pick<CliContext, 'env' | 'cwd'>): Promise<string[]> {
   const index = indexFolder(env);
   const homes = new Set([labsHome(cwd)]);

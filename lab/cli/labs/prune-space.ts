@@ -103,7 +103,7 @@ async function whyInUse(home: string, name: string, open: ReadonlySet<string>): 
   return (await isClusterRunning(home, name, open)) ? 'running' : null;
 }
 
-/** Also checks open files, because a cluster that a cron job started has its runtime folder elsewhere. */
+/** Also checks for open files, because `isRunning` misses clusters started with another XDG_RUNTIME_DIR, e.g. by cron. */
 async function isClusterRunning(home: string, name: string, open: ReadonlySet<string>): Promise<boolean> {
   if (await isRunning(home, { name, provider: 'qemu' })) return true;
   const path = labDirectory(home, name);

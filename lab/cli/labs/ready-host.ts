@@ -94,8 +94,8 @@ async function readyForQemu(context: CliContext, spec: LabSpec, progress: Progre
 /** @param unusable names of programs that are missing or too old */
 async function namespaceProblems(host: HostKind, unusable: readonly string[]): Promise<Warning[]> {
   const refusal = unusable.includes('unshare') ? undefined : await namespaceRefusal(host);
-  // If newuidmap is unusable, the namespace test always fails, and newuidmap is reported separately. So report the failure only if it has a
-  // second cause: a host setting, which is recognised by a remedy that starts with `sudo`.
+  // Without newuidmap this test always fails, and the missing program is already reported. In that case, report the failure
+  // only if a host setting must be changed too, i.e. if the remedy is a `sudo` command.
   if (refusal === undefined || (unusable.includes('newuidmap') && !refusal.remedy.startsWith('sudo ')))
     return [];
   return [{ why: `the system image cannot be built: ${refusal.why}`, hint: refusal.remedy }];
@@ -103,9 +103,8 @@ async function namespaceProblems(host: HostKind, unusable: readonly string[]): P
 
 /** @throws HostError if Vagrant or the hypervisor does not work */
 async function readyForVagrant(context: CliContext, { provider }: LabSpec): Promise<void> {
-  const found = (await vagrantCandidates(context.env, provider.name)).find(
-    ({ name }) => name === provider.name,
-  );
+  const candidates = await vagrantCandidates(context.env, provider.name);
+  const found = candidates.find(({ name }) => name === provider.name);
   if (found?.usable === false)
     throw combinedHostError(
       [found, ...(found.further ?? [])],

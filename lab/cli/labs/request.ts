@@ -68,11 +68,9 @@ export async function labRequest(
   const labs = await listLabs(home);
   const namedStack = await chosenStack(context, asked, config);
   const running = labs.filter((lab) => lab.state === 'running');
-  const fallbackLab =
-    namedStack === undefined
-      ? (labs.find((lab) => lab.description.name === options.name) ??
-        (running.length === 1 ? running[0] : undefined))
-      : undefined;
+  const onlyRunningLab = running.length === 1 ? running[0] : undefined;
+  const namedLab = labs.find((lab) => lab.description.name === options.name);
+  const fallbackLab = namedStack === undefined ? (namedLab ?? onlyRunningLab) : undefined;
   const chosen =
     namedStack ?? (fallbackLab === undefined ? undefined : await stackOfLab(fallbackLab, context));
   if (chosen === undefined) throw noStack();
@@ -161,7 +159,9 @@ async function chosenStack(
   config: LabConfig,
 ): Promise<ChosenStack | undefined> {
   if (asked.stack !== undefined) return await stackFrom(asked.stack, context);
-  return config.stack === undefined ? undefined : await stackFrom(config.stack, context, configFile);
+  // A recorded run is repeated on its own stack, whatever lab.yaml says.
+  if (config.stack === undefined || asked.recorded !== undefined) return undefined;
+  return await stackFrom(config.stack, context, configFile);
 }
 
 async function stackOfLab({ description, directory }: KnownLab, context: CliContext): Promise<ChosenStack> {

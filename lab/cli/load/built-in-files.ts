@@ -16,10 +16,8 @@ export async function auditStack(request: PlanRequest, context: CliContext): Pro
   if (stack.twin !== undefined) return stack.twin(settings).findings ?? [];
   try {
     const { cluster, tools } = await openCluster(filesOfStack(request), context);
-    return audit(
-      cluster,
-      await Promise.all(cluster.configurations.map((each) => askPacemakerAndCorosync(each, tools))),
-    );
+    const answers = cluster.configurations.map((each) => askPacemakerAndCorosync(each, tools));
+    return audit(cluster, await Promise.all(answers));
   } catch (error) {
     if (!(error instanceof LabError) || context.signal.aborted) throw error;
     tell(context, `note: continuing without an audit: ${error.message}`);

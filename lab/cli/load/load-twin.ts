@@ -31,7 +31,7 @@ export async function twinFrom(
   const packageKey = (['debs', 'apt'] as const).find((key) => clusterYaml?.twin?.[key] !== undefined);
   if (clusterYaml !== undefined && packageKey !== undefined && path !== cwd)
     throw new UsageError(
-      `${clusterYaml.lineOf(['twin', packageKey])} of ${path} names packages, whose scripts would run on this host`,
+      `${clusterYaml.lineOf(['twin', packageKey])} of ${path} lists packages, whose install scripts would run on this host`,
       'if you trust them, name them in the lab.yaml of the working folder instead',
     );
   const name = nameOf(path);

@@ -16,10 +16,10 @@ export function isPath(text: string): boolean {
 export async function ownExports(file: string): Promise<Record<string, unknown>> {
   if (!existsSync(file))
     throw new UsageError(`there is no file ${file}`, "'lab list' shows the built-in stacks and scenarios");
-  if (/\.ya?ml$/i.test(file))
-    return {
-      scenario: await (await import('../../campaigns/hunt/steps-file.ts')).readStepsFile(file, scenarios),
-    };
+  if (/\.ya?ml$/i.test(file)) {
+    const { readStepsFile } = await import('../../campaigns/hunt/steps-file.ts');
+    return { scenario: await readStepsFile(file, scenarios) };
+  }
   let module: Record<string, unknown>;
   try {
     module = await importOwnModule(file);
@@ -36,7 +36,7 @@ export async function ownExports(file: string): Promise<Record<string, unknown>>
 
 /**
  * Validates one export of a user's file at run time, because the file was not type-checked.
- * @throws UsageError that lists all problems, or if the name is that of something built in
+ * @throws UsageError if the export is missing or invalid, or has the name of a built-in stack or scenario
  */
 export function checkedExport(
   file: string,

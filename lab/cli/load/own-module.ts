@@ -108,7 +108,7 @@ const userModulesPlugin = ({ transform }: Pick<typeof Compiler, 'transform'>): P
 /** Marks the plugin's own calls to `bundler.resolve`, so that `onResolve` does not recurse. */
 const ownRequest = Symbol('asked');
 
-/** Resolves an import by package name to the file of lab that is being executed; undefined for any other import. */
+/** Resolves an import by package name to a file of the running copy of lab; undefined for any other import. */
 function exportedFile(request: string): string | undefined {
   const match = packagePath.exec(request);
   if (match === null) return undefined;

@@ -141,17 +141,14 @@ function problemsOf(file: string, stack: Stack, edition: Edition): string[] {
     const preferred = stack.preferredActive(edition);
     const servers = serversOf(topology.data).map(({ name }) => name);
     const nodes = topology.data.nodes.map(({ name }) => name);
-    return [
-      ...unknownNodeProblems(plan, nodes),
-      ...(servers.includes(preferred)
-        ? []
-        : [`preferredActive(): ${preferred} is not one of the servers ${servers.join(', ')}`]),
-    ];
+    const problems = unknownNodeProblems(plan, nodes);
+    if (!servers.includes(preferred))
+      problems.push(`preferredActive(): ${preferred} is not one of the servers ${servers.join(', ')}`);
+    return problems;
   } catch (error) {
     const place = error instanceof LabError ? undefined : placeOf(error);
-    return [
-      `${currentCall}: ${messageOf(error)}${place === undefined || place === file ? '' : ` (${place})`}`,
-    ];
+    const where = place === undefined || place === file ? '' : ` (${place})`;
+    return [`${currentCall}: ${messageOf(error)}${where}`];
   }
 }
 

@@ -64,7 +64,7 @@ export async function withMachineTools<T>(
   const finished = new Promise<void>((resolve) => (finish = resolve));
   let machineLifetime: Promise<void> | undefined;
   let machine: Promise<Machine> | undefined;
-  /** Requests run one at a time, so that none runs twice and waiting does not count towards its time limit. */
+  /** Runs one request at a time, so that a duplicate hits the cache, and time spent queueing cannot cause a timeout. */
   let queue = Promise.resolve('');
   const start = (): Promise<Machine> =>
     new Promise((resolve, reject) => {
@@ -82,12 +82,11 @@ export async function withMachineTools<T>(
     return await (queue = queue.then(async () => {
       const cached = await readIfExists(file);
       if (cached !== undefined) return cached;
-      const { stdout } = await (
-        await (machine ??= start())
-      ).exec(line, { input, signal, timeoutMs: 600_000 });
+      machine ??= start();
+      const { stdout } = await (await machine).exec(line, { input, signal, timeoutMs: 600_000 });
       // Do not cache a timeout, which may just mean that the host was busy. The text comes from the tools' Python wrappers.
       if (stdout.includes(' timed out after ')) return stdout;
-      // The cache is private, because answers quote the user's files.
+      // Keep other users out of the cache, because the results quote the cluster's configuration files.
       await makeFolder(folder, { mode: 0o700 });
       await replaceFile(file, stdout, { mode: 0o600 });
       return stdout;

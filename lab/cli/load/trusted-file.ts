@@ -22,10 +22,7 @@ export function ensureTrusted(namedIn: string, path: string, hint: string): void
  * @param settings the raw `settings` value of the YAML file
  */
 export function ensureFilesTrusted(namedIn: string, settings: unknown): void {
+  const hint = 'if you trust it, take ownership of the file and run chmod o-w on it';
   if (flattenSettings(settings).some(({ path }) => path.join('.') === 'client.files'))
-    ensureTrusted(
-      namedIn,
-      'client.files',
-      'if you trust it, take ownership of the file and run chmod o-w on it',
-    );
+    ensureTrusted(namedIn, 'client.files', hint);
 }

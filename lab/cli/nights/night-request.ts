@@ -77,7 +77,7 @@ export async function nightProvider(
     (fromNightlyYaml === undefined ? undefined : { name: fromNightlyYaml, why: `from ${nightlyFile}` }) ??
     askedProvider(options, context.env, labConfig) ??
     bestProvider(await vagrantCandidates(context.env));
-  // Choose virtual or real time once, so that all clusters of the night use the same, including clusters that already exist.
+  // Choose virtual or real time once, so that the night's new and existing clusters all use the same kind of time.
   const time =
     options.time ??
     (choice.name === 'qemu'
@@ -141,7 +141,7 @@ export async function loadUserFiles(
     const stack = await stackName(entry.stack, file);
     return { ...entry, stack, scenarios: entry.scenarios && (await namesFromFile(entry.scenarios)) };
   });
-  // Without a top-level `scenarios:`, default to the built-in ones. Otherwise the files loaded above would run on every stack.
+  // Without a top-level `scenarios:`, list the built-in ones, so that one stack's scenario files do not run on every stack.
   const listed =
     config.scenarios ?? (own.scenarios.size === 0 ? undefined : scenarios.map(({ name }) => name));
   const configWithNames = {

@@ -106,11 +106,8 @@ export function nightView({
           else line(`${titleOf(task, 1)}: ${step}`);
         },
         (text) => {
-          line(
-            style === 'plain'
-              ? `${titleOf(task, 1)}: ${text}`
-              : `  ${paint('dim', `${task.cell.key}: ${text}`)}`,
-          );
+          if (style === 'plain') line(`${titleOf(task, 1)}: ${text}`);
+          else line(`  ${paint('dim', `${task.cell.key}: ${text}`)}`);
         },
       ),
     ended: (task, attempt, result) => {
@@ -141,7 +138,7 @@ function statesOf({ cells, attempts }: Pick<Night, 'cells' | 'attempts'>): Map<s
   const states = new Map(
     cells.map(({ key, repeats }) => [key, new Array<RepeatState>(repeats).fill('pending')]),
   );
-  // In a resumed night, show earlier runs as `measured` rather than pass or fail: only their run records have the verdict.
+  // In a resumed night, show earlier runs as `measured` rather than pass or fail, because `attempts` stores no verdicts.
   for (const { cell, repeat, outcome } of attempts) {
     const row = states.get(cell);
     if (row !== undefined) row[repeat - 1] = outcome;
@@ -181,16 +178,12 @@ export function matrixLines(
   const cellWidth = Math.max(2, ...body.flat().map((each) => each.length));
   const line = (name: string, columns: readonly string[]): string =>
     `  ${name.padEnd(nameWidth)}  ${columns.map((each) => each.padEnd(cellWidth)).join(' ')}`.trimEnd();
+  const columnNumbers = scenarios.map((_, i) => String(i + 1));
+  const legend = scenarios.map((scenario, i) => `${i + 1} ${scenario}`);
   return [
-    line(
-      '',
-      scenarios.map((_, i) => String(i + 1)),
-    ),
+    line('', columnNumbers),
     ...rows.map((row, i) => line(row, body[i] ?? [])),
-    ...wrapped(
-      scenarios.map((scenario, i) => `${i + 1} ${scenario}`),
-      width - 2,
-    ).map((each) => `  ${each}`),
+    ...wrapped(legend, width - 2).map((each) => `  ${each}`),
   ];
 }
 

@@ -141,7 +141,7 @@ function sameLab(one: Pick<Series, 'stack' | 'edition' | 'settings'>, other: typ
   );
 }
 
-/** Returns the lab for repeating a recorded run. If `stack` is undefined, the stack comes from lab.yaml or from the existing lab. */
+/** Returns the lab for repeating a recorded run. If `stack` is undefined, the existing lab's stack is used. */
 export async function labOf(
   context: CliContext,
   options: GlobalOptions & { maxStall?: string | undefined },
@@ -151,18 +151,26 @@ export async function labOf(
   return await labRequest(context, options, { stack, edition, set, recorded: withImplied(settings) });
 }
 
-/** Returns the command that repeats the failed runs. It includes the user's scenario files, which --failed cannot find alone. */
+/** Returns the command that repeats the failed runs. It names the user's own scenarios and stack, which --failed cannot find alone. */
 export function repeatCommand(
   names: readonly string[],
-  { out, name, maxStall }: Pick<GlobalOptions, 'name'> & { out: string; maxStall?: string | undefined },
+  {
+    out,
+    name,
+    stack,
+    maxStall,
+  }: { out: string } & { [key in 'name' | 'stack' | 'maxStall']?: string | undefined },
 ): string {
-  const files = names.filter(isPath);
-  const folder = out === defaultOut ? [] : ['--out', out];
-  const lab = name === undefined ? [] : ['--name', name];
-  const maxStallFlag = maxStall === undefined ? [] : ['--max-stall', maxStall];
-  return [
-    'lab scenario',
-    ...[...files, ...lab, ...folder, ...maxStallFlag].map(shellQuote),
-    '--failed --keep-failed',
-  ].join(' ');
+  const flags = {
+    stack: stack !== undefined && isPath(stack) ? stack : undefined,
+    name,
+    out: out === defaultOut ? undefined : out,
+    'max-stall': maxStall,
+  };
+  const words = [
+    // Naming one scenario limits --failed to it, so name all or none.
+    ...(names.some(isPath) ? names : []),
+    ...Object.entries(flags).flatMap(([flag, value]) => (value === undefined ? [] : [`--${flag}`, value])),
+  ];
+  return ['lab scenario', ...words.map(shellQuote), '--failed --keep-failed'].join(' ');
 }

@@ -40,10 +40,8 @@ export async function reportRun(
   });
   if (options.json === true) return;
   if (page === undefined) {
-    print(
-      context,
-      `${record.scenario} on ${record.stack}: ${record.verdict}; record: ${displayPath(context, join(directory, 'record.json'))}`,
-    );
+    const file = displayPath(context, join(directory, 'record.json'));
+    print(context, `${record.scenario} on ${record.stack}: ${record.verdict}; record: ${file}`);
     return;
   }
   const layout = layoutOf(context, options);
@@ -59,10 +57,8 @@ export async function reportRun(
   const isLatest = options.isOnly && (await pointsTo(join(results, latestLink), directory));
   const folder = displayPath(context, isLatest ? join(results, latestLink) : directory);
   const isDefault = isLatest && options.out === (context.env['LAB_OUT'] ?? defaultOut);
-  print(
-    context,
-    `\nReport:  ${join(folder, basename(page))}\nDetails: lab explain${isDefault ? '' : ` ${shellQuote(folder)}`}`,
-  );
+  const explainCommand = isDefault ? 'lab explain' : `lab explain ${shellQuote(folder)}`;
+  print(context, `\nReport:  ${join(folder, basename(page))}\nDetails: ${explainCommand}`);
 }
 
 async function pointsTo(link: string, directory: string): Promise<boolean> {
@@ -82,8 +78,8 @@ export async function writePage(record: RunRecord, directory: string): Promise<s
 }
 
 /**
- * Prints the statistics of repeated runs. Without `asRepeats` no text is printed, because `present` has already shown each run. With
- * --json, prints the records and any statistics.
+ * Prints the statistics of the runs if `asRepeats` is set. The records themselves are printed only with --json; otherwise
+ * `reportRun` shows them.
  */
 export function printRuns(
   context: CliContext,

@@ -101,5 +101,8 @@ export function isNonRunEntry(path: string): boolean {
 
 /** Runs the current checks on a stored record. A user's scenario file is not loaded, so most of its checks keep their results. */
 export function judgedAgain(record: RunRecord): RunRecord {
-  return judgeRun(withProvenPhases(record), scenarios.find(({ name }) => name === record.scenario)?.checks);
+  const checks = scenarios.find(({ name }) => name === record.scenario)?.checks;
+  // Only the stored result of this check shows that the run dropped events, so keep it.
+  const dropped = checks && record.checks.filter(({ name }) => name === 'events-kept');
+  return judgeRun(withProvenPhases(record), checks, dropped);
 }

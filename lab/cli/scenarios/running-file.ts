@@ -13,10 +13,8 @@ export function runningFile(path: string): string | undefined {
     .replaceAll(sep, '/')
     .replace(/^dist\//, '');
   if (!/^((lab|provisioners|reports|scenarios)\/|index\.)/.test(relativePath)) return undefined;
-  const file = join(
-    codeRoot,
-    `${currentPath(relativePath).replace(/\.[jt]s$/, '')}${isCompiled ? '.js' : '.ts'}`,
-  );
+  const extension = isCompiled ? '.js' : '.ts';
+  const file = join(codeRoot, currentPath(relativePath).replace(/\.[jt]s$/, '') + extension);
   return existsSync(file) ? file : undefined;
 }
 

@@ -89,11 +89,8 @@ export function drawProgress({
       } catch (error) {
         const failed = `failed after ${inSeconds(nowMs() - startedMs)}`;
         screen.remove(row);
-        line(
-          isPlain
-            ? `${row.text}: ${failed}`
-            : `${indent}${paint('red', '✘')} ${title} ${paint('dim', failed)}`,
-        );
+        if (isPlain) line(`${row.text}: ${failed}`);
+        else line(`${indent}${paint('red', '✘')} ${title} ${paint('dim', failed)}`);
         throw error;
       }
     },

@@ -26,7 +26,7 @@ import { slowDisk } from '../slow-disk.ts';
 import { delayed, lossy, throttled } from '../slow-link.ts';
 import { stopService } from '../stop-service.ts';
 import { affectedTrafficOf, diskOf, mountOf, nicOf } from './fault-site.ts';
-import { amount, faultOf, type NamedFault } from './named-fault.ts';
+import { numberOption, faultOf, type NamedFault } from './named-fault.ts';
 
 export type { NamedFault };
 
@@ -92,8 +92,8 @@ export const namedFaults: readonly NamedFault[] = [
       'four changes of carrier',
       {
         ...nic,
-        out: amount(0.1, 3600).default(2).describe('seconds unplugged, each time (default: 2)'),
-        in: amount(0.1, 3600).default(2).describe('seconds plugged in, each time (default: 2)'),
+        out: numberOption(0.1, 3600).default(2).describe('seconds unplugged, each time (default: 2)'),
+        in: numberOption(0.1, 3600).default(2).describe('seconds plugged in, each time (default: 2)'),
       },
       (values, site) => flap(nicOf(values, site), { outMs: values.out * 1000, inMs: values.in * 1000 }),
     ),
@@ -109,10 +109,10 @@ export const namedFaults: readonly NamedFault[] = [
   faultOf(
     'delay',
     'delay network traffic',
-    'active rules; number of frames that they changed',
+    'active rules; number of affected frames',
     {
-      ms: amount(1, 60_000).describe('milliseconds in each direction'),
-      jitter: amount(0, 60_000)
+      ms: numberOption(1, 60_000).describe('milliseconds in each direction'),
+      jitter: numberOption(0, 60_000)
         .default(0)
         .describe('random variation, plus or minus milliseconds (default: 0)'),
       ...between,
@@ -123,15 +123,15 @@ export const namedFaults: readonly NamedFault[] = [
   faultOf(
     'loss',
     'drop some of the network traffic',
-    'active rules; number of frames that they changed',
-    { percent: amount(0.1, 100).describe('share of the frames to drop'), ...between },
+    'active rules; number of affected frames',
+    { percent: numberOption(0.1, 100).describe('share of the frames to drop'), ...between },
     (values, site, limits) => lossy(affectedTrafficOf(values, site), values.percent / 100, limits),
   ),
   faultOf(
     'rate',
     'limit the network bandwidth',
-    'active rules; number of frames that they changed',
-    { kbit: amount(1, 10_000_000).describe('kilobits per second'), ...between },
+    'active rules; number of affected frames',
+    { kbit: numberOption(1, 10_000_000).describe('kilobits per second'), ...between },
     (values, site, limits) => throttled(affectedTrafficOf(values, site), values.kbit * 125, limits),
   ),
   faultOf(
@@ -139,7 +139,7 @@ export const namedFaults: readonly NamedFault[] = [
     'block a TCP port; other traffic passes',
     'active rules; number of dropped packets',
     {
-      port: amount(1, 65_535)
+      port: numberOption(1, 65_535)
         .refine(Number.isInteger, 'must be a whole number')
         .optional()
         .describe('port number (default: the replication port)'),
@@ -151,18 +151,16 @@ export const namedFaults: readonly NamedFault[] = [
     'drop the large frames that the node receives; small ones pass',
     'active rule; number of dropped frames',
     {
-      bytes: amount(100, 9000)
+      bytes: numberOption(100, 9000)
         .transform(Math.floor)
         .default(1000)
         .describe('largest packet that passes (default: 1000)'),
       network: z.string().optional().describe('network (default: the replication network)'),
     },
-    ({ bytes, network }, { targets, topology }, limits) =>
-      largeFrames(
-        named('network', network ?? targets.networks.replication, topology.networks).cidr,
-        bytes,
-        limits,
-      ),
+    ({ bytes, network }, { targets, topology }, limits) => {
+      const { cidr } = named('network', network ?? targets.networks.replication, topology.networks);
+      return largeFrames(cidr, bytes, limits);
+    },
   ),
   faultOf(
     'interface-down',
@@ -191,16 +189,10 @@ export const namedFaults: readonly NamedFault[] = [
         .default('KILL')
         .describe('KILL ends the processes, STOP freezes them (default: KILL)'),
     },
-    ({ daemon, signal }, { targets }, limits) =>
-      killDaemon(
-        named(
-          'daemon',
-          daemon ?? targets.daemons[0]?.process ?? '',
-          targets.daemons.map((each) => ({ ...each, name: each.process })),
-        ),
-        signal,
-        limits,
-      ),
+    ({ daemon, signal }, { targets }, limits) => {
+      const daemons = targets.daemons.map((each) => ({ ...each, name: each.process }));
+      return killDaemon(named('daemon', daemon ?? daemons[0]?.name ?? '', daemons), signal, limits);
+    },
   ),
   faultOf(
     'disk-error',
@@ -223,12 +215,15 @@ export const namedFaults: readonly NamedFault[] = [
     'slow-disk',
     'make every request to the replicated disk take longer',
     'the time of a direct read',
-    { ...disk, ms: amount(5, 15_000).default(200).describe('milliseconds for each request (default: 200)') },
+    {
+      ...disk,
+      ms: numberOption(5, 15_000).default(200).describe('milliseconds for each request (default: 200)'),
+    },
     (values, site, limits) => slowDisk(diskOf(values, site), values.ms, limits),
   ),
   faultOf(
     'busy-mount',
-    'keep a file system in use, by processes that come back when they are killed',
+    'keep a file system busy with processes that respawn when killed',
     'a process has it open',
     mount,
     (values, site, limits) => busyMount(mountOf(values, site), limits),
@@ -245,8 +240,8 @@ export const namedFaults: readonly NamedFault[] = [
     'make the fence device fail when this node uses it; with the option act= or answer=, it works, but slowly',
     'the fence agent reports it',
     {
-      act: amount(0.1, 3600).optional().describe('seconds until it cuts the power'),
-      answer: amount(0.1, 3600).optional().describe('seconds from the power cut until it answers'),
+      act: numberOption(0.1, 3600).optional().describe('seconds until it cuts the power'),
+      answer: numberOption(0.1, 3600).optional().describe('seconds from the power cut until it answers'),
       device: z
         .string()
         .regex(/^\w[\w.-]*$/, 'must be the id of a resource')
@@ -260,22 +255,25 @@ export const namedFaults: readonly NamedFault[] = [
     'clock-jump',
     'change the system clock',
     'the wall clock, compared with the monotonic clock',
-    { seconds: amount(-1e9, 1e9).describe('seconds to add; negative to set it back') },
+    { seconds: numberOption(-1e9, 1e9).describe('seconds to add; negative to set it back') },
     ({ seconds }, _site, limits) => clockJump(seconds, limits),
   ),
   faultOf(
     'memory-pressure',
     'use up the memory',
     'available memory',
-    { leave: amount(1, 1e6).default(16).describe('MiB to leave free (default: 16)') },
+    { leave: numberOption(1, 1e6).default(16).describe('MiB to leave free (default: 16)') },
     ({ leave }, _site, limits) => memoryPressure(leave, limits),
   ),
   faultOf(
     'cpu-limit',
-    'give the services too little CPU time; the kernel and real-time processes keep theirs',
+    'starve the services of CPU time; the kernel and real-time processes are not affected',
     'the CPU time that a test process gets',
     {
-      percent: amount(1, 80).transform(Math.floor).default(5).describe('share of one processor (default: 5)'),
+      percent: numberOption(1, 80)
+        .transform(Math.floor)
+        .default(5)
+        .describe('share of one processor (default: 5)'),
     },
     ({ percent }, _site, limits) => cpuLimit(percent, limits),
   ),

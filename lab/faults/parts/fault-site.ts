@@ -54,10 +54,10 @@ export function mountOf({ path }: AtPath, { targets }: FaultSite): string {
   return found;
 }
 
-/** Returns the device-mapper device beneath a mount point. The root file system is rejected: it has no such device, and lab needs it. */
+/** Returns the device-mapper device beneath a mount point. Rejects `/`, which has no such device and must keep working. */
 export function diskOf({ path }: AtPath, { targets: { replication } }: FaultSite): string {
   const { mountPoint, backingDisk, otherDisks } = replication;
-  if (backingDisk === '') throw new UsageError('this cluster has no disk for data');
+  if (backingDisk === '') throw new UsageError('this cluster has no data disk');
   const disks = new Map([...Object.entries(otherDisks ?? {}), [mountPoint, backingDisk]]);
   const found = disks.get(path?.replace(/(?<=.)\/$/, '') ?? mountPoint);
   if (found !== undefined) return found;

@@ -49,7 +49,7 @@ export function guestFault(
     title,
     needs: [],
     ttlMs,
-    healsInside: true,
+    healsInside: true, // Healing runs commands on the node, so a node that is off must be booted first.
 
     inject: async (context) => {
       const { lab, node, signal } = context;
@@ -73,7 +73,7 @@ export function guestFault(
 
     ended: async ({ lab, node, signal }) => {
       if (outlastsBoot === true) return undefined;
-      if ((await lab.powerState(node)) === 'off') return `${title} ended when ${node} lost its power`;
+      if ((await lab.powerState(node)) === 'off') return `${title} ended when ${node} lost power`;
       const { command, accepts } = healedOrRebooted(node);
       const { stdout } = await lab
         .machine(node)

@@ -34,7 +34,7 @@ export async function healLab(lab: Lab, signal: AbortSignal): Promise<string[]> 
 }
 
 async function healNode(lab: Lab, node: string, signal: AbortSignal): Promise<string[]> {
-  const started = await wake(lab, node, signal);
+  const started = await resumeOrBoot(lab, node, signal);
   const nics = await unpluggedNics(lab, node, signal);
   for (const nic of nics) await lab.link(node, nic, 'up');
   const healed = await lab.machine(node).exec(healAllScript(), { signal, timeoutMs: healTimeoutMs });
@@ -46,8 +46,8 @@ async function healNode(lab: Lab, node: string, signal: AbortSignal): Promise<st
   ];
 }
 
-/** Resumes or boots a node if needed. If it has power but does not answer, its console shows whether it is halted or booting. */
-async function wake(lab: Lab, node: string, signal: AbortSignal): Promise<string[]> {
+/** Resumes or boots a node if needed. If the node is on but does not answer, checks its console to see whether it has halted. */
+async function resumeOrBoot(lab: Lab, node: string, signal: AbortSignal): Promise<string[]> {
   const state = await lab.powerState(node);
   if (state === 'paused') {
     await lab.resume(node);
@@ -62,7 +62,7 @@ async function wake(lab: Lab, node: string, signal: AbortSignal): Promise<string
     if (answers) return [];
   }
   const halted = state === 'running' && (await lab.console(node, 1)).trimEnd().endsWith('System halted');
-  // A running node that has not halted may be booting, so it is not reset.
+  // Powering on resets a running node, so do not do that to a node that may simply be booting.
   if (state === 'off' || halted) await lab.power(node, 'on');
   await lab.reachable(node, bootTimeoutMs, signal);
   if (halted) return [`booted ${node}, which was halted`];

@@ -11,7 +11,7 @@ export function howItEnds(
   const heal = "Run 'lab heal' to undo it";
   if (name === 'reset') return `${node} is booting; there is nothing to undo.`;
   if (isFenced && (name === 'halt' || name === 'freeze'))
-    return `The cluster fences ${node} as soon as it counts as lost: ${node} is switched off and on, and boots. That ends the fault.`;
+    return `The cluster fences ${node} as soon as it detects the failure. The power cycle ends the fault.`;
   const otherwise = ttlMs === undefined ? '' : `; otherwise it ends after ${ttlMs / 60_000} minutes`;
   if (name === 'disk-full')
     return `${heal}${otherwise}. After a reboot or a takeover, delete .lab-disk-full from the file system yourself.`;

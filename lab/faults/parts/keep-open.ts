@@ -25,9 +25,13 @@ export function keepOpen(
       mustRun: { what: `the file system ${mountPoint}`, command: find },
       inject: `setsid ${program} "$(${find})" </dev/null >/dev/null 2>&1 &\necho $! >${pidFile}`,
       heal: `[ ! -s ${pidFile} ] || { kill -s KILL -- -"$(cat ${pidFile})" 2>/dev/null; rm -f ${pidFile}; }`,
-      proven: { until: `the ${title} to show`, command: held, accepts: (output) => output.startsWith('/') },
+      proven: {
+        until: `the ${title} to take effect`,
+        command: held,
+        accepts: (output) => output.startsWith('/'),
+      },
       proof: (output) => `a process has ${output} open`,
-      healed: { until: `the end of the ${title}`, command: held, accepts: (output) => output === '' },
+      healed: { until: `the ${title} to end`, command: held, accepts: (output) => output === '' },
     },
     limits,
   );

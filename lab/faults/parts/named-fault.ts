@@ -47,7 +47,7 @@ export function faultOf<Shape extends z.ZodRawShape>(
 }
 
 /** Returns the schema of a numeric option with this range. */
-export const amount = (least: number, most: number) =>
+export const numberOption = (least: number, most: number) =>
   z
     .string()
     .regex(/^-?\d+(?:\.\d+)?$/, 'must be a number')

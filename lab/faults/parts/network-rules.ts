@@ -11,8 +11,8 @@ export type RuleRequest = Omit<NetworkRule, 'ttlMs'>;
 const idleAfterShare = 0.1;
 
 /**
- * Makes a fault from network rules. It is proven when the network reports all rules as active. On a busy link, the proof waits a
- * moment for matching frames, which are better evidence.
+ * Makes a fault from network rules. The fault counts as proven once all its rules are active, but `proven` first waits briefly
+ * for a frame to match each rule, which is better evidence.
  * @param requests returns the rules for the node that the fault is injected on
  * @param verb used in the proof, e.g. `dropped` in "the fabric dropped 3 frames"
  */

@@ -65,8 +65,8 @@ interface SilenceOptions {
 
 /**
  * Waits until a node has sent no frame for a while.
- * @returns the time of its last frame on `labClock`, and a sentence that names the observer
- * @throws TimeoutError if it keeps sending, or never sent anything, so that its silence proves nothing
+ * @returns the time of its last frame on `labClock`, and a sentence such as "the fabric saw no frame from nfs01 for 1.5 s"
+ * @throws TimeoutError if the node keeps sending, or has never sent a frame (its silence would then prove nothing)
  */
 export async function untilSilent(
   { lab, node, signal }: Pick<FaultContext, 'lab' | 'node' | 'signal'>,

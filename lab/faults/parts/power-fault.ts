@@ -62,7 +62,7 @@ export function restartFault(restart: Omit<PowerFault, 'silentForMs'>, limits?: 
 }
 
 export async function runsAgain({ lab, node }: FaultContext): Promise<string | undefined> {
-  return (await lab.powerState(node)) === 'running' ? `${node} runs again` : undefined;
+  return (await lab.powerState(node)) === 'running' ? `${node} is running again` : undefined;
 }
 
 export async function untilPowerState(

@@ -6,7 +6,7 @@ import { faultFolder, lastingFaultFolder } from './reversible-command.ts';
 import type { ActiveRule } from '../../machines/fabric/network.ts';
 
 /** Returns a line for each active fault. If a node or the network cannot be checked, that gets a line too. */
-export async function standingFaults(lab: Lab, signal: AbortSignal): Promise<string[]> {
+export async function activeFaults(lab: Lab, signal: AbortSignal): Promise<string[]> {
   const unchecked = (place: string) => (error: unknown) => [
     `${place} could not be checked: ${messageOf(error)}`,
   ];

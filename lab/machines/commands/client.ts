@@ -48,7 +48,7 @@ function connectCommands(node: string, path: string, onClose: () => void): Conne
     });
     socket.on('close', () => {
       cancel();
-      reject(new InfrastructureError(`${node} does not take commands: ${cause}`));
+      reject(new InfrastructureError(`${node} is not accepting commands: ${cause}`));
       for (const number of [...running.keys()]) close(number);
       onClose();
     });

@@ -16,7 +16,7 @@ interface Route {
   number: number;
 }
 
-/** The letters in this function are message kinds; see `Kind`. @param beforeNotify runs before a client gets a message */
+/** @param beforeNotify runs before a client gets a message or is disconnected */
 export function createCommandRelay(
   node: string,
   log: (line: string) => void,
@@ -38,6 +38,7 @@ export function createCommandRelay(
     if (clients.size > 0) beforeNotify();
     for (const client of clients) client.destroy();
   };
+  // Message kinds: Q request a greeting, L greeting, W accept the greeting, S start a command, H hang up, C command closed.
   const fromGuest = ({ kind, number, data }: Message): void => {
     if (kind === 'L') {
       // A new number means that the guest has rebooted, so all earlier commands are gone.

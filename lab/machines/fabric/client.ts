@@ -22,17 +22,12 @@ import { validJson } from '../../util/strict-schema.ts';
 
 /** A control connection to a running fabric. */
 export interface FabricConnection extends Fabric {
-  /** Settles, with the reason, when the connection ends other than by close(): the fabric died. */
+  /** Resolves with the reason if the connection is lost, e.g. because the fabric died. close() does not resolve it. */
   readonly lost: Promise<InfrastructureError>;
   /** Returns the pid and configuration of the running fabric. */
   hello(): Promise<{ pid: number; config: unknown }>;
   /** Makes this process follow the lab's virtual clock until the connection ends. Does nothing if the lab runs in real time. */
   takePart(): Promise<void>;
-}
-
-interface Pending {
-  resolve: (result: unknown) => void;
-  reject: (error: LabError) => void;
 }
 
 /**
@@ -46,7 +41,10 @@ export async function connectFabric(
   { timeoutMs = 5000 }: { timeoutMs?: number } = {},
 ): Promise<FabricConnection> {
   const socket = await open(directory, timeoutMs);
-  const pending = new Map<number, Pending>();
+  const pending = new Map<
+    number,
+    { resolve: (result: unknown) => void; reject: (error: LabError) => void }
+  >();
   const observers = new Map<number, (networkEvent: NetworkEvent) => void>();
   let lastId = 0;
   let ended: InfrastructureError | undefined;

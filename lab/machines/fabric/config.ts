@@ -44,8 +44,8 @@ const fields = z.strictObject({
     .optional(),
   controlSocket: fileName,
   /**
-   * If true, connected guests do not keep the fabric running, e.g. guests that are booted only to be saved. In virtual time, the guests
-   * exit together with the fabric.
+   * If true, the fabric exits once no `lab` process has been connected for `idleMs`, even if guests are still connected. Used
+   * e.g. for guests that are booted only to save their state. In virtual time, the guests exit together with the fabric.
    */
   endsWithoutClients: z.boolean().default(false),
   /** The fabric ends after this long without a connected port or control client. */

@@ -42,7 +42,8 @@ export function serveControl(shared: ControlState, socket: Socket): void {
     if (socket.destroyed) return;
     if ('observer' in message) shared.time?.notify();
     socket.write(`${JSON.stringify(message)}\n`);
-    if (socket.writableLength > maxReplyBytes) socket.destroy(new Error('replies are not read'));
+    if (socket.writableLength > maxReplyBytes)
+      socket.destroy(new Error('the client is not reading its replies'));
   };
   const answer = async (request: Request): Promise<unknown> => {
     switch (request.op) {

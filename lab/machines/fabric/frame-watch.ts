@@ -86,8 +86,8 @@ export function frameWatch(
 }
 
 /**
- * Records that `who`, a node or MAC address, uses an IP address. If that is a change, returns the previous user (null if there was none);
- * otherwise returns undefined. Frames that arrive out of order are ignored.
+ * Records that `who`, a node or MAC address, uses an IP address. If someone else used it last, returns that user, or null for the
+ * first user. Returns undefined if nothing changed, if the address is not watched, or if the frame arrived out of order.
  */
 type ChangeWatch = (address: number, who: string, atMs: number) => string | null | undefined;
 
@@ -114,10 +114,8 @@ function sendsData(chunk: Buffer, ipHeaderAt: number, end: number, port: number 
   return segment !== undefined && segment.payloadBytes > 0 && segment.from.endsWith(`:${port}`);
 }
 
-/** Like a `FrameWatch`, but its `start` is the offset of the IP header. */
-type PacketWatch = FrameWatch;
-
-function tcpWatch(tcpPort: number, report: (networkEvent: NetworkEvent) => void): PacketWatch {
+/** Reports the TCP segments that the filter `tcpPort` selects. For this watch, `start` is the offset of the IP header. */
+function tcpWatch(tcpPort: number, report: (networkEvent: NetworkEvent) => void): FrameWatch {
   /** By direction: the sequence number after the last byte that was sent. */
   const sequenceEnds = new Map<string, number>();
   const lastSentMsByDirection = new Map<string, number>();

@@ -56,14 +56,12 @@ async function main(configPath: string | undefined): Promise<void> {
     if (owns(directory, pidText)) await removeFiles(config);
     process.exit(0);
   };
-  const endBecause = (why: string): void => {
-    void end(why);
-  };
+  const endBecause = (why: string): void => void end(why);
 
   let idle: NodeJS.Timeout | undefined;
   let idleMs = Math.max(config.idleMs, firstClientMs);
   const trackClient = (socket: Socket): void => {
-    ({ idleMs } = config);
+    idleMs = config.idleMs;
     clients.add(socket);
     clearTimeout(idle);
     socket.once('close', () => {

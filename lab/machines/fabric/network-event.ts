@@ -5,7 +5,7 @@ const name = z.string().min(1);
 const count = z.number().int().nonnegative();
 const addresses = z.array(z.ipv4()).readonly();
 
-/** Which network events to report. Absent kinds are not reported. */
+/** Which network events to report. Kinds that are omitted are not reported. */
 export const filterSchema = z.strictObject({
   /** Every ARP packet (RFC 826); a gratuitous ARP announces that an address has moved. */
   arp: z.exactOptional(z.boolean()),
@@ -37,7 +37,7 @@ const change = {
   address: z.string(),
   /** The node that sent the frame. */
   node: name,
-  /** The node that had the address before, or for `announcer` the MAC address announced before; null in the first event for an address. */
+  /** The node that had the address before (for `announcer`: the previous MAC address); null in the first event for an address. */
   previous: z.string().nullable(),
 };
 
@@ -96,7 +96,7 @@ export const networkEventSchema = z.discriminatedUnion('kind', [
     wakes: count,
     worstLateMs: z.number().nonnegative(),
   }),
-  /** This many network events before this one are missing. Without a `reason`, the observer read too slowly. */
+  /** `count` events were lost before this one. If `reason` is absent, they were dropped because lab read them too slowly. */
   z.strictObject({ kind: z.literal('missed'), atMs: z.number(), count, reason: z.exactOptional(z.string()) }),
 ]);
 export type NetworkEvent = z.output<typeof networkEventSchema>;

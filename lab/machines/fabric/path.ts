@@ -39,15 +39,14 @@ export function pathBetween(from: Port, to: Port): Path {
 export function refreshRules(path: Path): void {
   const { from, to } = path;
   const { rules, rulesVersion } = from.network;
-  if (path.version !== rulesVersion) {
-    const before = new Map(path.steps.map((step) => [step.rule, step]));
-    path.steps = rules
-      .filter(({ from: sender }) => sender === undefined || sender === from.node)
-      .filter(({ to: receiver }) => receiver === undefined || receiver === to.node)
-      .sort((a, b) => effectOrder[a.effect.kind] - effectOrder[b.effect.kind])
-      .map((rule) => before.get(rule) ?? { rule, busyUntilMs: 0 });
-    path.version = rulesVersion;
-  }
+  if (path.version === rulesVersion) return;
+  const before = new Map(path.steps.map((step) => [step.rule, step]));
+  path.steps = rules
+    .filter(({ from: sender }) => sender === undefined || sender === from.node)
+    .filter(({ to: receiver }) => receiver === undefined || receiver === to.node)
+    .sort((a, b) => effectOrder[a.effect.kind] - effectOrder[b.effect.kind])
+    .map((rule) => before.get(rule) ?? { rule, busyUntilMs: 0 });
+  path.version = rulesVersion;
 }
 
 /**

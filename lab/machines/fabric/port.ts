@@ -40,18 +40,18 @@ export interface Port {
   lastTargetPort: Port | undefined;
   lastVersion: number;
   /**
-   * Output that waits for `flush`. A "run" is a series of frames that are adjacent in one chunk. `runs` holds the finished runs; the next
-   * three fields describe the current run.
+   * Output that waits for `flush`. Frames that are adjacent in one chunk are merged into a span. `spans` holds finished spans;
+   * the next three fields describe the current one.
    */
-  runs: Buffer[];
-  runChunk: Buffer | undefined;
-  runStart: number;
-  runEnd: number;
+  spans: Buffer[];
+  spanChunk: Buffer | undefined;
+  spanStart: number;
+  spanEnd: number;
   /** The room that is left in the queue to the node. It is recalculated after each `flush`. */
   budgetBytes: number;
 }
 
-/** The size of the queue to a node that does not read. Further frames are dropped. */
+/** How much is queued for a node that is not reading, e.g. because it is paused. Further frames are dropped. */
 export const maxQueueBytes = 4 * 1024 * 1024;
 
 /** Above this queue size, small frames are copied, so that each does not keep a whole 64 KiB read buffer in memory. */
@@ -86,10 +86,10 @@ export function addPort(segment: Segment, node: string, nic: string): Port {
     lastTarget: -1,
     lastTargetPort: undefined,
     lastVersion: -1,
-    runs: [],
-    runChunk: undefined,
-    runStart: 0,
-    runEnd: 0,
+    spans: [],
+    spanChunk: undefined,
+    spanStart: 0,
+    spanEnd: 0,
     budgetBytes: 0,
   };
   segment.ports.push(port);
@@ -110,12 +110,12 @@ export function addTap(segment: Segment, tap: Tap): () => void {
  * @returns true for the first frame since the port's last flush
  */
 export function queueFrame(port: Port, socket: Duplex, chunk: Buffer, start: number, end: number): boolean {
-  const first = port.runChunk === undefined;
+  const first = port.spanChunk === undefined;
   if (first) port.budgetBytes = maxQueueBytes - socket.writableLength - port.waitingBytes;
-  if (port.runChunk !== chunk) {
-    closeRun(port);
-    port.runChunk = chunk;
-    port.runStart = port.runEnd = start;
+  if (port.spanChunk !== chunk) {
+    closeSpan(port);
+    port.spanChunk = chunk;
+    port.spanStart = port.spanEnd = start;
   }
   if (port.budgetBytes < end - start) {
     port.framesDropped++;
@@ -123,40 +123,40 @@ export function queueFrame(port: Port, socket: Duplex, chunk: Buffer, start: num
   }
   port.budgetBytes -= end - start;
   port.framesToNode++;
-  if (port.runEnd !== start) {
-    closeRun(port);
-    port.runStart = start;
+  if (port.spanEnd !== start) {
+    closeSpan(port);
+    port.spanStart = start;
   }
-  port.runEnd = end;
+  port.spanEnd = end;
   return first;
 }
 
-function closeRun(port: Port): void {
-  if (port.runChunk === undefined || port.runEnd === port.runStart) return;
-  port.runs.push(port.runChunk.subarray(port.runStart, port.runEnd));
+function closeSpan(port: Port): void {
+  if (port.spanChunk === undefined || port.spanEnd === port.spanStart) return;
+  port.spans.push(port.spanChunk.subarray(port.spanStart, port.spanEnd));
 }
 
 /** Writes what queueFrame collected. */
 export function flush(port: Port): void {
   const { socket } = port;
-  closeRun(port);
-  const { runs } = port;
-  port.runs = [];
-  port.runChunk = undefined;
+  closeSpan(port);
+  const { spans } = port;
+  port.spans = [];
+  port.spanChunk = undefined;
   if (socket === undefined) return;
   const isBacklogged = socket.writableLength > copyAboveBytes;
-  const [only] = runs;
-  if (runs.length === 1 && only !== undefined) socket.write(isBacklogged ? compact(only) : only);
+  const [only] = spans;
+  if (spans.length === 1 && only !== undefined) socket.write(isBacklogged ? compact(only) : only);
   else {
     socket.cork();
-    for (const run of runs) socket.write(isBacklogged ? compact(run) : run);
+    for (const span of spans) socket.write(isBacklogged ? compact(span) : span);
     socket.uncork();
   }
 }
 
-/** Copies a run that would keep a buffer of more than twice its size alive. */
-function compact(run: Buffer): Buffer {
-  return run.length * 2 < run.buffer.byteLength ? Buffer.from(run) : run;
+/** Copies a span that would keep a buffer of more than twice its size alive. */
+function compact(span: Buffer): Buffer {
+  return span.length * 2 < span.buffer.byteLength ? Buffer.from(span) : span;
 }
 
 /** Writes one delayed frame, including its length prefix. */

@@ -65,15 +65,11 @@ async function monitorOf(monitor: string, node: string): Promise<Qmp | undefined
       return await connectQmp(monitor, node);
     } catch (error) {
       if (!(error instanceof InfrastructureError)) throw error;
-      const code = codeOf(error.cause);
+      const code = error.cause instanceof Error && 'code' in error.cause ? error.cause.code : undefined;
       if (code === 'ENOENT' || code === 'ECONNREFUSED') return undefined;
       const mayBeDying = code === undefined || code === 'ECONNRESET';
       if (!mayBeDying || hostClock.nowMs() > deadline) throw error;
       await pause(50, undefined, hostClock);
     }
   }
-}
-
-function codeOf(cause: unknown): unknown {
-  return cause instanceof Error && 'code' in cause ? cause.code : undefined;
 }

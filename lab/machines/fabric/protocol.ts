@@ -29,7 +29,7 @@ const requestSchema = z.discriminatedUnion('op', [
   z.strictObject({ id, op: z.literal('stopCapture'), capture: z.string() }),
   /** Joins the lab in virtual time. The clock is paused while this client is busy. */
   z.strictObject({ id, op: z.literal('takePart') }),
-  /** Lets the clock run until `untilMs` (null: no limit) or the next message; if `paced`, at most at real speed. Replies when it pauses. */
+  /** Lets the clock run until `untilMs` (null: no limit) or the next message, then replies. `paced` limits it to real speed. */
   z.strictObject({ id, op: z.literal('sleep'), untilMs: z.number().nullable(), paced: z.boolean() }),
   z.strictObject({ id, op: z.literal('wake') }),
 ]);

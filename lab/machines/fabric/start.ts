@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { constants } from 'node:fs';
 import { open, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -42,11 +41,7 @@ export async function startFabric(settings: FabricSettings): Promise<{ pid: numb
   const draft = `${configPath}.${randomUUID()}`;
   await writeFile(draft, `${JSON.stringify(config, null, 2)}\n`, { mode: 0o600 });
   await rename(draft, configPath);
-  const log = await open(
-    join(directory, logFile),
-    constants.O_CREAT | constants.O_APPEND | constants.O_RDWR,
-    0o600,
-  );
+  const log = await open(join(directory, logFile), 'a+', 0o600);
   const child = spawnDetached(new URL('main.ts', import.meta.url), configPath, {
     stdio: ['ignore', log.fd, log.fd],
     cwd: '/',
@@ -56,7 +51,7 @@ export async function startFabric(settings: FabricSettings): Promise<{ pid: numb
     exitReason = error.message;
   });
   child.once('exit', (status, signal) => {
-    exitReason = signal === null ? `it ended with status ${String(status)}` : `it was ended by ${signal}`;
+    exitReason = signal === null ? `it ended with status ${String(status)}` : `it was killed by ${signal}`;
   });
   child.unref();
   try {
@@ -95,8 +90,8 @@ function isAlive({ pid, startedAt }: ProcessIdentity): boolean {
 
 async function waitForExit(fabric: ProcessIdentity): Promise<void> {
   await waitFor(
-    `the end of fabric ${fabric.pid}`,
-    () => (isAlive(fabric) ? { done: false, state: 'it runs' } : { done: true, value: undefined }),
+    `fabric ${fabric.pid} to exit`,
+    () => (isAlive(fabric) ? { done: false, state: 'still running' } : { done: true, value: undefined }),
     { timeoutMs: stopTimeoutMs, everyMs: pollEveryMs, clock: hostClock },
   );
 }

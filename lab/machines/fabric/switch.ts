@@ -130,7 +130,8 @@ function isGroup(chunk: Buffer, at: number): boolean {
 /** Learns which port a unicast source address is on. Also clears the port's cached destination, which may now be stale. */
 function learn(segment: Segment, port: Port, mac: number): void {
   if (port.lastSource === mac && port.lastVersion === segment.macsVersion) return;
-  if (segment.macs.get(mac) !== port && Math.floor(mac / 0x100_0000_0000) % 2 === 0) {
+  const isUnicast = Math.floor(mac / 0x100_0000_0000) % 2 === 0;
+  if (isUnicast && segment.macs.get(mac) !== port) {
     const oldest = segment.macs.size < maxMacs ? undefined : segment.macs.keys().next().value;
     if (oldest !== undefined) segment.macs.delete(oldest);
     segment.macs.set(mac, port);

@@ -51,7 +51,7 @@ export function diagnose(findings: Findings, arch: string = process.arch): Diagn
     ),
     ready: qemuIsReady || usable !== undefined,
     installable: findings.requirements.filter(isUnusable).map((each) => each.requirement),
-    provider: needsFlag ? { name: usable.name, why: `give --provider ${usable.name} the first time` } : best,
+    provider: needsFlag ? { name: usable.name, why: `pass --provider ${usable.name} the first time` } : best,
     pace: startupTimeText(findings),
   };
 }
@@ -97,7 +97,7 @@ function requirementRow(found: FoundRequirement, { host }: Findings): Diagnosed 
   const what = requirement.name.split('/').at(-1) ?? requirement.name;
   if (!isUnusable(found)) return row(what, version ?? where ?? '', 'ok');
   const manager = packageManagerOf(host.osRelease, host.platform);
-  const mend = installRequirementsCommand([requirement], manager, { root: host.root });
+  const mend = installRequirementsCommand([requirement], manager, host);
   if (where === undefined) return row(what, 'not installed', 'missing', `it ${requirement.why}`, mend);
   return row(
     what,

@@ -36,7 +36,7 @@ const maxListAgeMs = 24 * 3_600_000;
 
 /**
  * Makes sure that this host has what the QEMU provider needs. As root on Debian or Ubuntu, lists and installs the missing packages.
- * @throws HostError if apt-get fails, or with the command to run if lab may not install packages
+ * @throws HostError if apt-get fails, or if lab may not install packages; the hint then gives the command that installs them
  */
 export async function ensureHostPackages(options: InstallOptions): Promise<void> {
   const missing = missingRequirements(options.host, options.wanted);
@@ -62,9 +62,7 @@ export function canInstall({ root, osRelease, platform }: HostKind): boolean {
 export function missingPackagesWarning(missing: readonly Requirement[], host: HostKind): Warning {
   return {
     why: `lab needs ${missing.map((each) => each.name).join(', ')}, which this host does not have`,
-    hint: installRequirementsCommand(missing, packageManagerOf(host.osRelease, host.platform), {
-      root: host.root,
-    }),
+    hint: installRequirementsCommand(missing, packageManagerOf(host.osRelease, host.platform), host),
   };
 }
 
@@ -95,7 +93,7 @@ async function installPackages(missing: readonly Requirement[], options: Install
     );
 }
 
-/** Retries, because a mirror that is being synchronised or a name server often fails only briefly. */
+/** Runs `apt-get update` up to three times, because failures are often brief, e.g. a DNS error or a mirror that is syncing. */
 async function update(apt: ReturnType<typeof aptGet>, signal: AbortSignal): Promise<void> {
   await pRetry(() => apt(['update']), {
     retries: 2,

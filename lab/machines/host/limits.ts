@@ -52,9 +52,8 @@ function freeBytesOf(group: string): number[] {
     const limitBytes = Number(textOf(group, limit));
     if (!(limitBytes > 0)) return [];
     const cached = [...textOf(group, 'memory.stat').matchAll(cache)].map(([, bytes]) => Number(bytes));
-    return [
-      Math.max(0, limitBytes - Number(textOf(group, used)) + cached.reduce((sum, each) => sum + each, 0)),
-    ];
+    const cachedBytes = cached.reduce((sum, each) => sum + each, 0);
+    return Math.max(0, limitBytes - Number(textOf(group, used)) + cachedBytes);
   });
 }
 

@@ -28,15 +28,11 @@ export function thisHost(env: NodeJS.ProcessEnv): HostKind {
 
 /** Returns the full path of a program in PATH or in the sbin folders; undefined if it is not found. */
 export function findProgram(name: string, path: string): string | undefined {
+  const fileNames = process.platform === 'win32' ? [`${name}.exe`, `${name}.bat`, `${name}.cmd`] : [name];
   return [...path.split(delimiter), ...sbinFolders]
     .filter((folder) => folder !== '')
-    .flatMap((folder) => programNames(name).map((each) => join(folder, each)))
+    .flatMap((folder) => fileNames.map((each) => join(folder, each)))
     .find(isExecutable);
-}
-
-/** Returns the file names to look for. On Windows, these have the usual extensions from PATHEXT. */
-function programNames(name: string): string[] {
-  return process.platform === 'win32' ? [`${name}.exe`, `${name}.bat`, `${name}.cmd`] : [name];
 }
 
 /** Returns the requirements that are not installed. Starts no process, so it is cheap enough for every command. */
@@ -44,9 +40,7 @@ export function missingRequirements(
   host: HostKind,
   wanted: readonly Requirement[] = requirements,
 ): Requirement[] {
-  return wanted.filter(
-    (requirement) => isNeeded(requirement, host) && whereIs(requirement, host) === undefined,
-  );
+  return wanted.filter((each) => isNeeded(each, host) && whereIs(each, host) === undefined);
 }
 
 function isNeeded(requirement: Requirement, host: Pick<HostKind, 'root'>): boolean {
@@ -77,7 +71,7 @@ export interface FoundRequirement {
   version: string | undefined;
 }
 
-/** Looks for everything that this user needs. Each program gets 5 s to print its version. */
+/** Returns the path and version of each requirement. For root, skips those that only other users need. */
 export function findRequirements(host: HostKind, wanted = requirements): Promise<FoundRequirement[]> {
   const needed = wanted.filter((each) => isNeeded(each, host));
   return Promise.all(

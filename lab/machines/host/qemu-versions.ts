@@ -11,7 +11,7 @@ import { runProgram } from '../../util/run-program.ts';
 /** QEMU 7.2 introduced `-netdev stream`; older releases cannot connect a NIC to a Unix socket. */
 export const oldestQemu = '7.2';
 
-/** Raise it when the command line of machines changes so that older saved states no longer load. */
+/** Increment this whenever a change to QEMU's command line makes existing saved states incompatible. */
 export const savedStateVersion = 7;
 
 /** RHEL and its rebuilds have QEMU only under this name. */

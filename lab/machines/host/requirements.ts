@@ -27,14 +27,8 @@ function needed(
   more: Partial<Requirement> = {},
 ): Requirement {
   const kind = name.startsWith('/') ? 'file' : 'program';
-  return {
-    kind,
-    name,
-    why,
-    who: 'everyone',
-    packages: { debian, fedora, homebrew: homebrew ?? null },
-    ...more,
-  };
+  const packages = { debian, fedora, homebrew: homebrew ?? null };
+  return { kind, name, why, who: 'everyone', packages, ...more };
 }
 
 const qemuVersion = { least: oldestQemu, argument: '--version' };
@@ -56,7 +50,7 @@ export const requirements: readonly Requirement[] = [
   needed('unshare', 'isolates the build of the system image', ['util-linux', 'util-linux'], {
     version: { least: '2.38', argument: '--version' },
   }),
-  needed('setpriv', 'ends programs when lab is killed', ['util-linux', 'util-linux']),
+  needed('setpriv', 'stops child processes if lab is killed', ['util-linux', 'util-linux']),
   needed('mount', 'builds the system image', ['mount', 'util-linux-core']),
   needed('ps', 'checks whether a virtual machine is running', ['procps', 'procps-ng']),
   needed(
@@ -72,11 +66,10 @@ export const requirements: readonly Requirement[] = [
 /** What a Git checkout of lab needs to build the plugin for virtual time. */
 export const compilerRequirements: readonly Requirement[] = [
   needed('gcc', 'builds the plugin for virtual time', ['gcc', 'gcc']),
-  needed(
-    '/usr/include/pthread.h',
-    'belongs to the C library, with which the plugin for virtual time is built',
-    ['libc6-dev', 'glibc-devel'],
-  ),
+  needed('/usr/include/pthread.h', 'is needed to build the plugin for virtual time', [
+    'libc6-dev',
+    'glibc-devel',
+  ]),
 ];
 
 /** What packing a Vagrant box needs: the tools that build an image, and those that turn it into a bootable disk and an archive. */
@@ -115,7 +108,7 @@ export function installRequirementsCommand(
       unavailable.length === 0 ? '' : ` (Homebrew has no ${unavailable.join(', ')}; use a Linux host)`;
     return `brew install ${packagesOf(missing, 'homebrew').join(' ')}${note}`;
   }
-  return `install these packages, or what your system calls them: ${packagesOf(missing, 'debian').join(', ')}`;
+  return `install these packages, or their equivalents on your system: ${packagesOf(missing, 'debian').join(', ')}`;
 }
 
 export function packagesOf(missing: readonly Requirement[], system: keyof Requirement['packages']): string[] {

@@ -33,9 +33,5 @@ export type Box = z.infer<typeof Box>;
 export function parseBox(value: unknown, origin: string): Box {
   const parsed = Box.safeParse(value);
   if (parsed.success) return parsed.data;
-  throw new UsageError(
-    `${origin}: invalid box:${schemaProblems(parsed.error)
-      .map((each) => `\n  ${each}`)
-      .join('')}`,
-  );
+  throw new UsageError([`${origin}: invalid box:`, ...schemaProblems(parsed.error)].join('\n  '));
 }

@@ -54,7 +54,7 @@ export function debianImage(suite: string): NonNullable<Platform['image']> {
       'xz-utils',
       'zstd',
     ],
-    // Besides virtio, the disk controllers that VirtualBox has.
+    // ahci and ata_piix are the drivers for VirtualBox's disk controllers.
     initrdModules: [
       'virtio_pci',
       'virtio_blk',

@@ -10,22 +10,15 @@ const added = [
   ...['crmsh', 'pcs', 'python3-packaging'],
   ...['corosync-qdevice', 'corosync-qnetd', 'sbd', 'keepalived'],
   ...['postgresql', 'nginx', 'samba', 'targetcli-fb', 'socat'],
-  // For the clients, and for the monitors of web servers.
+  // Database drivers for the writers, and wget for the resource agents that monitor web servers.
   ...['libdbd-mariadb-perl', 'libdbd-pg-perl', 'wget'],
 ];
 
 const disabledUnits = [
   ...['pcsd', 'pcsd-ruby', 'corosync-qdevice', 'corosync-qnetd', 'sbd', 'keepalived'],
-  ...[
-    'postgresql',
-    'nginx',
-    'smbd',
-    'nmbd',
-    'samba-ad-dc',
-    'rtslib-fb-targetctl',
-    'targetclid',
-    'targetclid.socket',
-  ],
+  ...['postgresql', 'nginx'],
+  ...['smbd', 'nmbd', 'samba-ad-dc'],
+  ...['rtslib-fb-targetctl', 'targetclid', 'targetclid.socket'],
 ];
 
 export type TwinSystem = Platform & { image: NonNullable<Platform['image']> };

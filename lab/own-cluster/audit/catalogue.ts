@@ -13,7 +13,7 @@ const entries = {
     source: 'Pacemaker Explained, "Fencing"; ha.cf(5)',
   },
   'fence-delay-eats-timeout': {
-    finds: 'a delay of fencing is as long as its timeout',
+    finds: 'a fencing delay uses up the whole fencing timeout',
     scenario: 'hard-halt',
     source: 'ClusterLabs/pacemaker, pull request 3082',
   },
@@ -22,7 +22,7 @@ const entries = {
     source: 'pacemaker-fenced(7), pcmk_delay_base',
   },
   'forced-promotion': {
-    finds: 'a script of keepalived promotes DRBD by force',
+    finds: 'a keepalived script promotes DRBD by force',
     scenario: 'stale-standby',
     source: 'drbdadm(8), primary --force',
   },
@@ -32,7 +32,7 @@ const entries = {
     source: 'keepalived.conf(5), shutdown_script; systemd.kill(5)',
   },
   'watchdog-without-sbd': {
-    finds: 'Pacemaker relies on a watchdog, and has found no SBD or does not wait for it',
+    finds: 'Pacemaker relies on a watchdog, but SBD is missing or Pacemaker does not wait long enough for it',
     source: 'Pacemaker Explained, stonith-watchdog-timeout',
   },
   'sbd-without-majority': {
@@ -41,12 +41,12 @@ const entries = {
     source: 'sbd(8)',
   },
   'watchdog-before-vote': {
-    finds: 'the watchdog of SBD is quicker than the quorum device',
+    finds: 'the SBD watchdog can fire before the quorum device has voted',
     scenario: 'power-cut',
     source: 'ClusterLabs/sbd, pull request 76',
   },
   'sbd-needs-disk': {
-    finds: 'the quorum device is too slow to keep the servers up without the disk of SBD',
+    finds: 'the quorum device is too slow to keep the servers up if the SBD disk is lost',
     source: 'ClusterLabs/sbd, sbd-cluster.c',
   },
   'unknown-node': {
@@ -54,11 +54,11 @@ const entries = {
     source: 'ha.cf(5), node; drbd.conf(5), on',
   },
   'ignored-file': {
-    finds: 'haresources next to Pacemaker, or a file that drbd.conf does not include',
+    finds: 'haresources in a Pacemaker cluster, or a file that drbd.conf does not include',
     source: 'ha.cf(5), crm; drbd.conf(5), include',
   },
   votes: {
-    finds: 'the votes do not match the nodes, or the survivor of two has no quorum',
+    finds: 'the votes do not match the nodes, or the survivor of a two-node cluster has no quorum',
     scenario: 'hard-halt',
     source: 'votequorum(5)',
   },
@@ -95,7 +95,7 @@ const entries = {
     source: 'drbd.conf(5), disk-flushes',
   },
   'not-replicated': {
-    finds: 'data is below DRBD or outside the mounts of the cluster, or DRBD runs on one server only',
+    finds: 'data bypasses DRBD or is outside the cluster-managed mounts, or DRBD runs on one server only',
     source: 'drbd.conf(5), disk; Pacemaker Explained, clone-max',
   },
   'stale-takeover': {
@@ -144,12 +144,12 @@ const entries = {
     source: 'drbd.conf(5), wfc-timeout',
   },
   'needs-drbd-9': {
-    finds: 'an option that the DRBD of the Linux kernel does not have',
+    finds: 'an option that the in-kernel DRBD 8.4 does not support',
     source: 'drbdadm of 8.4 and 9',
   },
   'never-promoted': { finds: 'nothing makes DRBD primary', source: "the DRBD User's Guide, on Pacemaker" },
   'without-notify': {
-    finds: 'the clone of DRBD lacks notify=true',
+    finds: 'the DRBD clone lacks notify=true',
     scenario: 'hard-halt',
     source: 'the agent ocf:linbit:drbd',
   },
@@ -163,7 +163,7 @@ const entries = {
     source: 'crm_simulate(8)',
   },
   'address-elsewhere': {
-    finds: 'an address can run on another server than the service',
+    finds: 'an address can run on a different server from its service',
     source: 'crm_simulate(8)',
   },
   'no-takeover': {
@@ -172,7 +172,7 @@ const entries = {
     source: 'crm_simulate(8)',
   },
   'storage-follows-service': {
-    finds: 'DRBD is placed by the service, instead of the other way round',
+    finds: 'a colocation makes DRBD follow the service, instead of the other way round',
     scenario: 'planned-switchover',
     source: 'crm_simulate(8)',
   },
@@ -202,7 +202,7 @@ const entries = {
     source: 'RFC 8881, section 2.10.4',
   },
   'address-before-export': {
-    finds: 'clients can reach the server before the export is there',
+    finds: 'clients can reach the server before the export is active',
     scenario: 'planned-switchover',
     source: 'the agents exportfs and portblock',
   },

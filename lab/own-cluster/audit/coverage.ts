@@ -8,7 +8,7 @@ import { counted, listed } from '../../util/counted.ts';
 import { asSentence } from '../../util/sentence.ts';
 import type { Answers } from './ask/answers.ts';
 import { finding, type AuditFinding } from './finding.ts';
-import { deviceOf, isDrbdDevice, replicatedName, selfReplicating } from './needs.ts';
+import { deviceOf, isDrbdDevice, drbdResourceName, selfReplicating } from './needs.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { basename } from 'node:path/posix';
 
@@ -18,7 +18,7 @@ const checkByHand = 'Check that it replicates synchronously, and then accept thi
 function notChecked({ text, at }: Line, remedy = addFilesRemedy): AuditFinding {
   return finding('not-checked', 'warning', at, {
     message: asSentence(text),
-    consequence: 'A fault there would go unnoticed.',
+    consequence: 'The audit may have missed problems there.',
     remedy,
   });
 }
@@ -56,7 +56,7 @@ export function missingParts(configuration: Configuration, { simulations }: Answ
       kindOf(each) === 'drbd'
         ? valueOf(each.params, 'drbd_resource')
         : isDrbdDevice(device)
-          ? (replicatedName(configuration, device) ?? device)
+          ? (drbdResourceName(configuration, device) ?? device)
           : undefined;
     return name === undefined || name === 'all' ? [] : { name, at: each.at };
   });
@@ -69,8 +69,8 @@ export function missingParts(configuration: Configuration, { simulations }: Answ
       : (drbd?.resources ?? []);
   const isSetUpByPcs = cib?.source.kind === 'pcs' && cib.nodes.length > 0;
   const [nfsWithoutExports] = exportsOf(configuration).length === 0 ? resourcesOf(configuration, 'nfs') : [];
-  // A host name shows that `lab collect` copied the files. It follows wildcard includes (except those with braces), so one that
-  // matches nothing is not reported as a missing file.
+  // If there is a hostname file, `lab collect` made this copy and followed all wildcard includes without braces. If such an
+  // include matches nothing here, it matched nothing on the server either, so do not report a missing file.
   const isCollected = sources.some(({ kind }) => kind === 'hostname');
   const lines: (Line | false)[] = [
     manager === undefined && { text: `The cluster resources are unknown: ${managerFiles} is missing`, at },
@@ -94,11 +94,11 @@ export function missingParts(configuration: Configuration, { simulations }: Answ
       at: unused.at,
     },
     nfsWithoutExports !== undefined && {
-      text: `Nothing says what ${nfsWithoutExports.id} exports: /etc/exports is missing or empty`,
+      text: `The exports of ${nfsWithoutExports.id} are unknown: /etc/exports is missing or empty`,
       at: nfsWithoutExports.at,
     },
     simulations?.doubt !== undefined && {
-      text: `The scheduler's answers are not certain: ${simulations.doubt}`,
+      text: `The simulation may not match your cluster: ${simulations.doubt}`,
       at,
     },
     ...(keepalived?.scripts ?? []).map(
@@ -110,7 +110,7 @@ export function missingParts(configuration: Configuration, { simulations }: Answ
       .map((each) => ({ ...each, text: `'${each.text.trim()}' matches none of these files` })),
     ...resourcesOf(configuration, 'filesystem')
       .filter((each) => manager === 'keepalived' && deviceOf(each) === undefined)
-      .map((each) => ({ text: `/etc/fstab is missing, or does not have ${each.id}`, at: each.at })),
+      .map((each) => ({ text: `/etc/fstab is missing, or has no entry for ${each.id}`, at: each.at })),
   ];
   const selfReplicatingGaps = selfReplicating(configuration).map(({ id, at: place }) =>
     notChecked({ text: `lab does not check how ${id} replicates its data`, at: place }, checkByHand),
@@ -138,7 +138,7 @@ export function notRead(cluster: OwnCluster): AuditFinding[] {
     (each) =>
       finding('not-read', 'note', each.at, {
         message: `${each.text}.`,
-        consequence: 'What is not read is neither checked nor part of the twin.',
+        consequence: 'Anything that lab skips is neither audited nor copied to the twin.',
         remedy: 'If it matters, see docs/own-clusters.md for the files that lab reads.',
       }),
   );

@@ -55,7 +55,7 @@ export const earlyAcknowledgement: Rule = (configuration) => [
     return finding('no-flushes', 'warning', off.at, {
       message: `${off.name} is off.`,
       consequence:
-        'Unless the cache of each disk survives a power cut, a replica can then lack writes although DRBD calls it up to date.',
+        'Unless the disk caches are non-volatile, a power cut can lose writes on a replica that DRBD still considers up to date.',
       remedy: 'Switch it on.',
     });
   }),
@@ -75,9 +75,9 @@ function bypassesDrbd(configuration: Configuration): AuditFinding[] {
     );
     if (owner === undefined || !device.startsWith('/dev/')) return [];
     return finding('not-replicated', 'serious', resource.at, {
-      message: `${resource.id} uses ${device}, which is the disk below the DRBD resource ${owner.name}.`,
+      message: `${resource.id} uses ${device}, which is the backing disk of the DRBD resource ${owner.name}.`,
       consequence: 'It cannot start while DRBD holds that disk. If it does start, nothing is replicated.',
-      remedy: `Use the device of ${owner.name}.`,
+      remedy: `Use the DRBD device of ${owner.name}.`,
     });
   });
 }
@@ -116,8 +116,8 @@ function outsideMounts(configuration: Configuration): AuditFinding[] {
     .filter(({ value }) => value.startsWith('/') && !moves(value))
     .map(({ value, at }) =>
       finding('not-replicated', 'warning', at, {
-        message: `${value} is on none of the file systems that the cluster mounts.`,
-        consequence: 'Unless it is a link to one, its data stays behind at a failover.',
+        message: `${value} is not on any file system that the cluster mounts.`,
+        consequence: 'Unless it is a symlink into one, its data does not fail over.',
         remedy: `Move it below ${mounts[0] ?? ''}.`,
       }),
     );

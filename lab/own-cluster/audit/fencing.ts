@@ -29,7 +29,7 @@ function splitBrainOf(configuration: Configuration): Pick<AuditFinding, 'severit
   const losesWrites = replicated.length > 0 ? !hasQuorum : all.length === 0 || all.some(mayKeepData);
   const outcome = losesWrites
     ? 'become active, and the writes to one of them are lost'
-    : `can have the address. No data is harmed, unless it is outside ${replicated.length > 0 ? 'DRBD and its quorum' : 'these resources'}`;
+    : `can hold the address. The data is safe, unless it is outside ${replicated.length > 0 ? 'DRBD and its quorum' : 'these resources'}`;
   return { severity: seriousIf(losesWrites), consequence: `When the servers lose contact, both ${outcome}.` };
 }
 
@@ -70,7 +70,7 @@ export const noFencing: Rule = (configuration, { simulations }) => {
   const unfenceableNodes = unfenceable(configuration);
   const noDeviceMessage = `No real device can fence ${unfenceableNodes.join(' and ')}.`;
   const realDeviceRemedy =
-    'Give each server a device that works while the server hangs, such as IPMI, and name the server as the cluster does.';
+    'Give each server a fence device that works even if the server hangs, such as IPMI, and configure it with the exact node name.';
   if (cib === undefined) {
     const [[node], device] = [wordsOf(haCf, 'node'), optionOf(haCf, 'stonith', 'stonith_host')];
     if (node === undefined || startsPacemaker(haCf) || unfenceableNodes.length === 0) return [];
@@ -101,7 +101,8 @@ export const noFencing: Rule = (configuration, { simulations }) => {
   if (unfenceableNodes.length > 0)
     return blockedFinding({
       message: noDeviceMessage,
-      consequence: 'When it fails, the others wait for its fencing, and nothing takes over.',
+      consequence:
+        'If such a server fails, the others keep waiting for it to be fenced, and nothing takes over.',
       remedy: `${realDeviceRemedy} No location constraint may ban the device from the server that has to use it.`,
       about: unfenceableNodes,
     });
@@ -135,7 +136,7 @@ export const sameController: Rule = (configuration) => {
         return finding('no-fencing', 'warning', address.at, {
           message: `${owner} and ${node} are both fenced through the controller at ${address.value}.`,
           consequence:
-            'Unless the address is made up, it belongs to one of them. When the other one fails, the wrong server is switched off.',
+            'Unless the address was anonymised, it belongs to only one of them. When the other one fails, the wrong server is switched off.',
           remedy: 'Give each device the address of its own server.',
           isNotReproducedByTwin: true,
         });
@@ -156,18 +157,18 @@ export const skipsFencing: Rule = (configuration) =>
     .map(({ name, value, at }) =>
       finding('no-fencing', 'warning', at, {
         message: `With ${name}=${value}, Pacemaker can use the data before a missing server is fenced.`,
-        consequence: 'If that server still runs, both write, unless DRBD or the disk prevents it.',
+        consequence:
+          'If that server is still running, both servers write to the data, unless DRBD or the disk prevents it.',
         remedy: `Remove ${name}.`,
       }),
     );
 
 export const fenceRace: Rule = (configuration) => {
   const [devices, { cib }] = [resourcesOf(configuration, 'fence'), configuration];
-  const real = devices.filter(({ type }) => !isUnreliableFenceAgent(type));
-  // One device may fence both servers. Devices that use disk reservations are left out: only one server can win, so there is no race.
-  const [shared] =
-    unfenceable(configuration).length > 0 ? [] : real.filter(({ type }) => !/scsi|mpath/.test(type));
-  const deviceToDelay = real[1] ?? shared;
+  // Devices that use disk reservations are left out: only one server can win, so there is no race.
+  const real = devices.filter(({ type }) => !isUnreliableFenceAgent(type) && !/scsi|mpath/.test(type));
+  // A race takes two devices, or a single one that can fence both servers.
+  const deviceToDelay = real[1] ?? (unfenceable(configuration).length === 0 ? real[0] : undefined);
   const isTwoNode = isOn(valueOf(configuration.corosync?.options, 'quorum.two_node'));
   const hasDelay = [...devices.flatMap(({ params }) => params), ...(cib?.properties ?? [])].some(
     ({ name, value }) =>
@@ -212,7 +213,7 @@ export const fenceDelayEatsTimeout: Rule = (configuration) => {
         ? finding('fence-delay-eats-timeout', 'serious', option.at, {
             message: `${option.name}=${option.value} counts towards the fencing timeout of ${seconds} s${versions}.`,
             consequence: 'Fencing times out before it is done, and nothing takes over.',
-            remedy: `Make ${timeout?.name ?? 'stonith-timeout'} longer than the delay and the device together.`,
+            remedy: `Make ${timeout?.name ?? 'stonith-timeout'} longer than the delay plus the time that the device needs.`,
             about: nodes.filter((node) =>
               devicesThatCanFence(configuration, node, nodes).some((each) => each.id === id),
             ),
@@ -237,7 +238,7 @@ export const watchdogWithoutSbd: Rule = (configuration) => {
       : `${property.name} is set, but Pacemaker has found no SBD (have-watchdog is false).`,
     consequence: `Pacemaker shuts down on each server ${hasSbd ? 'with this timeout' : 'without SBD'}.`,
     remedy: hasSbd
-      ? 'Make it twice as long as the timeout of SBD.'
+      ? 'Make it twice as long as SBD_WATCHDOG_TIMEOUT.'
       : `Enable sbd.service on all servers, or remove ${property.name}.`,
   });
 };
@@ -260,11 +261,11 @@ export const watchdogBeforeVote: Rule = (configuration) => {
   if (sbd === undefined || device === undefined || 1000 * seconds >= device.syncMs) return [];
   const isTimeoutKnown = sbd.disks.length > 0 ? sbd.watchdog !== undefined : configuration.sbd.length > 0;
   const at = sbd.watchdog?.at ?? device.at;
-  const message = `The quorum device may take ${device.syncMs / 1000} s to vote (sync_timeout), but the watchdog of SBD waits only ${seconds} s${isTimeoutKnown ? '' : ' by default'}.`;
+  const message = `The quorum device may take ${device.syncMs / 1000} s to vote (sync_timeout), but the SBD watchdog waits only ${seconds} s${isTimeoutKnown ? '' : ' by default'}.`;
   return sbd.disks.length > 0
     ? finding('sbd-needs-disk', 'warning', at, {
         message,
-        consequence: 'SBD then distrusts the quorum, so every server resets itself if it loses the disk.',
+        consequence: 'SBD then cannot rely on quorum, so every server resets itself if it loses the disk.',
         remedy: 'Make sync_timeout shorter than the watchdog timeout on the disk.',
       })
     : finding('watchdog-before-vote', seriousIf(isTimeoutKnown), at, {

@@ -23,7 +23,7 @@ export interface AuditFinding extends Place {
   command?: string;
   /** True if the twin does not reproduce the cause, so a run on the twin would pass. This is not printed. */
   isNotReproducedByTwin?: boolean;
-  /** Servers, resources or values that a run's outage must involve for its report to cite this finding. Not printed. */
+  /** A run's report cites this finding only if the outage involves one of these servers, resources or values. Not printed. */
   about?: string[];
   /** The remedy as arguments of `--set` for the twin, the most important one first. This is not printed. */
   set?: string[];

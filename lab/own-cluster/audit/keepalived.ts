@@ -3,7 +3,7 @@ import { managerOf, resourcesOf } from '../resources.ts';
 import { optionOf, valueOf } from '../source.ts';
 import { finding, type Rule } from './finding.ts';
 
-/** Finds `drbdadm primary --force` in a script of keepalived. Every `drbdadm primary` there is read as a resource with the agent `script:…`. */
+/** Finds `drbdadm primary --force` in keepalived scripts. lab models such a promotion as a resource with a `script:` agent. */
 export const forcedPromotion: Rule = (configuration) =>
   resourcesOf(configuration, 'drbd')
     .filter(({ agent, params }) => agent.startsWith('script:') && valueOf(params, 'force') !== undefined)
@@ -48,6 +48,6 @@ export const stopKeepsDisk: Rule = (configuration) => {
     message: `When keepalived stops, it does not wait until ${disk.id} is demoted.`,
     consequence:
       'Unless keepalived.service has KillMode=process, systemd kills a running notify script. The other server then gets the address, but not the disk.',
-    remedy: 'Demote it in a shutdown_script of global_defs.',
+    remedy: 'Demote it in a script, and set that as shutdown_script in global_defs.',
   });
 };

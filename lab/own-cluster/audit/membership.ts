@@ -33,7 +33,7 @@ export const unknownNode: Rule = (configuration) => {
       .filter(({ node }) => !haCfNodes.includes(node.toLowerCase()))
       .map(({ node, at }) =>
         finding('unknown-node', 'serious', at, {
-          message: `haresources names ${node}, but the nodes of ha.cf are ${haCfNodes.join(' and ')}.`,
+          message: `haresources names ${node}, but the nodes in ha.cf are ${haCfNodes.join(' and ')}.`,
           consequence: 'heartbeat reports a bad node name and does not start.',
           remedy,
         }),
@@ -42,7 +42,7 @@ export const unknownNode: Rule = (configuration) => {
       .filter(({ name }) => !corosyncNames.some((each) => isSameNode(each, name)))
       .map(({ name, at }, _, unknown) =>
         // A node that was removed permanently may still be listed, so this is serious only if all nodes are unknown.
-        finding('unknown-node', unknown.length === cib?.nodes.length ? 'serious' : 'warning', at, {
+        finding('unknown-node', seriousIf(unknown.length === cib?.nodes.length), at, {
           message: `Pacemaker has the node ${name}, but Corosync has only ${corosyncNames.join(' and ')}.`,
           consequence:
             'This node never joins, and the constraints and fence devices that name it have no effect.',
@@ -58,7 +58,7 @@ export const unknownNode: Rule = (configuration) => {
         finding('unknown-node', seriousIf(nodesUseHostNames), at, {
           message: `DRBD replicates to ${name}, but the cluster has only ${members.map((each) => each.name).join(' and ')}.`,
           consequence:
-            'Unless that is another name of the same machine, the service cannot move to this replica.',
+            'Unless that is another name for the same machine, the service cannot move to this replica.',
           remedy,
         }),
       ),

@@ -65,7 +65,7 @@ export function deviceOf(resource: Resource): string | undefined {
 }
 
 /** Returns the name of the DRBD resource that provides this device; undefined if the files do not show it. */
-export function replicatedName(configuration: Configuration, device = ''): string | undefined {
+export function drbdResourceName(configuration: Configuration, device = ''): string | undefined {
   const minor = minorOf(configuration, device);
   const owner = configuration.drbd?.resources.find(({ hosts }) =>
     hosts[0]?.volumes.some((each) => each.minor === minor),
@@ -81,7 +81,7 @@ export function storageNeedsOf(configuration: Configuration): Map<Resource, Need
   );
   const directory = ({ params }: Resource): string => valueOf(params, 'directory') ?? '/';
   const disksUnder = (device = ''): Resource[] => {
-    const name = replicatedName(configuration, device);
+    const name = drbdResourceName(configuration, device);
     // drbddisk without an argument promotes all DRBD resources.
     return disks.filter(({ params }) =>
       name === undefined

@@ -58,7 +58,7 @@ export const stateStaysBehind: Rule = (configuration) => {
   ];
 };
 
-/** Finds a missing server scope. Just a note: the clients' NFS version is unknown, and an unseen systemd drop-in may set it. */
+/** Finds a missing server scope. Just a note: clients may not use NFSv4.1, or an uncollected systemd drop-in may set it. */
 export const serverScope: Rule = (configuration) =>
   resourcesOf(configuration, 'nfs')
     .filter(
@@ -74,7 +74,7 @@ export const serverScope: Rule = (configuration) =>
     )
     .map(({ id, agent, at }) =>
       finding('server-scope', 'note', at, {
-        message: `${id} has no scope of its own, so each server reports its own host name as the scope.`,
+        message: `${id} sets no server scope, so each server reports its own host name as the scope.`,
         consequence:
           'Clients with NFSv4.1 or later then lose their locks at a failover, although the NFS state moves.',
         remedy:
@@ -156,7 +156,7 @@ export const addressBeforeExport: Rule = (configuration, answers) => {
       return finding('address-before-export', severity, (address.parents[0] ?? address).at, {
         message: `The address ${address.id} can start before the export ${lateExport.id}, and stop after it.`,
         consequence: `${hasAddressThatWaits ? 'If clients mount this address, they' : 'Clients'} reach a server without the export, and get EACCES or ESTALE, even on a hard mount.`,
-        remedy: 'Start the address last, or keep port 2049 closed with portblock until the export is there.',
+        remedy: 'Start the address last, or keep port 2049 closed with portblock until the export is active.',
         about: exports.map(({ id }) => id), // The report of a run cites this finding only if one of these exports was missing.
       });
     });

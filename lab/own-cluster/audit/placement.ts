@@ -71,7 +71,7 @@ export const notTiedToData: Rule = (configuration, answers) => {
   });
 };
 
-/** Reports resources that wait for no storage, if lab does not know where they keep their data. */
+/** Reports resources that can start without any storage resource, and whose data location is unknown to lab. */
 export const unknownNeeds: Rule = (configuration, answers) => {
   const needs = storageNeedsOf(configuration);
   const all = [...needs.keys()];
@@ -136,8 +136,7 @@ export const addressElsewhere: Rule = (configuration, answers) => {
       finding('address-elsewhere', severity, resource.at, {
         message: `The address ${resource.id} can run on ${node} while ${service.resource.id} runs on ${service.node}.`,
         consequence: 'Clients of this address then reach a server without the service.',
-        remedy:
-          'Put the address into the group of the service, or colocate it with the service (score INFINITY).',
+        remedy: 'Add the address to the service group, or colocate it with the service (score INFINITY).',
         about: [valueOf(resource.params, 'ip') ?? ''], // The report of a run cites this finding only if this IP address was misplaced.
       }),
     );

@@ -80,14 +80,17 @@ export const votes: Rule = (configuration) => {
   return found;
 };
 
-/** Clusters with two votes and without two_node are skipped: heartbeat and Corosync 1 must ignore quorum, and `votes` reports the rest. */
+/**
+ * Finds an unnecessary no-quorum-policy=ignore. Skips two-vote clusters without two_node: with heartbeat or Corosync 1 they need
+ * this policy, and with a newer Corosync the rule `votes` reports them.
+ */
 export const ignoresQuorum: Rule = (configuration) => {
   const policy = optionOf(configuration.cib?.properties, 'no-quorum-policy');
   const voteCount = votesOf(configuration);
   const total = voteCount?.total ?? Math.max(0, ...nodeLists(configuration).map(({ length }) => length));
   if (policy?.value !== 'ignore' || (total <= 2 && voteCount?.twoNode === undefined)) return [];
   return finding('ignores-quorum', 'warning', policy.at, {
-    message: `Pacemaker ignores quorum, although ${total > 2 ? `there are ${total} votes` : 'two_node lets one server keep it'}.`,
+    message: `Pacemaker ignores quorum, although ${total > 2 ? `there are ${total} votes` : 'two_node already keeps a single server quorate'}.`,
     consequence: 'A server that is cut off, or boots alone, fences the others and starts the service.',
     remedy: 'Remove no-quorum-policy=ignore.',
     set: ['property.no-quorum-policy=stop'],
@@ -121,7 +124,7 @@ export const oneLink: Rule = (configuration) => {
       : !isFencingOff(configuration);
   return finding('one-link', isFenced ? 'note' : 'warning', link.at, {
     message: 'The servers exchange heartbeats over only one link.',
-    consequence: `Unless it is a bond, one cable or switch that fails ${isFenced ? 'gets a healthy server fenced' : 'causes a split brain'}.`,
+    consequence: `Unless it is a bond, a single cable or switch failure ${isFenced ? 'gets a healthy server fenced' : 'causes a split brain'}.`,
     remedy: `Add ${corosync === undefined ? 'a second ucast or bcast' : 'ring1_addr'} on another network.`,
   });
 };

@@ -50,7 +50,7 @@ export const rejectedByAgent: Rule = (configuration, answers) => {
     if (acceptedSince !== undefined && !hasDebianAgents)
       return finding('rejected', 'warning', at, {
         message,
-        consequence: `It does not start unless your agent is that of resource-agents ${acceptedSince} or later.`,
+        consequence: `It does not start unless your agent is from resource-agents ${acceptedSince} or later.`,
         remedy: 'Add the parameter; every version accepts it.',
       });
     const isSure =
@@ -60,7 +60,7 @@ export const rejectedByAgent: Rule = (configuration, answers) => {
     return finding(isSure ? 'rejected' : 'not-checked', seriousIf(isSure), at, {
       message,
       consequence: isSure ? 'It does not start.' : 'It may not start.',
-      remedy: `Correct it; 'crm_resource --validate --resource ${id}' asks your own agent.`,
+      remedy: `Correct it; 'crm_resource --validate --resource ${id}' checks it with your installed agent.`,
     });
   });
 };
@@ -110,7 +110,7 @@ export const rejectedByCorosync: Rule = (configuration, { corosyncSaid = '' }) =
     (reason.includes('expected to be integer') ? userVersion?.startsWith('1') !== true : isVersion3 === true);
   if (!isSure && userVersion !== undefined) return [];
   const remedy = text.includes('#')
-    ? 'Give the comment a line of its own.'
+    ? 'Move the comment to its own line.'
     : "Correct it; 'corosync -t' tests the file.";
   return refusal(isSure ? 'serious' : 'note', { file: source.file, line: Number(line ?? 1) }, reason, remedy);
 };

@@ -22,7 +22,7 @@ export const staleDataProtection: Rule = (configuration) =>
     const policy = [optionOf(options, 'fencing')].find((each) => each?.value !== 'dont-care');
     const consequence = 'A standby with old data can take over, and acknowledged writes are lost.';
     const addPolicy =
-      "'fencing resource-and-stonith;', or resource-only without a fence device: in disk for DRBD 8.4, in net for DRBD 9";
+      "'fencing resource-and-stonith;' (resource-only if you have no fence device) to the disk section for DRBD 8.4, or the net section for DRBD 9";
     const manager = managerOf(configuration);
     const script =
       manager === 'heartbeat'
@@ -43,7 +43,7 @@ export const staleDataProtection: Rule = (configuration) =>
       return finding('policy-without-handler', seriousIf(hasAllFiles), policy.at, {
         message: `DRBD has the fencing policy ${policy.value}, but no fence-peer handler.`,
         consequence:
-          'It cannot make sure that a lost peer is out of date, so it refuses the promotion or holds all writes.',
+          'It cannot mark a lost peer as outdated, so it refuses the promotion or blocks all writes.',
         remedy: `Add the handler ${script}.`,
         about: resourcesOf(configuration, 'drbd').flatMap(({ id, type }) => [id, type]),
         set: ['fence-peer', 'unfence-peer'].flatMap((name) =>
@@ -55,22 +55,18 @@ export const staleDataProtection: Rule = (configuration) =>
     if (policy && handler?.value.includes('crm-fence-peer') && !onResync.join().includes('crm-unfence-peer'))
       return finding('never-unfenced', seriousIf(hasAllFiles && !customScript), handler.at, {
         message: `This handler bans the peer when replication fails, and no handler lifts the ban${customScript ? `, unless ${customScript} does` : ''}.`,
-        consequence: `At the next failure ${customScript ? 'it may be that ' : ''}nothing takes over, even if the replicas are in sync again.`,
+        consequence: `At the next failure ${customScript ? 'the takeover may be blocked' : 'nothing takes over'}, even if the replicas are in sync again.`,
         remedy: 'Add the handler unfence-peer, with crm-unfence-peer.sh (crm-unfence-peer.9.sh for DRBD 9).',
         set: twinSetting('unfence-peer=/usr/lib/drbd/crm-unfence-peer.sh'),
       });
+    const unusedHandlerSeverity = quorum === undefined ? seriousIf(hasAllFiles) : 'note';
     if (policy === undefined && handler !== undefined)
-      return finding(
-        'handler-never-called',
-        quorum === undefined ? seriousIf(hasAllFiles) : 'note',
-        handler.at,
-        {
-          message: 'DRBD has a fence-peer handler, but no fencing policy, so it never calls it.',
-          consequence: quorum === undefined ? consequence : 'Its quorum protects the data without it.',
-          remedy: quorum === undefined ? `Add ${addPolicy}.` : 'Remove the handler.',
-          set,
-        },
-      );
+      return finding('handler-never-called', unusedHandlerSeverity, handler.at, {
+        message: 'DRBD has a fence-peer handler, but no fencing policy, so the handler is never called.',
+        consequence: quorum === undefined ? consequence : 'DRBD quorum protects the data anyway.',
+        remedy: quorum === undefined ? `Add ${addPolicy}.` : 'Remove the handler.',
+        set,
+      });
     // There is no fence-peer handler for keepalived; the finding no-fencing covers that case.
     if (resource === undefined || (policy ?? quorum) !== undefined || manager === 'keepalived') return [];
     return finding('stale-takeover', seriousIf(hasAllFiles && manager !== undefined), resource.at, {
@@ -96,15 +92,16 @@ export const riskyOptions: Rule = (configuration) =>
         finding('discards-writes', 'warning', discards.at, {
           message: `${discards.name} is ${discards.value}.`,
           consequence:
-            'Unless fencing prevents every split brain, DRBD can discard acknowledged writes before anybody has seen them.',
-          remedy: 'Use disconnect or consensus, with after-sb-0pri discard-zero-changes, and decide by hand.',
+            'Unless fencing prevents every split brain, DRBD can discard acknowledged writes before an operator can review them.',
+          remedy:
+            'Use disconnect or consensus, with after-sb-0pri discard-zero-changes, and resolve split brains by hand.',
           set: [`drbd.${discards.name}=disconnect`],
         }),
       unfence?.value.includes('unfence-peer') === true &&
         finding('racy-unfencing', 'note', unfence.at, {
           message: 'after-resync-target lifts the fence.',
           consequence: 'It can run before all volumes are in sync, or after the link has failed again.',
-          remedy: 'Call the script from unfence-peer instead, which DRBD has since 8.4.7.',
+          remedy: 'Call the script from unfence-peer instead (DRBD 8.4.7 or later).',
         }),
       wait !== undefined &&
         Number(wait.value) > 0 &&
@@ -147,7 +144,7 @@ export const needsDrbd9: Rule = (configuration) => {
   return finding('needs-drbd-9', installed === undefined ? 'note' : 'serious', refusal.at, {
     message: 'Only DRBD 9 understands this line.',
     consequence:
-      'With the DRBD 8.4 of the Linux kernel, drbdadm reports a parse error, even if drbd-utils has version 9.',
+      'With the in-kernel DRBD 8.4, drbdadm reports a parse error, even if drbd-utils is version 9.',
     remedy: "Check the version in /proc/drbd, and install LINBIT's module if it is 8.4.",
   });
 };

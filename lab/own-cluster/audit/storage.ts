@@ -13,7 +13,7 @@ import { isOn, optionOf, placeText, valueOf } from '../source.ts';
 import { possibleDrbdVersions } from '../versions.ts';
 import type { Activation } from './ask/transition.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
-import { deviceOf, isDrbdDevice, storageNeedsOf, replicatedName } from './needs.ts';
+import { deviceOf, isDrbdDevice, storageNeedsOf, drbdResourceName } from './needs.ts';
 import { drbdOptionLists } from './replication.ts';
 import type { Configuration, Resource } from '../cluster.ts';
 import type { Answers } from './ask/answers.ts';
@@ -34,7 +34,7 @@ export const twoPrimaries: Rule = (configuration) =>
     // A file system may be on the DRBD device directly, or through an LVM volume group (the kind `volumes`).
     const isOnThisDevice = (mount: Resource): boolean => {
       if (minorOf(configuration, deviceOf(mount)) !== undefined)
-        return name === undefined || replicatedName(configuration, deviceOf(mount)) === name;
+        return name === undefined || drbdResourceName(configuration, deviceOf(mount)) === name;
       const layers = storageBelow(needs, mount).flatMap((one) =>
         kindOf(one) === 'volumes' ? [one, ...storageBelow(needs, one)] : one,
       );
@@ -98,7 +98,7 @@ export const withoutNotify: Rule = (configuration) =>
     .map((each) =>
       finding('without-notify', seriousIf(!configuration.cib?.isPartial), outermostOf(each).at, {
         message: `The clone of ${each.id} does not have notify=true.`,
-        consequence: 'The agent of DRBD refuses to start.',
+        consequence: 'The DRBD agent refuses to start.',
         remedy: 'Add the meta attribute notify=true to the clone.',
       }),
     );
@@ -108,12 +108,8 @@ export const promotedTwice: Rule = (configuration) =>
     const promotedMax =
       metaOf(configuration, disk, 'promoted-max') ?? metaOf(configuration, disk, 'master-max');
     const drbdResource = drbdResourceOf(configuration, disk);
-    if (
-      promotedMax?.value !== '2' ||
-      drbdResource === undefined ||
-      isOn(valueOf(drbdResource.options, 'allow-two-primaries'))
-    )
-      return [];
+    if (promotedMax?.value !== '2' || drbdResource === undefined) return [];
+    if (isOn(valueOf(drbdResource.options, 'allow-two-primaries'))) return [];
     return finding('two-primaries', 'warning', promotedMax.at, {
       message: `Pacemaker promotes ${disk.id} on two servers, but DRBD allows one primary.`,
       consequence: 'The second promotion fails while the replicas are connected.',
@@ -145,6 +141,6 @@ export const runsTwice = (configuration: Configuration, { simulations }: Answers
           kindOf(each) === 'address'
             ? 'Clients reach whichever server answers first, even one without the service.'
             : 'Two mounts of one disk destroy its file system, so the agent refuses to start without force_clones.',
-        remedy: 'Put it into the group of the service instead.',
+        remedy: 'Add it to the service group instead.',
       }),
     );

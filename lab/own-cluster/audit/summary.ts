@@ -55,7 +55,7 @@ function quorumText(configuration: Configuration): string {
   const manager = managerOf(configuration);
   if (manager === 'heartbeat' || manager === 'keepalived') return 'none';
   const isSetUpByPcs = configuration.cib?.source.kind === 'pcs' && configuration.cib.nodes.length > 0;
-  const withoutFile = isSetUpByPcs ? 'as pcs cluster setup makes it' : unknown;
+  const withoutFile = isSetUpByPcs ? 'as configured by pcs cluster setup' : unknown;
   const withoutVotes = configuration.corosync === undefined ? withoutFile : 'no section in corosync.conf';
   return [
     votes === undefined ? withoutVotes : Number.isNaN(votes.total) ? unknown : counted(votes.total, 'vote'),
@@ -135,7 +135,7 @@ export function simulatedOutcomes(
   { simulations }: Answers,
   findings: readonly AuditFinding[],
 ): Row[] {
-  // Show nothing if the real cluster would not start, e.g. without a fence device, which the simulation hides by adding a dummy.
+  // Show nothing if the real cluster would not start, e.g. without a fence device. (The simulation adds a dummy device.)
   const lacksDevice =
     resourcesOf(configuration, 'fence').length === 0 && watchdogWaitOf(configuration) === undefined;
   if ((lacksDevice && !isFencingOff(configuration)) || findings.some(keepsFromStarting)) return [];

@@ -39,14 +39,11 @@ export function outcomeOf({ node, start, loss, comeback }: Simulation): {
   const onFailedNode = resourcesIn(start.filter((each) => each.node === node));
   const runningElsewhere = new Set(resourcesIn([...start.filter((each) => each.node !== node), ...loss]));
   const moved = loss.filter(({ resource }) => onFailedNode.includes(resource));
+  const startedOnReturn = comeback.filter((each) => each.node === node);
   return {
     moved,
     down: onFailedNode.filter((each) => !runningElsewhere.has(each)),
-    back: resourcesIn(
-      comeback.filter(
-        (each) => each.node === node && moved.some(({ resource }) => resource === each.resource),
-      ),
-    ),
+    back: resourcesIn(startedOnReturn).filter((each) => moved.some(({ resource }) => resource === each)),
   };
 }
 
@@ -58,7 +55,7 @@ export const noTakeover: Rule = (configuration, answers) => {
   const started = new Set(simulations.flatMap(({ start, loss }) => resourcesIn([...start, ...loss])));
   const notStartedIn = ({ start }: Simulation): Resource[] =>
     [...started].filter((one) => !start.some(({ resource }) => resource === one));
-  // True if this node does start the missing resources once another node has failed. The finding is then just a warning.
+  // True if `holder` starts these resources after all when another node fails. The finding is then just a warning.
   const canRunAllAlone = (holder: Simulation): boolean =>
     notStartedIn(holder).every((one) =>
       simulations.some(({ loss }) =>
@@ -73,42 +70,39 @@ export const noTakeover: Rule = (configuration, answers) => {
       failed: each.node,
     })),
     ...simulations
-      .filter(({ isHolder }) => isHolder)
+      .filter(({ hasData }) => hasData)
       .map((each) => ({
         down: notStartedIn(each),
         when: `If only ${each.node} has current data, Pacemaker may not start`,
         isMild: canRunAllAlone(each),
       })),
   ];
+  const worstSeverity = missingConstraintSeverity(configuration, answers);
   const reported = new Set<Resource>();
   return problems.flatMap(({ down: allDown, when, isMild, failed }) => {
     const down = allDown.filter((each) => !reported.has(each));
     const [first] = down;
     if (first === undefined) return [];
     for (const each of down) reported.add(each);
-    const reversed = reversedColocation(configuration, missingConstraintSeverity(configuration, answers));
-    if (reversed.length > 0) return reversed;
+    const reversed = reversedColocation(configuration, worstSeverity);
     const cause = causeOf(configuration, down);
+    if (reversed.length > 0 && cause === undefined) return reversed;
     const isSerious =
       cause?.isIntended !== true &&
       isMild !== true &&
       down.some((each) => kindOf(each) !== 'other' || down.length === all.length);
     const names = down.map((each) => (isPromotable(each) ? `${each.id} as promoted` : each.id));
-    return finding(
-      'no-takeover',
-      isSerious ? missingConstraintSeverity(configuration, answers) : 'warning',
-      cause?.at ?? first.at,
-      {
-        message: `${when} ${listed(names, 5)}.`,
-        consequence: `${isSerious ? 'It' : 'Unless that is intended, it'} stays down until somebody steps in.`,
-        remedy:
-          cause === undefined
-            ? "Check its constraints; 'crm_simulate --show-scores' shows where it may run."
-            : `The likely cause is ${cause.text}.`,
-        about: isSerious && failed !== undefined ? [failed] : [],
-        isNotReproducedByTwin: /maintenance-mode|in standby|drbd-fence-by-handler/.test(cause?.text ?? ''),
-      },
-    );
+    const found = finding('no-takeover', isSerious ? worstSeverity : 'warning', cause?.at ?? first.at, {
+      message: `${when} ${listed(names, 5)}.`,
+      consequence: `${isSerious ? 'It' : 'Unless that is intended, it'} stays down until somebody steps in.`,
+      remedy:
+        cause === undefined
+          ? "Check its constraints; 'crm_simulate --show-scores' shows where it may run."
+          : `The likely cause is ${cause.text}.`,
+      about: isSerious && failed !== undefined ? [failed] : [],
+      isNotReproducedByTwin: /maintenance-mode|in standby|drbd-fence-by-handler/.test(cause?.text ?? ''),
+    });
+    return reversed.concat(found);
   });
 };
 
@@ -275,8 +269,7 @@ export const unwatched: Rule = (configuration) => {
         finding('unwatched', 'warning', at, {
           message: `${id} has no monitor for its promoted role.`,
           consequence: 'Pacemaker does not notice when the active replica loses its disk or its role.',
-          remedy:
-            'Add a monitor with role=Promoted, or Master before Pacemaker 2.1, and an interval of its own.',
+          remedy: 'Add a monitor with role=Promoted (Master before Pacemaker 2.1) and a unique interval.',
         }),
       ),
   ];

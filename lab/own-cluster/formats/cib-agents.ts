@@ -7,7 +7,7 @@ import type { Tools } from '../tools/sandbox.ts';
 export interface AgentAnswers {
   /** The parameters of each agent; null if the agent is not installed in the sandbox. */
   knownParams: Record<string, string[] | null>;
-  /** The agents' error messages. If a later release of resource-agents accepts the parameters, `since` is that release. */
+  /** The agents' error messages. `since` is the version of resource-agents from which the parameters are valid, if any. */
   refusals: { id: string; said: string; since?: string }[];
   /** The resources whose agent did not answer in time. */
   unanswered: Resource[];
@@ -46,7 +46,7 @@ export async function askAgents(
       questions.some((each, n) => each.id === id && refusals[n] === false),
     ),
     refusals: resources.flatMap(({ id }) => {
-      // exportfs has a second answer, without the default fsid. If that alone is an error, a newer agent accepts the resource.
+      // exportfs was validated again without the default fsid. If only that attempt failed, the resource needs a newer agent.
       const [error, secondError] = refusals.filter((_, n) => questions[n]?.id === id);
       if (typeof error === 'string') return { id, said: error };
       return typeof secondError === 'string' ? { id, said: secondError, since: fsidDefault.since } : [];

@@ -1,8 +1,8 @@
-import { linesOf, wordPattern, type Line, type Place, type Source } from '../source.ts';
+import { linesOf, startOf, wordPattern, type Line, type Place, type Source } from '../source.ts';
 
 /** Finds where the parts of a Pacemaker configuration are in the user's files. The tools that parse it keep no line numbers. */
 export interface CibPlaces {
-  /** Returns the line that defines an id, or else the first line with all of `words`, because pcs generates some ids. */
+  /** Returns the line that defines an id. If there is none (pcs generates some ids), returns the first line with all `words`. */
   ofId(id: string, ...words: string[]): Place;
   /** Returns the first line with this option, at or after `from`. */
   ofOption(name: string, value: string, from?: Place): Place;
@@ -12,7 +12,7 @@ export interface CibPlaces {
 
 export function cibPlaces(sources: readonly Source[]): CibPlaces {
   const lines = sources.flatMap(linesOf).filter(({ text }) => !text.trimStart().startsWith('#'));
-  const start = { file: sources[0]?.file ?? '', line: 1 };
+  const start = startOf(sources[0]?.file);
   const wordsOf = (text: string): string[] => [...new Set(text.match(/[\w.-]+/g))];
   const byWord = new Map<string, Line[]>();
   for (const line of lines)

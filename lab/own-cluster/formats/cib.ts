@@ -48,12 +48,12 @@ export interface Parent {
   at: Place;
 }
 
-/** `follower` runs where `leader` runs, or starts after it. */
+/** In a colocation, `follower` runs where `leader` runs. In an order constraint, it starts after `leader`. */
 export interface Constraint {
   kind: 'colocation' | 'order';
   leader: string;
   follower: string;
-  /** True if the constraint may apply to only one role of the follower: it has rsc-role, or resource sets, whose roles are not read. */
+  /** True if the constraint has rsc-role. Also true if it has resource sets, which may name roles that lab does not read. */
   hasRole?: boolean;
   at: Place;
 }
@@ -114,7 +114,7 @@ export async function readCib(
   const skipped = [
     ...(pcsConfig?.skipped ?? []),
     ...scripts.flatMap((script) =>
-      script.skipped.map(({ text: command, at }) => ({ text: `'${command}' is neither run nor read`, at })),
+      script.skipped.map(({ text: command, at }) => ({ text: `lab does not evaluate '${command}'`, at })),
     ),
   ];
   report.unread.push(...refused);
@@ -192,7 +192,7 @@ function constraintsOf(constraint: Element, tags: readonly Element[], places: Ci
   if (attribute(constraint, 'score').startsWith('-')) return [];
   const kind = constraint.tag === 'rsc_order' ? 'order' : 'colocation';
   const sets = childrenOf(constraint, 'resource_set');
-  // List leaders first. In a colocation, a set depends on the next set (hence the reversal), but a member on the previous member.
+  // List leaders first. Colocation sets are reversed, because each depends on the next. Within a set, leaders come first.
   const chain =
     sets.length === 0
       ? (kind === 'order' ? ['first', 'then'] : ['with-rsc', 'rsc']).map((name) => [

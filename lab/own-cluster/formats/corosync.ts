@@ -32,7 +32,7 @@ export function readCorosync(source: Source): Corosync {
     } else if (/[{}]/.test(text))
       throw unreadable(
         at,
-        'Corosync does not read an option and a brace on one line',
+        'Corosync does not allow an option and a brace on one line',
         'give each option its own line',
       );
     else if (name === undefined) result.invalidLines.push({ text, at });

@@ -22,8 +22,8 @@ const sessionCommand = /^[ \t]*(?:commit|verify|show|end|exit|quit|bye)[ \t]*$/;
 export function plainCrmsh(source: Source): { source: Source; foreign: Line[] } {
   const statements = statementsOf(source);
   const isScript = statements.some(({ text }) => shellCommand.test(text) || hereDocument.test(text));
-  const { frame, foreign } = isScript ? notForCrmsh(statements) : { frame: [], foreign: [] };
-  const leftOut = new Set([...frame, ...foreign]);
+  const { markers, foreign } = isScript ? notForCrmsh(statements) : { markers: [], foreign: [] };
+  const leftOut = new Set([...markers, ...foreign]);
   const starts = new Map(statements.map((statement) => [statement.at.line, statement]));
   const variables = new Map<string, string>();
   let statement: Line | undefined;
@@ -59,7 +59,7 @@ export function crmshCommands(sources: readonly Source[]): { words: string[]; at
 
 const operation = /(\sop\s+\w+)((?:\s+[\w-]+=(?:"[^"]*"|\S+))+)/g;
 
-/** Moves an operation's options for the agent, such as depth, to the end. Current crmsh requires this order; older releases did not. */
+/** Moves agent options, such as depth, to the end of an `op` clause. Unlike older versions, current crmsh requires this. */
 function withAgentOptionsLast(_: string, head: string, options: string): string {
   const isForAgent = (option: string): number => Number(/^(?:depth|OCF_\w+)=/.test(option));
   const all = options.match(/[\w-]+=(?:"[^"]*"|\S+)/g) ?? [];
@@ -73,19 +73,19 @@ function afterShell(line: string, opener: Line | undefined, variables: ReadonlyM
   return expand(line, variables).replace(/\\([$#*])/g, '$1');
 }
 
-/** Returns the lines that begin or end a here-document for crmsh (`frame`), and the commands of other programs (`foreign`). */
-function notForCrmsh(statements: readonly Line[]): { frame: Line[]; foreign: Line[] } {
-  const frame: Line[] = [];
+/** Returns the lines that begin or end a here-document for crmsh, and the commands of other programs (`foreign`). */
+function notForCrmsh(statements: readonly Line[]): { markers: Line[]; foreign: Line[] } {
+  const markers: Line[] = [];
   const foreign: Line[] = [];
   let delimiter: string | undefined;
   for (const statement of statements) {
     const { text } = statement;
     const opened = hereDocument.exec(text)?.[1];
     if (opened !== undefined || text === delimiter) {
-      frame.push(statement);
+      markers.push(statement);
       delimiter = opened;
     } else if (delimiter === undefined && !prefix.test(text) && !definition.test(text))
       foreign.push(statement);
   }
-  return { frame, foreign };
+  return { markers, foreign };
 }

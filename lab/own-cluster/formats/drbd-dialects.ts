@@ -20,13 +20,13 @@ const renamedInSyncer = new Map([
 ]);
 
 /**
- * Matches options that only DRBD 9 knows, and that can be dropped for two replicas that a cluster manager promotes. The policies for a lost
- * quorum can be dropped because they have no effect without `quorum`, and `quorum` itself matches only if it is off.
+ * Matches DRBD 9 options that make no difference with two replicas and a cluster manager. `quorum` matches only if it is off.
+ * Options such as on-no-quorum always match, because they have no effect without `quorum`.
  */
 const droppableFor84 =
   /^(?:node-id|auto-promote(?:-timeout)?|on-no-quorum|quorum-minimum-redundancy|peer-ack-\w+|twopc-[\w-]+|max-peers) |^(?:quorum off|transport tcp|tls no|bitmap yes)$/;
 
-/** Moves the options out of the section `syncer`. Current releases of drbdadm accept it for DRBD 9, but Debian's release does not. */
+/** Moves the options out of the section `syncer`. Debian's drbdadm refuses that section for DRBD 9; newer ones accept it. */
 export function withoutSyncer(lines: readonly Line[]): Line[] {
   return toLines(
     rewrite(parse(lines), (inner) => mergeSections(inner.flatMap(splitSection('syncer', fromSyncer)))),

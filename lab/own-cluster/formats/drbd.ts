@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import {
   placeText,
+  startOf,
   unreadable,
   wordPattern,
   type Line,
@@ -18,7 +19,7 @@ export interface Drbd extends DrbdFiles {
   versions: ('8.4' | '9')[];
   /** The first error message of version 8.4, if any, and the line that it is about. */
   refusedBy84?: Line;
-  /** The error of 8.4 that remains after translation to 8.4 syntax, because the feature exists only in DRBD 9. */
+  /** Set if the files use a feature that only DRBD 9 has: the error that 8.4 reports even after translation to its syntax. */
   needs9?: Line;
   common: Option[];
   resources: DrbdResource[];
@@ -56,7 +57,7 @@ const olderNames = new Map([
 /** Reads the configuration of DRBD with drbdadm. Its output has no line numbers, so each value is looked up in the text. */
 export async function readDrbd(sources: readonly Source[], tools: Tools): Promise<Drbd> {
   const { lines, files, missing } = joinDrbdFiles(sources);
-  const start = { file: sources[0]?.file ?? '', line: 1 };
+  const start = startOf(sources[0]?.file);
   const answer = await askDrbdadm(lines, tools);
   const is84 = answer['8.4'].config !== undefined;
   // drbdadm 9 refuses a `syncer` section, so move its options to other sections and ask again.
@@ -157,7 +158,7 @@ async function askDrbdadm(lines: readonly Line[], tools: Tools): Promise<Record<
       // Shorten drbdadm's long list of expected keywords.
       .replace(/'[^']{100,}'/, 'an option')
       .trim();
-    return { config, refusal: { text, at: lines[number - 1]?.at ?? { file: '', line: 1 } } };
+    return { config, refusal: { text, at: lines[number - 1]?.at ?? startOf() } };
   };
   return { '8.4': resultOf(answer['8.4']), '9': resultOf(answer['9']) };
 }

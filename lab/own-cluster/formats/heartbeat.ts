@@ -26,7 +26,7 @@ export function readHaCf(source: Source): Option[] {
   });
 }
 
-/** Returns the values of these directives, word by word. */
+/** Returns one option for each word in the values of these directives, e.g. two for `node alpha beta`. */
 export function wordsOf(haCf: readonly Option[] | undefined, ...names: string[]): Option[] {
   return (haCf ?? [])
     .filter(({ name }) => names.includes(name))

@@ -26,7 +26,7 @@ export interface Keepalived {
   scripts: (Line & { source: Source | undefined })[];
 }
 
-/** A vrrp_instance. Its resources are its addresses, and what its scripts promote, mount and start. Its `node` is always empty. */
+/** A vrrp_instance. `resources` lists its addresses and whatever its scripts promote, mount or start. `node` is always empty. */
 export interface Instance extends ResourceLine {
   /** The instance's options, including the entries of nested blocks such as unicast_peer. */
   options: Option[];
@@ -78,7 +78,10 @@ export function readKeepalived(source: Source, copied: readonly Source[], fstab?
   return { source, lines, instances, checks, scripts: scripts.flatMap(scriptOf) };
 }
 
-/** Returns an instance's checks with a weight. `text` is the command plus its script; `isMissing`: the script was not given. */
+/**
+ * Returns the checks that an instance tracks with a non-zero weight. `text` is the command, followed by the script that it calls.
+ * `isMissing` is true if that script is not among the user's files.
+ */
 export function weightedChecks(
   keepalived: Keepalived | undefined,
   instanceOptions: readonly Option[] = [],

@@ -57,7 +57,7 @@ export function readNfsConf(
       const file = included.find((each) => basename(each.file) === basename(path));
       if (file === undefined && !sources.some((each) => basename(each.file) === basename(path)))
         skipped.push({
-          text: `${path} is not among the files, so its options have their defaults`,
+          text: `${path} is not among the files, so lab assumes the defaults for its options`,
           at: option.at,
         });
       return file === undefined ? [] : optionsOf(file, section);

@@ -95,7 +95,7 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
       skip('The output of pcs does not show the capacities of the nodes', each);
   if (!top.some(({ text }) => /^(?:Cluster Name|Stonith Devices|Cluster Properties):/.test(text)))
     skipped.push({
-      text: "This is only a part of the output of 'pcs config', without the fencing",
+      text: "This output of 'pcs config' is incomplete: the fencing configuration is missing",
       at: startOf(source.file),
     });
   return { xml: xmlOf(configuration), skipped };

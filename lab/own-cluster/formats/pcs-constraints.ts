@@ -10,7 +10,7 @@ export function flattenEntry(entry: Entry): Entry[] {
   return [entry, ...entry.below.flatMap(flattenEntry)];
 }
 
-/** The helpers that are shared by the functions that parse one output of `pcs config`. */
+/** Helpers for parsing the output of `pcs config`. */
 export interface PcsParseContext {
   /** Returns the entries below all titles that match. */
   section: (title: RegExp) => Entry[];
@@ -49,44 +49,42 @@ function asOneLine({ text, below }: Entry): string {
 }
 
 /** Returns the constraints in the output of `pcs config`, in the layouts of 0.9 to 0.12. */
-export function constraintsIn(reading: PcsParseContext): Element[] {
+export function constraintsIn(context: PcsParseContext): Element[] {
   const read = (title: RegExp, readEntry: (entry: Entry) => Element[]): Element[] =>
-    reading.section(title).flatMap((entry) => {
+    context.section(title).flatMap((entry) => {
       const found = readEntry(entry);
-      if (found.length === 0) reading.skip('lab does not read this constraint in the output of pcs', entry);
+      if (found.length === 0) context.skip('lab does not read this constraint in the output of pcs', entry);
       return found;
     });
   const parser = (tag: string, pattern: RegExp, names: readonly string[]) => (entry: Entry) => {
-    if (/^(?:Resource Sets|Set Constraint):/.test(entry.text)) return setConstraints(tag, entry, reading);
+    if (/^(?:Resource Sets|Set Constraint):/.test(entry.text)) return setConstraints(tag, entry, context);
     const text = asOneLine(entry);
     const found = pattern.exec(text);
     if (found === null) return [];
     const parts = Object.fromEntries(names.map((name, n) => [name, found[n + 1]]));
-    return [reading.make(tag, { ...parts, ...optionsIn(text) })];
+    return [context.make(tag, { ...parts, ...optionsIn(text) })];
   };
   const role = '(?:(Started|Master|Slave|Promoted|Unpromoted) )?';
+  const colocation = new RegExp(`^${role}(\\S+) with ${role}(\\S+)`);
   return [
-    ...read(/^Location Constraints:/, (entry) => locations(entry, reading)),
+    ...read(/^Location Constraints:/, (entry) => locations(entry, context)),
     ...read(
       /^Order(?:ing)?(?: Set)? Constraints:/,
       parser('rsc_order', /^(\w+) (\S+) then (\w+) (\S+)/, ['first-action', 'first', 'then-action', 'then']),
     ),
     ...read(
       /^Colocation(?: Set)? Constraints:/,
-      parser('rsc_colocation', new RegExp(`^${role}(\\S+) with ${role}(\\S+)`), [
-        ...['rsc-role', 'rsc'],
-        ...['with-rsc-role', 'with-rsc'],
-      ]),
+      parser('rsc_colocation', colocation, ['rsc-role', 'rsc', 'with-rsc-role', 'with-rsc']),
     ),
     ...read(/^Ticket(?: Set)? Constraints:/, () => []),
   ];
 }
 
-function locations(entry: Entry, reading: PcsParseContext): Element[] {
+function locations(entry: Entry, context: PcsParseContext): Element[] {
   const [, role, isPattern, name] = /^(?:(\w+) )?resource( pattern)?:? '?([^\s']+)/i.exec(entry.text) ?? [];
   if (name === undefined) return [];
   const location = (text: string, more: Record<string, string | undefined>, ...rules: Element[]): Element =>
-    reading.make(
+    context.make(
       'rsc_location',
       { [isPattern === undefined ? 'rsc' : 'rsc-pattern']: name, role, ...optionsIn(text), ...more },
       ...rules,
@@ -100,15 +98,15 @@ function locations(entry: Entry, reading: PcsParseContext): Element[] {
     if (on !== undefined) return location(each.text, { node: on });
     const [title, id] = /^Rules:|^Constraint: (\S+)/.exec(each.text) ?? [];
     if (title === undefined) return [];
-    const rules = each.below.map((rule) => ruleOf(rule, reading));
+    const rules = each.below.map((rule) => ruleOf(rule, context));
     return location(id === undefined ? asOneLine(entry) : `${each.text} id=${id}`, {}, ...rules);
   });
 }
 
-function ruleOf(entry: Entry, reading: PcsParseContext): Element {
-  const { make, skip } = reading;
+function ruleOf(entry: Entry, context: PcsParseContext): Element {
+  const { make, skip } = context;
   const parts = entry.below.flatMap((each) => {
-    if (each.text.startsWith('Rule:')) return ruleOf(each, reading);
+    if (each.text.startsWith('Rule:')) return ruleOf(each, context);
     const text = each.text.replace(/^Expression: |\s+\(id: ?\S+\)$/g, '');
     const [, limit, date] = /^date (gt|lt) (\S+)$/.exec(text) ?? [];
     if (limit !== undefined)
@@ -125,7 +123,7 @@ function ruleOf(entry: Entry, reading: PcsParseContext): Element {
       return [];
     }
     if (!/^#|ping/.test(attribute))
-      skip(`The output of pcs does not show the nodes' attribute ${attribute}`, each);
+      skip(`The output of pcs does not show the node attribute ${attribute}`, each);
     return make('expression', { attribute, operation, type, value });
   });
   return make('rule', optionsIn(entry.text), ...parts);

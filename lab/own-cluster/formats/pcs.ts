@@ -2,7 +2,7 @@ import { statementsOf, unreadable, type Line, type Place, type Source } from '..
 import { madeUpValue } from '../input/placeholders.ts';
 import { expandInCommand } from '../input/shell-scripts.ts';
 
-/** A shell script with commands of pcs. It is never run; only the arguments of pcs are taken from it. */
+/** A shell script with pcs commands. lab never runs the script; it only extracts the arguments of those commands. */
 export interface PcsScript {
   /** The commands that change the CIB, in the syntax of pcs 0.11. */
   commands: { words: string[]; at: Place }[];
@@ -70,7 +70,7 @@ function inCurrentSyntax(words: string[]): string[] {
   if (verb === 'colocation' && clone === 'add' && !words.includes('with'))
     return [noun, verb, clone, resource, 'with', ...rest];
   const renamed = words.flatMap((word) => {
-    // Drop an empty value, which only older releases accepted.
+    // Drop options without a value (`name=`), which current pcs refuses.
     if (verb === 'create' && /^\w+=$/.test(word)) return [];
     if (word === '--master') return ['promotable', `${clone}-master`];
     return word === '--clone' ? 'clone' : word;

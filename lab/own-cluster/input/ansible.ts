@@ -44,12 +44,8 @@ export function scriptOfTasks(text: string, variables: Variables): string {
   const lines = text.split('\n').map(() => '');
   visit(parseDocument(text, { lineCounter }), {
     Pair: (_, { key, value }, path) => {
-      if (
-        !isScalar(key) ||
-        !isScalar(value) ||
-        !/^(?:ansible\.builtin\.)?(?:command|shell|cmd)$/.test(String(key.value))
-      )
-        return;
+      if (!isScalar(key) || !isScalar(value)) return;
+      if (!/^(?:ansible\.builtin\.)?(?:command|shell|cmd)$/.test(String(key.value))) return;
       const first =
         lineCounter.linePos(value.range?.[0] ?? 0).line - (value.type?.startsWith('BLOCK') === true ? 0 : 1);
       const loop = path

@@ -35,7 +35,7 @@ const mib = 1024 * 1024;
 
 const targetOf = (file: string, link: string): string => posix.join(posix.dirname(file), link);
 
-export const reactorManages = 'drbd-reactor manages a service, and lab does not check its files';
+export const reactorWarning = 'drbd-reactor manages a service, and lab does not check its files';
 
 export const collectHint = "'lab collect <host>...' copies the files from the servers";
 
@@ -63,7 +63,7 @@ export async function collect(path: string): Promise<Collected> {
     [...links].flatMap(([file, link]) => (kindByPath(file) === undefined ? [] : targetOf(file, link))),
   );
   for (const [file, own] of texts) {
-    // The target of a link with a known name, such as corosync.conf, is read under the name of that link instead of its own.
+    // If corosync.conf, say, is a link to a file with a nonstandard name, read that file only once, as corosync.conf.
     if (linkTargets.has(file) && kindByPath(file) === undefined) continue;
     const link = links.get(file);
     const text = link === undefined ? own : texts.get(targetOf(file, link));
@@ -85,7 +85,7 @@ export async function collect(path: string): Promise<Collected> {
     const content = describeOtherFile(file, text);
     if (link !== undefined && nfsStatePath.test(file))
       collected.sources.push({ file, kind: 'nfs-state', text: posix.resolve('/var/lib', link) });
-    else if (content === reactorDescription) collected.unchecked.push({ text: reactorManages, at });
+    else if (content === reactorDescription) collected.unchecked.push({ text: reactorWarning, at });
     else if (sources.length === 0) collected.others.push({ file, content });
     else collected.sources.push(...sources);
     if (isText && sources.length > 0 && isTaskFile(file, text))
@@ -104,7 +104,7 @@ export async function collect(path: string): Promise<Collected> {
   ];
   throw new UsageError(
     `${path} contains no cluster configuration\n` +
-      'missing: ha.cf and haresources, or corosync.conf and the configuration of Pacemaker, or keepalived.conf, or that of DRBD\n' +
+      'missing: ha.cf and haresources, or corosync.conf and the configuration of Pacemaker, or keepalived.conf, or the DRBD configuration\n' +
       `found: ${found.length === 0 ? 'nothing; it is empty' : listed(found, 8)}`,
     collectHint,
   );
@@ -172,7 +172,7 @@ async function readTexts(
     texts.set(file, content === undefined ? undefined : decoded(content));
     if (link !== undefined) links.set(file, link);
   }
-  // Treat a file that contains only a link target as a link. `lab collect` stores links this way; Git and unzip do so as a fallback.
+  // Treat a file that holds only a path as a link. `lab collect` stores links this way, as do Git and unzip without link support.
   for (const [file, text = ''] of texts)
     if (nfsStatePath.test(file) ? text !== '' : /^\S*\/\S+$/.test(text) && texts.has(targetOf(file, text)))
       links.set(file, text.trim());

@@ -75,7 +75,7 @@ export function isCandidate(file: string): boolean {
     kindByPath(file) !== undefined ||
     // The package list of a sosreport is a link to a file in one of these folders.
     /\/sos_commands\/(?:rpm|dpkg)\//.test(path) ||
-    // Open READMEs and Markdown files, so that `describeOtherFile` can warn if they contain commands, which lab does not check.
+    // Open READMEs and Markdown files, so that `describeOtherFile` can warn about unchecked commands in them.
     /\.md$|\/readme[^/]*$/.test(path) ||
     !(neverConfiguration.test(path) || /\/(?:proc|sys|var\/log|sos_\w+)\//.test(path))
   );
@@ -99,12 +99,10 @@ export function describeOtherFile(file: string, text: string | undefined): strin
   if (text === undefined) return '';
   if (text.includes('\0')) return 'a binary file';
   if (/^apiVersion:/m.test(text) && /^kind:/m.test(text)) return 'a Kubernetes manifest';
-  return /^[\s$#>]*(?:\[.*\][#$] )?(?:sudo )?(?:pcs (?:resource|stonith|constraint|property)|crm configure|drbdadm) /m.test(
-    text,
-  )
-    ? 'notes with commands, which were not checked'
-    : '';
+  const clusterCommand =
+    /^[\s$#>]*(?:\[.*\][#$] )?(?:sudo )?(?:pcs (?:resource|stonith|constraint|property)|crm configure|drbdadm) /m;
+  return clusterCommand.test(text) ? 'notes with commands, which were not checked' : '';
 }
 
 /** The description that `describeOtherFile` returns for a configuration file of drbd-reactor. */
-export const reactorDescription = 'a promoter of drbd-reactor';
+export const reactorDescription = 'a drbd-reactor promoter';

@@ -6,9 +6,12 @@ const templateMarker =
 const inBrackets = /<[A-Za-z][\w .-]{0,60}>/;
 /** Matches a shell variable, but not a crmsh keyword such as $id=. */
 const variable = /\$\{[^}]*\}|\$[A-Za-z_][\w-]*(?![\w=-])/;
+const beforeNumber =
+  /(?:\/dev\/drbd|\/|\b(?:\w*netmask|minor|node-?id|\w*time(?:out)?|\w*dead|keepalive|\w*votes|priority|fsid)\W+)$/;
+const beforeAddress = /\b(?:\w*addr(?:ess)?|ip|ipv4|ucast \S+|ping|IPaddr2?)\W+$/;
 const maxReplacementsPerLine = 50;
 
-/** Returns true if a name contains a value from `madeUpValue`, which has replaced a placeholder. */
+/** Returns true if a name contains a made-up value (see `madeUpValue`), i.e. the user's file had a placeholder there. */
 export function hasPlaceholder(name: string): boolean {
   return /unknown-\d|^198\.18\.255\./.test(name);
 }
@@ -26,18 +29,8 @@ export function madeUpValue(placeholder: string, before: string): string {
   const n = 1 + (letters.reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) % 65_521, 0) % 250);
   if (/^(?:\{%|<%(?!=))/.test(placeholder)) return '';
   if (/\d:$|\b(?:port\w*|token|consensus)\W+$/.test(before)) return String(7000 + n);
-  if (
-    /(?:\/dev\/drbd|\/|\b(?:\w*netmask|minor|node-?id|\w*time(?:out)?|\w*dead|keepalive|\w*votes|priority|fsid)\W+)$/.test(
-      before,
-    ) &&
-    !/\w\/(?<!\d\/)$/.test(before)
-  )
-    return String(1 + (n % 30));
-  if (
-    /\b(?:\w*addr(?:ess)?|ip|ipv4|ucast \S+|ping|IPaddr2?)\W+$/.test(before) ||
-    /^[\dxy.]+$/i.test(placeholder)
-  )
-    return `198.18.255.${n}`;
+  if (beforeNumber.test(before) && !/\w\/(?<!\d\/)$/.test(before)) return String(1 + (n % 30));
+  if (beforeAddress.test(before) || /^[\dxy.]+$/i.test(placeholder)) return `198.18.255.${n}`;
   if (/\bdevice\W+$/.test(before)) return `/dev/drbd${n}`;
   if (/\bprotocol\W+$/.test(before)) return 'C';
   if (/\bmeta-disk\W+$/.test(before)) return 'internal';
@@ -64,11 +57,9 @@ export function withoutPlaceholders(source: Source): { source: Source; placehold
     // Skip XML tags, which look like placeholders. crmsh prints XML for anything that its own syntax cannot express.
     if (kind === 'crmsh' && /^\s*(?:xml\s+)?<\/?[a-z][\w-]*(?:>|\s+[\w-]+=")/.test(written)) return written;
     let text = written;
-    for (
-      let found = find(text), n = 0;
-      found !== undefined && n < maxReplacementsPerLine;
-      found = find(text), n++
-    ) {
+    for (let n = 0; n < maxReplacementsPerLine; n++) {
+      const found = find(text);
+      if (found === undefined) break;
       const before = text.slice(0, text.indexOf(found));
       if (n === 0) placeholders.push({ text: found, at });
       text = before + madeUpValue(found, before) + text.slice(before.length + found.length);

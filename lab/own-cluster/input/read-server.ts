@@ -59,7 +59,7 @@ export async function readServer(destination: string, { sudo, env, signal }: Acc
   const hasSafePath = ({ path }: { path: string }): boolean =>
     path.split('/').every((name) => /^[^\p{Cc}\\]+$/u.test(name) && !/^\.\.?$/.test(name));
   if (parts.pop()?.kind !== 'end' || !parts.every(hasSafePath))
-    throw new InfrastructureError(`the answer of ${destination} is incomplete or damaged`, 'try again');
+    throw new InfrastructureError(`the output from ${destination} is incomplete or damaged`, 'try again');
   // The Map removes duplicates, because a file may be included twice.
   return [...new Map(parts.map(({ path, text }) => [path, text]))].map(([path, original]) => {
     const [text, lines] = [withoutSecrets(original), original.split('\n')];

@@ -26,7 +26,7 @@ export interface Part {
 const hereDocumentStart = /<<-?\s*(['"\\]?)(\w+)/;
 const outputFile = /(?:\bcat\b[^|]*?>>?|\btee(?: +-a)? )\s*["']?([\w./${}-]+)/;
 
-/** Takes a script apart into the files that it writes with here-documents, and the rest. */
+/** Splits a script into its own commands, followed by the files that it writes with here-documents. */
 export function partsOf(script: string): Part[] {
   const lines = script.split('\n');
   const variables = new Map<string, string>();

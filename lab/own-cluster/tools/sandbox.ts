@@ -9,7 +9,6 @@ export type Tools = (
 ) => Promise<unknown>;
 
 const programText = (name: string): string => guestProgram(new URL(name, import.meta.url));
-const env = (): Record<string, string> => ({ PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` });
 
 /** @param run runs a command in a sandbox, and returns its output */
 export function toolsThrough(run: (command: string[], input: string) => Promise<string>): Tools {
@@ -45,8 +44,9 @@ export async function inSandbox(
     ...(process.getuid?.() === 0 ? [] : ['--map-root-user']),
     ...inNamespaces(root, command),
   ];
+  const env = { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` };
   // Keep the grace period before SIGKILL short, because unshare ignores SIGTERM while it waits for its child.
-  const end = await runProgram(file, args, { env: env(), input, timeoutMs: 300_000, graceMs: 100, signal });
+  const end = await runProgram(file, args, { env, input, timeoutMs: 300_000, graceMs: 100, signal });
   if (!end.succeeded)
     throw new HostError(
       `the sandbox that reads configuration files ${end.how}:\n${lastLines(end.stderr, 8)}`,

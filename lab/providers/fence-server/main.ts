@@ -4,7 +4,7 @@ import { openTerminal } from '../../machines/ssh.ts';
 import { holdLock } from '../../util/file-lock.ts';
 import { libvirtHypervisor } from '../libvirt/hypervisor.ts';
 import { FenceConfig, fencingFiles } from '../vagrant/fencing/files.ts';
-import { offerTerminal, serveFencing } from '../vagrant/fencing/server.ts';
+import { fenceTerminalCommand, serveFencing } from '../vagrant/fencing/server.ts';
 import { virtualboxHypervisor } from '../virtualbox/hypervisor.ts';
 import { installedTools } from '../virtualbox/tools.ts';
 
@@ -25,7 +25,7 @@ await Promise.race([
     config,
     hypervisor:
       config.provider === 'libvirt' ? libvirtHypervisor() : virtualboxHypervisor(installedTools(process.env)),
-    login: ({ node, ssh }) => openTerminal(node, ssh, offerTerminal),
+    login: ({ node, ssh }) => openTerminal(node, ssh, fenceTerminalCommand),
     record: (event) => {
       appendFileSync(files.events, `${JSON.stringify(event)}\n`);
     },

@@ -59,7 +59,7 @@ export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh)
   const resume: Hypervisor['resume'] = (id) => changeState(id, 'resume', 'running');
   const nicOf = async ({ id, node }: MachineId, nic: string): Promise<Domain['nics'][number]> => {
     const domain = parseDomain(await virsh(['dumpxml', id]));
-    // The first interface of a domain, eth0, is Vagrant's own; the others follow in the order of their numbers.
+    // ethN is at index N, because the domain also lists Vagrant's own interface, eth0.
     const known = node.nics.some((each) => each.name === nic);
     const found = known ? domain.nics[Number(nic.slice('eth'.length))] : undefined;
     if (found === undefined)
@@ -86,8 +86,7 @@ export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh)
     resume,
     link: async (machine, nic, wanted) => {
       const { mac } = await nicOf(machine, nic);
-      // Change both the configuration and the running machine. A live change is lost at the next start, and a change of the configuration
-      // takes effect only then.
+      // Set the link twice: --config takes effect only at the next start, and a live change lasts only until then.
       await virsh(['domif-setlink', machine.id, mac, wanted, '--config']);
       if ((await stateOf(machine.id)) !== 'off') await virsh(['domif-setlink', machine.id, mac, wanted]);
       const { link } = await nicOf(machine, nic);

@@ -67,8 +67,8 @@ function cacheFile(): string {
 }
 
 /**
- * Returns whether a cached boot test need not be repeated, which is the case if it gave the best result possible on this host. A
- * worse result may be temporary: the host was busy, or VirtualBox was using the CPU's virtualisation.
+ * Returns true if a boot test gave the best result possible on this host, and so need not be repeated. A worse result may be
+ * temporary: the host was busy, or VirtualBox was using the CPU's virtualisation.
  */
 export function isFinal({ name, threads }: Accelerator, kvmShouldWork: boolean): boolean {
   return name === 'kvm' || (threads === 'multi' && !kvmShouldWork);
@@ -84,7 +84,7 @@ async function cachedResult(): Promise<z.infer<typeof CachedResult> | undefined>
 export async function compareBoots(kvm: Boot | undefined, emulated: Boot): Promise<DetectedAccelerator> {
   let whyNotKvm = '/dev/kvm cannot be opened';
   if (kvm !== undefined) {
-    // Emulation is many times slower than KVM. If the emulated kernel has booted and the KVM kernel has printed nothing, KVM does not work.
+    // Give up on KVM if its kernel has printed nothing by the time the much slower emulated kernel has booted.
     void emulated.end.then(({ boots }) => {
       if (boots && kvm.output() === '') kvm.kill();
     });
@@ -115,11 +115,11 @@ export interface Boot {
 
 function startBoot(kernel: string, accel: string, cpu: string, limitMs: number): Boot {
   const started = hostClock.nowMs();
-  const command = [...diesWithParent('KILL'), qemuProgram()];
+  const [program, ...words] = [...diesWithParent('KILL'), qemuProgram()];
   const child = spawn(
-    command[0] ?? '',
+    program,
     [
-      ...command.slice(1),
+      ...words,
       ...['-machine', 'pc', '-accel', accel, '-cpu', cpu, '-m', '256', '-nodefaults', '-no-user-config'],
       ...['-display', 'none', '-no-reboot', '-serial', 'stdio'],
       ...['-kernel', kernel, '-append', 'console=ttyS0 panic=-1'],

@@ -12,7 +12,7 @@ export interface Accelerator extends VirtualHardware {
   name: 'kvm' | 'tcg';
   /** Only for tcg: one host thread for each virtual processor, or one for all. */
   threads: 'multi' | 'single';
-  /** Set only for tcg in virtual time: the QEMU plugin API version of the gate, the plugin through which the fabric controls the clock. */
+  /** Set only in virtual time: the QEMU plugin API version for the "gate", the plugin that controls the guest's clock. */
   gateVersion?: number | undefined;
 }
 
@@ -25,7 +25,7 @@ export function acceleratorName({ name, gateVersion }: Accelerator): string {
   return gateVersion === undefined ? name : 'virtual';
 }
 
-/** A saved machine state loads only into a machine with the same values. */
+/** The virtual hardware of a machine. A saved state can be loaded only into identical hardware. */
 export interface Hardware {
   memoryMib: number;
   cpus: number;
@@ -129,7 +129,7 @@ const virtualKernelArguments = [
   // exit the guest.
   'noapictimer',
   'initcall_blacklist=hpet_late_init,hpet_init,init_acpi_pm_clocksource',
-  // Routing the device interrupts with QEMU's ACPI tables takes 80 million instructions.
+  // Do not route device interrupts with QEMU's ACPI tables; that takes 80 million instructions.
   'acpi=noirq',
   'initcall_blacklist=init_blk_tracer,trace_eval_init,tracer_init_tracefs,slab_sysfs_init,blake2s_mod_init',
   // Disable the sandboxing of services, and do not create loop devices in advance.
@@ -183,12 +183,8 @@ export function qemuArguments(spec: MachineSpec): string[] {
     args.push('-device', `virtio-net-pci,id=${id},netdev=net-${id},mac=${mac},romfile=${nicOptions}`);
   });
   args.push(
-    ...[
-      '-chardev',
-      `file,id=console,path=${escapeCommas(files.console)},append=on`,
-      '-serial',
-      'chardev:console',
-    ],
+    ...['-chardev', `file,id=console,path=${escapeCommas(files.console)},append=on`],
+    ...['-serial', 'chardev:console'],
     ...(hardware.secondSerial
       ? ['-chardev', fabricChardev('cable', spec.serialSocket), '-serial', 'chardev:cable']
       : []),
@@ -234,10 +230,7 @@ function portsOf(spec: MachineSpec): { argument: string; socket: string }[] {
   ];
 }
 
-/**
- * The date at the first boot in virtual time. It is later than any guest release, because systemd advances an earlier clock to its own
- * release date.
- */
+/** The date of the first boot in virtual time. It is in the future, because systemd resets a clock that predates its build. */
 export const guestBootDate = '2035-01-01T00:00:00';
 
 /** Returns the arguments for a clock that counts instructions, and for a single permanent thread that handles all disk requests. */
@@ -252,6 +245,7 @@ function virtualTimeArgs(spec: MachineSpec): string[] {
   const { name, gateSocket = '' } = spec;
   const { mips, flushMs } = storedHardware(spec.accelerator);
   const ports = portsOf(spec).map(({ argument }) => argument);
+  const pluginOptions = [`socket=${escapeCommas(gateSocket)}`, `flush-ns=${Math.round(flushMs * 1e6)}`];
   const seed = createHash('sha256').update(name).digest().readUInt32BE();
   return [
     ...[...clockArguments(mips), '-seed', String(seed)],
@@ -260,15 +254,7 @@ function virtualTimeArgs(spec: MachineSpec): string[] {
     // Announce the MAC addresses only once after a restore, because repeats are timed by the host's clock. Zero rounds would
     // crash QEMU 7.2.
     ...['-global', 'migration.announce-rounds=1'],
-    ...[
-      '-plugin',
-      [
-        `file=${gatePlugin}`,
-        `socket=${escapeCommas(gateSocket)}`,
-        `flush-ns=${Math.round(flushMs * 1e6)}`,
-        ...ports,
-      ].join(','),
-    ],
+    ...['-plugin', [`file=${gatePlugin}`, ...pluginOptions, ...ports].join(',')],
   ];
 }
 

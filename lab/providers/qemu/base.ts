@@ -45,7 +45,7 @@ export async function ensureBase(
 ): Promise<Base> {
   const { build: qemuId } = await qemuVersion();
   // The id of a base machine is a hash of all that its saved state depends on. In virtual time, that includes the date of its boot.
-  // The time that a disk flush takes is hashed as 0, so that one base machine serves all values.
+  // `flushMs` is always hashed as 0, so that clusters with different disk speeds share one base machine.
   const time = timeKindOf(accelerator) === 'real' ? {} : { firstDate: guestBootDate, flushMs: 0 };
   // With KVM, the saved state depends on the host's CPU.
   const host = accelerator.name === 'kvm' ? [processorId()] : [];

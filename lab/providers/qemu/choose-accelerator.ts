@@ -58,11 +58,8 @@ async function prepareClockPlugin(
  * needed compiler is not installed yet, or if KVM has not been tested yet.
  */
 export async function expectedTime(): Promise<LabTime | undefined> {
-  const isInstalled = await qemuVersion().then(
-    () => true,
-    () => false,
-  );
-  if (!isInstalled) return undefined;
+  const qemu = await qemuVersion().catch(() => undefined);
+  if (qemu === undefined) return undefined;
   const accelerator = (await kvmDevice()) === 'usable' ? await knownAccelerator() : 'tcg';
   if (accelerator === undefined || (accelerator === 'tcg' && (await lacksCompiler()))) return undefined;
   return accelerator === 'tcg' && 'version' in (await testClockPlugin()) ? 'virtual' : 'real';

@@ -8,7 +8,7 @@ import type { Platform } from '../../machines/platforms/platform.ts';
 import { cachedBuild } from '../../util/cached-build.ts';
 import { HostError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import { shellQuote as q } from '../../util/shell-quote.ts';
 import { bootFiles, guestFiles, guestSetup, leftOut, rootLabel } from './image-content.ts';
 import { hostAptFiles, mmdebstrap } from './mmdebstrap.ts';
 import { publicSources } from './package-archive.ts';
@@ -20,7 +20,7 @@ import { ownPackageHooks } from './own-packages.ts';
 const builderVersion = 2;
 const diskMib = 3072;
 
-/** A hook writes `dpkgOptions` to this file. With --dpkgopt, mmdebstrap would run a slow filter in Python for each essential package. */
+/** A hook writes `dpkgOptions` to this file. mmdebstrap's own --dpkgopt is slow: it filters each essential package in Python. */
 const dpkgSettings = '/etc/dpkg/dpkg.cfg.d/lab-build';
 const dpkgOptions = [
   ...leftOut.map((path) => `path-exclude=${path}`),
@@ -133,7 +133,6 @@ async function build(
   await writeFile(modules, `${image.initrdModules.join('\n')}\n`);
   const tree = join(work, 'tree');
   await mkdir(tree);
-  const q = shellQuote;
   const publicList = join(work, 'public.list');
   await writeFile(publicList, `${publicSources(image.suite).join('\n')}\n`);
   const options = [

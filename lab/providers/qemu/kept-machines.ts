@@ -34,7 +34,7 @@ export async function writeMachines(stateFolder: string, machines: Machines): Pr
 
 /**
  * Reads a lab's machines.json. Returns undefined if it is missing or unreadable, or does not match the wanted settings.
- * @param restores true if QEMU will be restarted, which allows a different `flushMs`; running machines must match it
+ * @param restores true if QEMU will be restarted from a snapshot. Only then may the wanted `flushMs` differ from the stored one.
  */
 export async function readMachines(
   { home, time, virtualTime }: WantedMachines,

@@ -15,7 +15,7 @@ import { hasVirtualTime } from '../../util/lab-clock.ts';
 import { acceleratorName } from './arguments.ts';
 import { continueLoaded, createOverlay, quitMachine, saveState, sshPort, startMachine } from './machine.ts';
 import { commandSockets, machineSockets, nodeFiles } from './paths.ts';
-import { machineSpec, outgoingFile, type LabPlace } from './place.ts';
+import { machineSpec, savedStateFile, type LabPlace } from './place.ts';
 import { endMachine, killNow, runningPid } from './process.ts';
 import { processesIn } from './running.ts';
 import { connectQmp, runState, type Qmp } from '../../machines/qmp.ts';
@@ -33,25 +33,22 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
   const { topology, state, runtime } = place;
   const names = topology.nodes.map((node) => node.name);
   const fabric: FabricConnection = await connectFabric(runtime);
-  await fabric.takePart();
+  await fabric.takePart(); // Join the virtual clock, if there is one.
   const monitors = new Map<string, Qmp>();
   /** Nodes that lab itself is stopping or has stopped, so that the end of their process does not count as a crash. */
   const mayBeDown = new Set<string>();
   /** NICs with an unplugged cable, as `<node> <nic>`. */
   const unplugged = new Set<string>();
   let closing = false;
-  let reportBroken: (error: Error) => void = () => undefined;
+  let reportBroken: (message: string, hint?: string) => void = () => undefined;
   const broken = new Promise<never>((_, reject) => {
-    reportBroken = reject;
+    reportBroken = (message, hint) => {
+      reject(new InfrastructureError(message, hint));
+    };
   });
   broken.catch(() => undefined);
   void fabric.lost.then((error) => {
-    reportBroken(
-      new InfrastructureError(
-        `the fabric ended unexpectedly: ${error.message}`,
-        `see ${join(runtime, 'fabric.log')}`,
-      ),
-    );
+    reportBroken(`the fabric ended unexpectedly: ${error.message}`, `see ${join(runtime, 'fabric.log')}`);
   });
 
   const lastLines = (node: string, lines: number, fromByte?: number): Promise<string> =>
@@ -61,17 +58,11 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
     // Report I/O errors on the host. QEMU would pause the guest or pass the error on, and either looks like a cluster failure.
     qmp.on('BLOCK_IO_ERROR', (data) => {
       const reason = z.object({ reason: z.string() }).safeParse(data).data?.reason ?? 'I/O error';
-      reportBroken(
-        new InfrastructureError(`the host cannot store the disk of ${node} in ${state}: ${reason}`),
-      );
+      reportBroken(`the host cannot store the disk of ${node} in ${state}: ${reason}`);
     });
     void qmp.ended.then(async () => {
       if (closing || mayBeDown.has(node) || monitors.get(node) !== qmp) return;
-      reportBroken(
-        new InfrastructureError(
-          `${node} ended unexpectedly; last lines of its console:\n${await lastLines(node, 15)}`,
-        ),
-      );
+      reportBroken(`${node} ended unexpectedly; last lines of its console:\n${await lastLines(node, 15)}`);
     });
   };
   const connecting = new Map<string, Promise<Qmp>>();
@@ -119,7 +110,7 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
     await endMachine(spec.files);
     machine(node).setAway('its power is off');
   };
-  /** Returns the date on the other machines. A booting server starts with it; otherwise its clock would be behind theirs. */
+  /** Returns the current date on another machine. `node` boots with this date, so that its clock is not behind the others. */
   const dateOfOthers = async (node: string): Promise<string | undefined> => {
     const answers = await Promise.all(
       machines
@@ -151,8 +142,8 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
       if (wanted === 'off') return;
       const date = hasVirtualTime() ? await dateOfOthers(node) : undefined;
       const spec = { ...machineSpec(place, node), date };
-      const qmp = await startMachine(spec, { outgoing: outgoingFile(place, node) });
-      // A new QEMU process starts with all links up.
+      const qmp = await startMachine(spec, { outgoing: savedStateFile(place, node) });
+      // Unplug the cables again, because a new QEMU process starts with all links up.
       for (const { name: nic } of nodeNamed(topology.nodes, node).nics)
         if (unplugged.has(`${node} ${nic}`)) await qmp.command('set_link', { name: nic, up: false });
       mayBeDown.delete(node);
@@ -235,7 +226,7 @@ async function storeSnapshot(place: LabPlace, name: string): Promise<void> {
   await makeFolder(incomplete);
   for (const { name: node } of place.topology.nodes) {
     await rename(nodeFiles(place.state, node).disk, join(incomplete, `${node}.qcow2`));
-    await rename(outgoingFile(place, node), join(incomplete, `${node}.memory`));
+    await rename(savedStateFile(place, node), join(incomplete, `${node}.memory`));
   }
   await writeFile(join(incomplete, 'complete'), `${new Date().toISOString()}\n`);
   await rm(target, { recursive: true, force: true });
@@ -256,7 +247,7 @@ export async function resumeFrom(place: LabPlace, name: string): Promise<(readon
       await writeFile(files.console, '');
       const qmp = await startMachine(machineSpec(place, node), {
         incoming: join(directory, `${node}.memory`),
-        outgoing: outgoingFile(place, node),
+        outgoing: savedStateFile(place, node),
       });
       return [node, qmp] as const;
     }),

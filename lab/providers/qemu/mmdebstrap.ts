@@ -85,11 +85,11 @@ export function buildPhase(line: string): string | undefined {
 const hints: readonly [RegExp, string][] = [
   [
     /no space left on device|not enough free (disk )?space|could not allocate block/i,
-    'free 5 GB where TMPDIR (default: /tmp) and XDG_CACHE_HOME (default: ~/.cache) are, or set them to other folders',
+    'free 5 GB in TMPDIR (default: /tmp) and XDG_CACHE_HOME (default: ~/.cache), or set them to other folders',
   ],
   [
     /407 +Proxy|401 +Unauthorized|403 +Forbidden|NOSPLIT/i,
-    'the mirror or the proxy refuses access: check address and login in the apt settings of this host, or in lab.yaml under image',
+    'the mirror or the proxy refuses access: check the address and login in the apt settings of this host, or in lab.yaml under image',
   ],
   [
     /404 +Not Found|does not have a Release file/i,
@@ -97,7 +97,7 @@ const hints: readonly [RegExp, string][] = [
   ],
   [
     /NO_PUBKEY|EXPKEYSIG|is not signed|public key is not available|Missing key|signatures? (couldn't|could not) be verified/i,
-    'the signature of the archive is unknown: update the package debian-archive-keyring, and check image.mirror in lab.yaml',
+    'the signature of the archive cannot be verified: update the package debian-archive-keyring, and check image.mirror in lab.yaml',
   ],
   [
     /could not resolve|could not connect|unable to connect|connection (failed|refused|timed out)|network is unreachable|failed to fetch/i,

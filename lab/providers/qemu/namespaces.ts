@@ -55,17 +55,14 @@ function refusalFrom(output: string, root: boolean, fsRoot: string): NamespaceRe
       remedy: `sudo usermod --add-subuids ${range} --add-subgids ${range} ${username}`,
     };
   }
-  if (
-    ['.dockerenv', 'run/.containerenv', 'run/systemd/container'].some((each) =>
-      existsSync(join(fsRoot, each)),
-    )
-  )
+  const containerMarkers = ['.dockerenv', 'run/.containerenv', 'run/systemd/container'];
+  if (containerMarkers.some((each) => existsSync(join(fsRoot, each))))
     return { why: `this container may not create user namespaces (${output})`, remedy: privilegedHint };
   for (const [name, denyingValue, allowingValue, why] of sysctls)
     if (read(`proc/sys/${name.replaceAll('.', '/')}`).trim() === denyingValue)
       return {
         why: `${why} (${name}=${denyingValue})`,
-        remedy: `sudo sysctl -w ${name}=${allowingValue}; a line in /etc/sysctl.d/ keeps it after a restart`,
+        remedy: `sudo sysctl -w ${name}=${allowingValue}; to make it permanent, add it to /etc/sysctl.d/`,
       };
   return { why: output, remedy: 'run lab as root, which needs no user namespace' };
 }

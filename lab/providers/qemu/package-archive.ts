@@ -27,7 +27,7 @@ const publicSecurityMirror = 'http://security.debian.org/debian-security';
 const helperFolder = '/usr/lib/apt';
 const keyring = '/usr/share/keyrings/debian-archive-keyring.gpg';
 
-/** Returns the finished guest's sources.list. It names Debian's public mirrors, as the host's may be out of its reach. */
+/** Returns the image's final sources.list. It names Debian's public mirrors, because a guest may not reach the host's mirror. */
 export function publicSources(suite: string): string[] {
   return publicRepositories(suite).map((each) => `deb ${each.url} ${each.suite} main`);
 }
@@ -59,13 +59,9 @@ export async function packageArchive(
   const repositories = mirrors ?? publicRepositories(suite);
   const configuration: string[] = [];
   const servers = new Map(repositories.map(({ url }) => [new URL(url).origin, url]));
+  const configuredProxy = source.proxy === 'none' ? 'DIRECT' : source.proxy;
   for (const url of servers.values()) {
-    const proxy =
-      source.proxy === undefined
-        ? await hostProxy(url, host)
-        : source.proxy === 'none'
-          ? 'DIRECT'
-          : source.proxy;
+    const proxy = configuredProxy ?? (await hostProxy(url, host));
     const { protocol, hostname } = new URL(url);
     if (proxy !== undefined)
       configuration.push(`Acquire::${protocol.slice(0, -1)}::Proxy::${hostname} "${proxy}";`);

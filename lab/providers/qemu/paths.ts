@@ -26,14 +26,14 @@ export function runtimeRoot(): string {
 }
 
 /** The file that names the runtime folder of a cluster. It is needed because `runtimeRoot` differs between cron, sudo and a login shell. */
-export function runtimeNote(stateDirectory: string): string {
+export function runtimePointerFile(stateDirectory: string): string {
   return join(stateDirectory, 'runtime-folder');
 }
 
 /** The runtime folder in which a cluster was started, or else the one in which this process would start it. */
 export function runtimeDirectory(stateDirectory: string): string {
   const name = createHash('sha256').update(resolve(stateDirectory)).digest('hex').slice(0, 12);
-  const note = runtimeNote(stateDirectory);
+  const note = runtimePointerFile(stateDirectory);
   const noted = existsSync(note) ? readFileSync(note, 'utf8') : '';
   // Ignore the note in a copied state folder: it points to the original cluster, whose path has a different hash.
   const isValid =
@@ -78,7 +78,7 @@ export function machineSockets(runtime: string, node: string): MachineSockets {
   return { qmp: at('qmp'), switchQmp: at('switch'), pidFile: at('pid') };
 }
 
-/** The fabric's socket for a NIC. */
+/** The socket that connects a NIC to the fabric, lab's virtual switch. */
 export function nicSocket(runtime: string, node: string, nic: string): string {
   return join(runtime, `${node}.${nic}`);
 }
@@ -88,7 +88,7 @@ export function fenceSocket(runtime: string, node: string): string {
   return join(runtime, `${node}.fence`);
 }
 
-/** The fabric's sockets for a guest that receives commands, and for the lab processes that send them. */
+/** The fabric's two sockets for running commands on a node: QEMU connects to `guest`, and lab processes to `clients`. */
 export function commandSockets(runtime: string, node: string): { guest: string; clients: string } {
   return { guest: join(runtime, `${node}.run`), clients: join(runtime, `${node}.ask`) };
 }

@@ -74,6 +74,6 @@ export function machineSpec(place: LabPlace, node: string): MachineSpec {
 }
 
 /** The file to which QEMU writes the node's memory and device state for a snapshot. */
-export function outgoingFile(place: LabPlace, node: string): string {
+export function savedStateFile(place: LabPlace, node: string): string {
   return join(nodeFiles(place.state, node).directory, 'saved');
 }

@@ -7,7 +7,7 @@ import { qemuProgram } from '../../machines/host/qemu-versions.ts';
 import type { MachineSockets } from './paths.ts';
 
 const kvmConflictHint =
-  "stop VirtualBox's machines, which KVM cannot run beside; or emulate yours with --time virtual";
+  "stop VirtualBox's machines, because they conflict with KVM; or avoid KVM with --time virtual";
 
 /** Starts QEMU in the background. @throws InfrastructureError with its output when it does not start */
 export async function startQemu(
@@ -44,7 +44,7 @@ async function hasMark(pid: number, mark: string): Promise<boolean> {
   return containsPath(stdout, mark);
 }
 
-/** A path appears on QEMU's command line either unchanged or with its commas doubled. */
+/** Also looks for the path with its commas doubled, which is how QEMU's options escape them. */
 function containsPath(commandLine: string, mark: string): boolean {
   return commandLine.includes(mark) || commandLine.includes(mark.replaceAll(',', ',,'));
 }

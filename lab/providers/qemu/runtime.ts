@@ -11,21 +11,22 @@ import {
   machineSockets,
   makePrivateFolder,
   nicSocket,
-  runtimeNote,
+  runtimePointerFile,
   serialSocket,
 } from './paths.ts';
 import { machineSpec, type LabPlace } from './place.ts';
 import { endMachine, killNow, strayProcesses } from './process.ts';
 import { nodesIn } from './running.ts';
 
-/** Makes the folder of a lab's sockets, and starts its fabric. */
+/** Makes the folder of a lab's sockets, and starts its fabric (the virtual switch). */
 export async function prepareRuntime(place: LabPlace): Promise<void> {
   await makePrivateFolder(dirname(place.runtime));
   await makePrivateFolder(place.runtime);
   await writeFile(join(place.runtime, 'state-folder'), place.state);
-  await writeFile(runtimeNote(place.state), place.runtime);
+  await writeFile(runtimePointerFile(place.state), place.runtime);
   const { topology, runtime } = place;
   const isVirtual = place.machines.accelerator.gateVersion !== undefined;
+  // The fabric takes socket names relative to `directory`, so the helpers below get '' as their folder.
   await startFabric({
     directory: runtime,
     networks: topology.networks.map((network) => network.name),

@@ -37,7 +37,7 @@ export function parseMessage(line: string): VagrantMessage | undefined {
  */
 const plainLineEnd = String.raw`r\\n|n(?:\\[nr]|[\sA-Z]|hint: |$)`;
 const drive = String.raw`[A-Za-z]:(?=\\)`;
-/** A name ends before a closing quote, the next path, or a character that Windows forbids. */
+/** One component of a Windows path. It ends before a closing quote, the next path, or a character that Windows forbids. */
 const fileName = String.raw`(?:(?!${drive}|['\x60]\B)[^\\/:*?"<>|])+`;
 const windowsPath = String.raw`(?<=^|\W|\\[nr])(?:${drive}|\\)(?:\\(?!${plainLineEnd})${fileName})+`;
 const pathOrLineEnd = new RegExp(String.raw`${windowsPath}|\\[nr]`, 'g');
@@ -208,7 +208,7 @@ export async function vagrantVersion(cwd: string): Promise<string> {
 
 /** Searches the output of `vagrant box list`, where each `box-name` message is followed by that box's `box-provider`. */
 export function hasBox(
-  messages: readonly { type: string; data: readonly string[] }[],
+  messages: readonly Pick<VagrantMessage, 'type' | 'data'>[],
   name: string,
   provider: string,
 ): boolean {

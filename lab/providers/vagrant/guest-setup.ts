@@ -9,7 +9,7 @@ export function guestSetupCommand(publicKey: string, { emulated }: { emulated: b
   return `if [ "$(id -u)" = 0 ]; then ${command}; else sudo -n ${command}; fi`;
 }
 
-/** Prints `<nic> <mac>` for each of these NICs that the guest has. */
+/** Returns a command that prints `<nic> <mac>` for each of these NICs that the guest has. */
 export function macsCommand(nics: readonly string[]): string {
   return nics
     .map((nic) => {
@@ -20,10 +20,6 @@ export function macsCommand(nics: readonly string[]): string {
 }
 
 export function parseMacs(text: string): Record<string, string> {
-  return Object.fromEntries(
-    [...text.matchAll(/^(eth\d) ([0-9a-f]{2}(?::[0-9a-f]{2}){5})$/gm)].map((found) => [
-      found[1] ?? '',
-      found[2] ?? '',
-    ]),
-  );
+  const lines = [...text.matchAll(/^(eth\d) ([0-9a-f]{2}(?::[0-9a-f]{2}){5})$/gm)];
+  return Object.fromEntries(lines.map(([, nic = '', mac = '']) => [nic, mac]));
 }

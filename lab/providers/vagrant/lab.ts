@@ -35,9 +35,11 @@ export function openVagrantLab(setup: VagrantSetup, { checkEveryMs }: { checkEve
   const names = topology.nodes.map((node) => node.name);
   const switchedOffByLab = new Set<string>();
   let closing = false;
-  let reportBroken: (error: Error) => void = () => undefined;
+  let reportBroken: (message: string, hint?: string) => void = () => undefined;
   const broken = new Promise<never>((_, reject) => {
-    reportBroken = reject;
+    reportBroken = (message, hint) => {
+      reject(new InfrastructureError(message, hint));
+    };
   });
   broken.catch(() => undefined);
 
@@ -74,16 +76,10 @@ export function openVagrantLab(setup: VagrantSetup, { checkEveryMs }: { checkEve
       // Check again, because fencing may have switched the machine back on meanwhile.
       const power = await unexpectedStateOf(each);
       if (power === undefined) continue;
-      reportBroken(
-        new InfrastructureError(
-          `${name} is ${power}; last lines of its console:\n${await lastLines(name, 15)}`,
-        ),
-      );
+      reportBroken(`${name} is ${power}; last lines of its console:\n${await lastLines(name, 15)}`);
     }
     if (switchedOffByLab.size < names.length && !(await hasFenceServerIfNeeded(directory)))
-      reportBroken(
-        new InfrastructureError('the fence server has ended', `see ${fencingFiles(directory).log}`),
-      );
+      reportBroken('the fence server has ended', `see ${fencingFiles(directory).log}`);
   };
   const timer =
     checkEveryMs !== undefined
@@ -92,9 +88,7 @@ export function openVagrantLab(setup: VagrantSetup, { checkEveryMs }: { checkEve
           isChecking = true;
           checkMachines()
             .catch((error: unknown) => {
-              reportBroken(
-                new InfrastructureError(`${hypervisor.name} does not answer: ${messageOf(error)}`),
-              );
+              reportBroken(`${hypervisor.name} does not answer: ${messageOf(error)}`);
             })
             .finally(() => {
               isChecking = false;

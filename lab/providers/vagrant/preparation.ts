@@ -47,7 +47,7 @@ export function preparationScripts(
   const values = {
     console,
     files: files.join('\n'),
-    // Append to these values rather than adding placeholders: even an empty line would change the hash in every box's name.
+    // Optional commands are appended here. A separate placeholder would leave an empty line, which changes every box's hash.
     packages: [packages.map(shellQuote).join(' '), ...installUserPackages].join('\n'),
     quietSystem: [quietSystem(), ...disabled].join('\n'),
   };

@@ -104,7 +104,7 @@ async function writeVagrantProject(
   await writeFile(join(work, 'Vagrantfile'), machine);
   for (const [name, text] of Object.entries(preparationScripts(platform, process.arch, emulated)))
     await writeFile(join(work, `${name}.sh`), text);
-  // vagrant-libvirt calls these programs to clean a disk. prove.sh has already cleaned it, so empty stubs save installing libguestfs.
+  // vagrant-libvirt calls these programs to clean the disk. prove.sh does that already, so stub them to avoid needing libguestfs.
   for (const name of ['virt-sysprep', 'virt-sparsify'])
     await writeFile(join(work, name), '#!/bin/sh\n', { mode: 0o755 });
 }

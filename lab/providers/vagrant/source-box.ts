@@ -47,7 +47,8 @@ export function sourceBox(
       why: `${title(configured)} (from lab.yaml)`,
     };
   }
-  const obstacle = platform.image === undefined ? `lab has none of ${platform.title}` : buildObstacle(host);
+  const obstacle =
+    platform.image === undefined ? `lab defines none for ${platform.title}` : buildObstacle(host);
   if (obstacle === undefined) return { use: 'packed', why: 'packed from the system image' };
   const { addsTo: basePlatform = platform } = platform;
   const box = defaultBox(basePlatform, provider);

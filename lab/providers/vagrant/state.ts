@@ -6,8 +6,6 @@ import { replaceFile } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import { readJson } from '../../util/strict-schema.ts';
 
-const Endpoint = z.strictObject({ host: z.string(), port: z.int().min(1).max(65535) });
-
 /** `.lab/<name>/vagrant.json`, which later commands read to reach the machines. It has mode 0600, as it holds an SSH key. */
 const VagrantState = z.strictObject({
   schema: z.literal(1),
@@ -21,7 +19,7 @@ const VagrantState = z.strictObject({
   nodes: z.record(
     z.string(),
     z.strictObject({
-      ssh: Endpoint,
+      ssh: z.strictObject({ host: z.string(), port: z.int().min(1).max(65535) }),
       /** The SSH host key in .pub format, saved at the first login. */
       hostKey: z.string(),
       /** MAC address of each NIC of the topology. */

@@ -26,7 +26,9 @@ export async function destroyMachines(
 ): Promise<void> {
   await stopFencing(directory);
   await rm(join(directory, 'snapshots'), { recursive: true, force: true });
-  const nodes = await knownNodes(directory);
+  const folders = await readdir(join(directory, '.vagrant', 'machines')).catch(() => []);
+  // Skip folders that are not valid node names, because the names go into Ruby code unescaped.
+  const nodes = folders.filter((name) => Node.shape.name.safeParse(name).success);
   if (nodes.length > 0) {
     const file = join(directory, 'Vagrantfile');
     if (!existsSync(file)) await writeFile(file, minimalVagrantfile(nodes));
@@ -36,12 +38,6 @@ export async function destroyMachines(
   await rm(join(directory, stateFile), { force: true });
   for (const folder of [join(directory, 'nodes'), fencingFiles(directory).folder])
     await rm(folder, { recursive: true, force: true, maxRetries: 5 });
-}
-
-/** Returns the nodes that Vagrant has state for. Folders that are not valid node names are skipped, because the names go into Ruby. */
-async function knownNodes(directory: string): Promise<string[]> {
-  const folders = await readdir(join(directory, '.vagrant', 'machines')).catch(() => []);
-  return folders.filter((name) => Node.shape.name.safeParse(name).success);
 }
 
 /** Returns a minimal Vagrantfile. Vagrant only destroys machines that a Vagrantfile defines. */

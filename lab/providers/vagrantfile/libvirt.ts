@@ -91,7 +91,7 @@ function serialConsole(request: VagrantfileRequest, node: Node): string[] {
   ];
 }
 
-/** Loads Ruby's CGI module to escape the console's path, which vagrant-libvirt 0.11.2 does not (templates/domain.xml.erb). */
+/** Loads Ruby's CGI to escape the console's path: vagrant-libvirt 0.11.2 leaves it unescaped (templates/domain.xml.erb). */
 function xmlPreamble({ options }: VagrantfileRequest): string[] {
   if (options?.consoleDirectory === undefined) return [];
   return ['# The plugin does not escape paths in XML.', 'require "cgi"', ''];

@@ -82,8 +82,6 @@ function filesOf(draft: Draft): VagrantFolderFile[] {
   };
   for (const name of librariesOf(draft)) add(`lib/${name}.rb`);
   if (files.has('lib/first_boot.rb')) add('scripts/first-boot.sh');
-  return Object.entries({ ...Object.fromEntries(files), ...draft.generated }).map(([path, text]) => ({
-    path,
-    text,
-  }));
+  const textByPath = { ...Object.fromEntries(files), ...draft.generated };
+  return Object.entries(textByPath).map(([path, text]) => ({ path, text }));
 }

@@ -4,7 +4,7 @@
  * @throws TypeError for a lone surrogate, which a Ruby string cannot hold
  */
 export function rubyString(value: string): string {
-  if (/\p{Cs}/u.test(value)) throw new TypeError(`no Ruby text can hold ${JSON.stringify(value)}`);
+  if (/\p{Cs}/u.test(value)) throw new TypeError(`no Ruby string can hold ${JSON.stringify(value)}`);
   const inner = value.replace(
     /["\\]|#(?=[{$@])|[\p{C}\p{Z}]/gu,
     (character) => escapes[character] ?? codePoint(character),

@@ -55,7 +55,7 @@ function disks({ name: node, disks = [] }: Node, name: string): string[] {
   return [`Lab::VirtualboxDisks.attach(vb, __dir__, ${name}, ${files.join(', ')}) # MiB`];
 }
 
-/** Adapter 1 is Vagrant's own, so eth1 is adapter 2. */
+/** Enables promiscuous mode on the NICs that need it. Adapter 1 is Vagrant's own, so eth1 is adapter 2. */
 function promiscuity(node: Node): string[] {
   return nicsInOrder(node).flatMap((nic, i) =>
     nic.promiscuous === true

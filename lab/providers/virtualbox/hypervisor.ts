@@ -63,8 +63,7 @@ function nicNumber({ node }: MachineId, nic: string): number {
  * virtualisation, `virtualbox-unknown` if the log does not show it.
  */
 export function engineOf(log: string): string {
-  const found = engines.find(({ line }) => line.test(log));
-  return found === undefined ? 'virtualbox-unknown' : found.engine;
+  return engines.find(({ line }) => line.test(log))?.engine ?? 'virtualbox-unknown';
 }
 
 /** Fallback engines are listed first, because the log also mentions the engines that VirtualBox tried before them. */

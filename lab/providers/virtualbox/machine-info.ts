@@ -9,7 +9,7 @@ export interface MachineInfo {
   locked: boolean;
   /** Whether the cable of a NIC is plugged in, by VirtualBox's number of the NIC. */
   cables: ReadonlyMap<number, 'on' | 'off'>;
-  /** Whether a serial port is the client end of a line. The machine then only starts if the one at the other end is running. */
+  /** True if the machine is the client end of a serial cable. It can then start only while the server end is running. */
   isSerialClient: boolean;
   snapshots: readonly SnapshotInfo[];
 }

@@ -56,7 +56,7 @@ export async function retryWhileRefused<T>(
  * @throws InfrastructureError for a machine that hangs in VirtualBox's guru meditation
  */
 export async function stateOf(tools: VirtualBoxTools, id: string): Promise<SettledState | 'missing'> {
-  const seen = await untilInfo(tools, id, 'a stable state', isSettled);
+  const seen = await waitForInfo(tools, id, 'in a stable state', isSettled);
   if (seen === undefined) return 'missing';
   const state = settledState(seen.state);
   if (state === undefined)
@@ -73,18 +73,15 @@ function isSettled(info: MachineInfo | undefined): boolean {
 
 /** Cuts the power and waits until no process uses the machine; discards saved memory. Does nothing if it is off or missing. */
 export async function powerOff(tools: VirtualBoxTools, id: string): Promise<void> {
-  const info = await untilInfo(tools, id, 'a state in which power can be cut', isSettled);
+  const info = await waitForInfo(tools, id, 'ready to power off', isSettled);
   if (info === undefined) return;
   const state = settledState(info.state);
   if (state === 'saved') await retryWhileRefused('locked', () => tools.manage(['discardstate', id]));
   else if (state !== 'off')
     await changeState(tools, id, 'off', () => tools.manage(['controlvm', id, 'poweroff']));
-  await untilInfo(
-    tools,
-    id,
-    'its power to be off',
-    (seen) => seen === undefined || (settledState(seen.state) === 'off' && !seen.locked),
-  );
+  const isOffOrMissing = (seen: MachineInfo | undefined): boolean =>
+    seen === undefined || (settledState(seen.state) === 'off' && !seen.locked);
+  await waitForInfo(tools, id, 'powered off', isOffOrMissing);
 }
 
 /** Starts a machine that is off, continues a saved machine from its saved state, or resumes a paused machine. */
@@ -118,11 +115,11 @@ export async function waitForState(
   wanted: SettledState,
   signal?: AbortSignal,
 ): Promise<void> {
-  await untilInfo(tools, id, wanted, (info) => settledState(info?.state ?? '') === wanted, signal);
+  await waitForInfo(tools, id, wanted, (info) => settledState(info?.state ?? '') === wanted, signal);
 }
 
-/** @throws TimeoutError with the last state seen; an error from VBoxManage ends the wait at once */
-async function untilInfo(
+/** Polls a machine until `isDone`. @throws TimeoutError with the last state seen; a VBoxManage error ends the wait at once */
+async function waitForInfo(
   tools: VirtualBoxTools,
   id: string,
   awaited: string,
@@ -130,7 +127,7 @@ async function untilInfo(
   signal?: AbortSignal,
 ): Promise<MachineInfo | undefined> {
   const seen = await waitFor<{ info: MachineInfo | undefined } | { failure: LabError }>(
-    `${id}: ${awaited}`,
+    `${id} to be ${awaited}`,
     async () => {
       let info;
       try {

@@ -33,7 +33,7 @@ export function warningOf({ kvmModule, hasHyperV, isWsl }: Rivals): Warning | un
     };
   if (kvmModule !== undefined)
     return {
-      why: `${kvmModule} has taken the processor's virtualisation, so VirtualBox may not start machines`,
+      why: `${kvmModule} is using the CPU's virtualisation extensions, so VirtualBox may not start machines`,
       hint: `sudo modprobe -r ${kvmModule}; to make that permanent, boot with kvm.enable_virt_at_load=0`,
     };
   if (hasHyperV === true)

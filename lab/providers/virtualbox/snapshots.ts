@@ -26,7 +26,7 @@ const momentMark = 'lab moment ';
  * usual, but while other programs use VirtualBox, one command can take ten seconds.
  */
 const maxApartMs = 1000;
-/** How often pausing or restoring is tried before exceeding `maxApartMs` becomes an error. */
+/** If pausing or resuming takes longer than `maxApartMs` this many times in a row, lab gives up. */
 const maxAttempts = 4;
 
 /** Time limit for writing or reading gigabytes of memory, or for merging a disk. */
@@ -203,11 +203,10 @@ async function discard(
       await tools.manage(['snapshot', id, 'delete', old.uuid], stateTimeoutMs);
     } catch (error) {
       if (!(error instanceof VBoxManageRefusal)) throw error;
-      const reason = messageOf(error);
       await tools
         .manage(['snapshot', id, 'edit', old.uuid, '--name', `${name}-superseded`])
         .catch((second: unknown) => {
-          throw new InfrastructureError(`${reason}; then: ${messageOf(second)}`, undefined, error);
+          throw new InfrastructureError(`${messageOf(error)}; then: ${messageOf(second)}`, undefined, error);
         });
     }
   }

@@ -122,8 +122,8 @@ function refusalOnStdout(stdout: string): string {
 }
 
 /**
- * `VBoxHeadless --startvm ID --start-paused` (VBoxHeadless(1)), in a session of its own: a signal to lab's process group would make
- * VBoxHeadless save the machine and end.
+ * Starts a machine paused (see VBoxHeadless(1)). The process is detached, because a signal to lab's process group would otherwise
+ * make VBoxHeadless save the machine and exit.
  */
 async function spawnHeadless(program: string, id: string): Promise<StartingMachine> {
   const child = spawn(program, ['--startvm', id, '--start-paused'], {
@@ -159,15 +159,8 @@ async function spawnHeadless(program: string, id: string): Promise<StartingMachi
   };
 }
 
-export interface VirtualBoxVersion {
-  /** For example `7.0.20r163906`; undefined if the output has no version. */
-  version: string | undefined;
-  /** Any text before the version, e.g. a warning that the kernel module is not loaded. */
-  warning: string | undefined;
-}
-
-/** The version is the last line; the wrapper script may print a warning before it, also on stdout. */
-export function parseVersion(stdout: string): VirtualBoxVersion {
+/** Returns the version (the last line, e.g. `7.0.20r163906`) and any warning before it, e.g. about the kernel module. */
+export function parseVersion(stdout: string): { version: string | undefined; warning: string | undefined } {
   const lines = stdout
     .split(/\r?\n/)
     .map((line) => line.trim())

@@ -17,7 +17,7 @@ export interface ServerState {
   started: boolean;
   /** Another server has declared it dead. */
   declaredDead: boolean;
-  /** It has reported the loss of its quorum, and may start nothing. */
+  /** It has reported the loss of its quorum, so it must not start resources. */
   lostQuorum: boolean;
   fencing: 'asked' | 'failed' | null;
   /** How often an attempt to fence it was reported as failed. */
@@ -120,13 +120,11 @@ export function reachesData({ connection, volumes }: ReplicaState): boolean {
 }
 
 export function isInSync({ connection, volumes }: ReplicaState): boolean {
-  const isVolumeInSync = ({
-    disk,
-    peerDisk,
-    replication = 'Established',
-  }: ReplicaState['volumes'][string]): boolean =>
-    isUsable(disk) && isUsable(peerDisk) && /^(?:Established|Verify.)$/.test(replication);
-  return connection === 'Connected' && Object.values(volumes).every(isVolumeInSync);
+  if (connection !== 'Connected') return false;
+  return Object.values(volumes).every(
+    ({ disk, peerDisk, replication = 'Established' }) =>
+      isUsable(disk) && isUsable(peerDisk) && /^(?:Established|Verify.)$/.test(replication),
+  );
 }
 
 export function isResyncing({ replicas }: ServerState): boolean {

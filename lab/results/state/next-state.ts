@@ -4,6 +4,7 @@ import {
   hasFault,
   hasUsableDisk,
   isInSync,
+  isPrimary,
   type ClusterState,
   type ReplicaState,
   type ServerState,
@@ -72,8 +73,7 @@ const changesToNode: Partial<Record<string, Change>> = {
     if (subject === 'freeze') server.power = 'frozen';
     else if (subject === 'power-off' || subject === 'reset') goDown(server);
   },
-  // `node-lost` has the time of the server's last frame. If that precedes the fault, `fault-proven` marks the server down
-  // instead.
+  // `node-lost` is dated at the server's last frame. If that was before the fault, `fault-proven` marks the server down.
   'node-lost': (server, { source }) => {
     if (source === 'console') losePower(server, 'down');
     else if (server.power === 'up' && hasFault(server)) goDown(server);
@@ -167,8 +167,7 @@ function updateReplica(server: ServerState, { source, kind, subject = '', drbd =
   server.replicas = { ...server.replicas, [subject]: replica };
   if (kind === 'promoted') Object.assign(server, { joining: null, started: true });
   if (kind === 'promoted' || kind === 'demoted') replica.primary = kind === 'promoted';
-  if (kind === 'demoted' && !Object.values(server.replicas).some(({ primary }) => primary))
-    server.serves = false;
+  if (kind === 'demoted' && !isPrimary(server)) server.serves = false;
   // Kernel events are about a shared disk, which has no replication link and so always counts as connected.
   if (source === 'kernel') replica.connection = 'Connected';
   if (object === 'connection')

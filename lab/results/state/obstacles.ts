@@ -28,12 +28,13 @@ export interface Stretch {
 /** A stall shorter than this is not split into stretches. */
 const shortestMs = 1000;
 
+const hasPrimary = (state: ClusterState): boolean => serversThat(state, isPrimary).length > 0;
+
 /** Splits a stall wherever an obstacle to a normal takeover appears or disappears, and wherever a takeover was rolled back. */
 export function stretchesOf(
-  stall: Pick<Stall, 'startMs' | 'endMs'>,
+  { startMs, endMs }: Pick<Stall, 'startMs' | 'endMs'>,
   history: readonly StateChange[],
 ): Stretch[] {
-  const { startMs, endMs } = stall;
   if (endMs - startMs < shortestMs) return [];
   const periods = periodsOf(history, startMs, endMs);
   const fencedMs = periods.find(({ until }) => until?.event.kind === 'fenced')?.toMs ?? startMs;
@@ -50,7 +51,7 @@ export function stretchesOf(
     const isRetrying =
       fenceFailureTimes.some((ms) => ms <= period.fromMs) &&
       fenceFailureTimes.some((ms) => ms >= toMs) &&
-      serversThat(state, isPrimary).length === 0;
+      !hasPrimary(state);
     const stateObstacle = obstacleIn(state, startMs, isRecovering, period.fromMs >= fencedMs);
     const obstacle: PhaseName | undefined = isRetrying
       ? 'fence-failed'
@@ -60,7 +61,6 @@ export function stretchesOf(
     // Once quorum is back, a normal takeover continues, so `no-quorum` does not start a recovery.
     isRecovering = obstacle !== undefined && obstacle !== 'no-quorum';
     const last = stretches.at(-1);
-    const hasPrimary = (each: ClusterState): boolean => serversThat(each, isPrimary).length > 0;
     // Start a new stretch after a rollback, or if a primary comes or goes during an obstacle: a normal takeover may follow.
     const startsNewStretch =
       obstacle === undefined
@@ -165,8 +165,7 @@ function bootedTogether(previous: Stretch | undefined, { obstacle, state, until 
 /** Returns what the cluster was really waiting for, judging by the event that ended the stretch. */
 function confirmedObstacle({ obstacle, state, until }: Stretch): PhaseName | undefined {
   // If a server was promoted despite its old data, the cluster was not waiting for current data.
-  if (obstacle === 'no-data' && until?.kind === 'promoted' && serversThat(state, isPrimary).length === 0)
-    return undefined;
+  if (obstacle === 'no-data' && until?.kind === 'promoted' && !hasPrimary(state)) return undefined;
   if (obstacle === 'connect' && until?.kind === 'promoted') return 'promote';
   if ((obstacle === 'connect' || obstacle === 'promote') && until?.kind === 'takeover-begun') return 'decide';
   return obstacle;

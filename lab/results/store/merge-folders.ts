@@ -89,8 +89,7 @@ async function readSource(into: string, folder: string): Promise<Source> {
     ...entries.map((entry) => [entry.id, summaryFrom(entry)] as const),
     ...setAside.map(({ run }) => [run, undefined] as const),
   ]) {
-    if (!isCopiable(id))
-      throw new UsageError(`${JSON.stringify(join(folder, id))} is not a valid name of a run`);
+    if (!isCopiable(id)) throw new UsageError(`${JSON.stringify(join(folder, id))} is not a valid run name`);
     runs.push({ id, from: folder, files: await filesOfRun(join(folder, id)), summary, present: false });
   }
   const { nights, setAside: broken } = await readNights(folder);

@@ -48,12 +48,9 @@ export async function readNights(
       const night = Night.parse(
         JSON.parse(await readFile(join(nightDirectory(folder, name), nightFile), 'utf8')),
       );
+      const mismatch = `it contains ${night.id}, which does not match the name of the folder`;
       if (night.id === name) nights.push(night);
-      else
-        setAside.push({
-          night: name,
-          problem: `it contains ${night.id}, which does not match the name of the folder`,
-        });
+      else setAside.push({ night: name, problem: mismatch });
     } catch (error) {
       setAside.push({ night: name, problem: reasonOf(error) });
     }

@@ -61,7 +61,7 @@ function resultOf({ verdict, windows }: RunRecord): string {
   return seconds === null ? verdict : `${verdict}, worst stall ${seconds.toFixed(1)} s`;
 }
 
-/** Names of folders that can be runs, without sweeps, nights and unfinished ones. */
+/** Lists the folders that may hold a run. Skips sweeps, `nights`, and hidden folders such as half-written runs. */
 export async function runFolders(folder: string): Promise<string[]> {
   const names = await foldersIn(folder);
   return names.filter((name) => !name.startsWith('.') && !name.startsWith('sweep-') && name !== 'nights');

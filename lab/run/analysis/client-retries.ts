@@ -3,12 +3,12 @@ import type { Stall } from '../../results/stall.ts';
 import { eventsDuring, type TimelineEvent } from '../../results/timeline.ts';
 import { retryKinds } from '../../results/client-timers.ts';
 
-/** Segments that follow each other within this time belong to the same retry. */
+/** TCP segments that follow each other within this time belong to the same retry. */
 const sameRetryMs = 100;
-/** A shorter stall is over before a client retries. */
+/** Shorter stalls are skipped: they are over before a client retries. */
 const shortestStallMs = 1000;
 /** The maximum number of retries that are listed with their times. Earlier retries are only counted. */
-const mostListed = 12;
+const maxListed = 12;
 
 /**
  * Explains a window's `reconnect` phase by the client's retries. A client does not notice that the service is back until it retries.
@@ -20,8 +20,10 @@ export function explainByRetries<W extends Pick<Window, 'stalls' | 'worst' | 'ph
 ): { window: W; retries: TimelineEvent[] } {
   const reconnect = window.phases.findLast((phase) => phase.name === 'reconnect' && phase.startMs !== null);
   // If the end of the previous phase was not observed, it is not known when the service came back.
-  const serviceMs = reconnect?.includes.length === 0 ? reconnect.startMs : null;
-  const retries = window.stalls.flatMap((stall) => retriesOf(stall.client, stall, serviceMs, events) ?? []);
+  const serviceBackMs = reconnect?.includes.length === 0 ? reconnect.startMs : null;
+  const retries = window.stalls.flatMap(
+    (stall) => retriesOf(stall.client, stall, serviceBackMs, events) ?? [],
+  );
   const worstClientRetries = retries.find((event) => event.node === window.worst);
   const phases = window.phases.map((phase) =>
     phase === reconnect && worstClientRetries !== undefined
@@ -33,12 +35,12 @@ export function explainByRetries<W extends Pick<Window, 'stalls' | 'worst' | 'ph
 
 /**
  * Returns an event about the retries of a client during a stall, at the time of the retry that ended it; undefined if there were none.
- * @param serviceMs when the service was back, if known
+ * @param serviceBackMs when the service was back, if known
  */
 export function retriesOf(
   client: string,
   stall: Stall,
-  serviceMs: number | null,
+  serviceBackMs: number | null,
   events: readonly TimelineEvent[],
 ): TimelineEvent | undefined {
   if (stall.endMs - stall.startMs < shortestStallMs) return undefined;
@@ -50,13 +52,16 @@ export function retriesOf(
   if (last === undefined) return undefined;
   const afterMs = retries.map((event) => event.atMs - stall.startMs);
   const next =
-    serviceMs === null || serviceMs <= stall.startMs
+    serviceBackMs === null || serviceBackMs <= stall.startMs
       ? undefined
-      : retries.find((event) => event.atMs >= serviceMs);
+      : retries.find((event) => event.atMs >= serviceBackMs);
   const deciding = next ?? last;
   const wasAnswered = events.some(
     ({ kind, subject, atMs }) =>
-      kind === 'first-reply' && subject === client && atMs > (serviceMs ?? 0) && atMs < deciding.atMs - 1000,
+      kind === 'first-reply' &&
+      subject === client &&
+      atMs > (serviceBackMs ?? 0) &&
+      atMs < deciding.atMs - 1000,
   );
   const before = retries[retries.indexOf(deciding) - 1]?.atMs ?? stall.startMs;
   return {
@@ -66,26 +71,26 @@ export function retriesOf(
     node: client,
     kind: 'client-tries',
     text:
-      `${client} retried ${listTimes(afterMs)} s into its stall${rhythmOf(afterMs)}` +
+      `${client} retried ${listTimes(afterMs)} s into its stall${describePauses(afterMs)}` +
       // Say when the service was back only if the next retry was the last, and the client had no reply well before it.
-      (next !== last || wasAnswered || serviceMs === null
+      (next !== last || wasAnswered || serviceBackMs === null
         ? ''
-        : `; the service was back after ${seconds(serviceMs - stall.startMs)} s, and the next retry came ${seconds(next.atMs - serviceMs)} s later, ` +
+        : `; the service was back after ${seconds(serviceBackMs - stall.startMs)} s, and the next retry came ${seconds(next.atMs - serviceBackMs)} s later, ` +
           `${seconds(next.atMs - before)} s after ${before === stall.startMs ? 'the stall began' : 'the previous one'}`),
   };
 }
 
 function listTimes(afterMs: readonly number[]): string {
-  const listed = afterMs.slice(-mostListed).map(seconds);
+  const listed = afterMs.slice(-maxListed).map(seconds);
   const more =
-    afterMs.length > mostListed ? `${afterMs.length} times; the last ${mostListed} retries came ` : '';
+    afterMs.length > maxListed ? `${afterMs.length} times; the last ${maxListed} retries came ` : '';
   return listed.length < 2
     ? listed.join('')
     : `${more}${listed.slice(0, -1).join(', ')} and ${listed.at(-1) ?? ''}`;
 }
 
 /** Describes the pauses between retries if they double, or are all the same. */
-function rhythmOf(afterMs: readonly number[]): string {
+function describePauses(afterMs: readonly number[]): string {
   const pauses = afterMs.slice(1).map((ms, i) => ms - (afterMs[i] ?? 0));
   if (pauses.length < 2) return '';
   const ratios = pauses.slice(1).map((ms, i) => ms / (pauses[i] ?? ms));

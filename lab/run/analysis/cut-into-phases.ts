@@ -19,7 +19,7 @@ interface Ending {
 }
 
 /**
- * Cuts a stall into phases at the events that the markers match. Observed phases have whole milliseconds that add up to the stall.
+ * Cuts a stall into phases at the events that the markers match. Their lengths, in whole milliseconds, add up to the stall.
  *
  * The first phase begins with the stall. Each one ends at the first matching event after the previous phase. If there is none:
  * - The event came earlier, during a previous phase: the phase took 0 s.
@@ -44,7 +44,7 @@ export function cutIntoPhases(
   let from: Boundary = { offsetMs: 0, atMs: stall.startMs, uncertaintyMs: 0 };
   let includes: string[] = [];
 
-  const close = (marker: Omit<PhaseMarker, 'matches'>, { boundary, evidence }: Ending): void => {
+  const addPhase = (marker: Omit<PhaseMarker, 'matches'>, { boundary, evidence }: Ending): void => {
     phases.push({
       name: marker.name,
       evidence,
@@ -63,14 +63,15 @@ export function cutIntoPhases(
   const lastMarker = markers.at(-1);
   const last = lastMarker !== undefined && endsWithStall(lastMarker.name) ? lastMarker : undefined;
   for (const marker of markers) {
-    if (marker !== last) close(marker, endingOf(marker, inOrder, from, stall));
+    if (marker !== last) addPhase(marker, endingOf(marker, inOrder, from, stall));
   }
   const end = endOf(stall);
   if (stall.open) {
-    close({ name: 'open' }, { boundary: end, evidence: 'no acknowledged write until the end of the window' });
+    const evidence = 'no acknowledged write until the end of the window';
+    addPhase({ name: 'open' }, { boundary: end, evidence });
   } else {
     const rest = { name: markers.length === 0 ? 'write' : 'reconnect' };
-    close(last ?? rest, { boundary: end, evidence: 'first acknowledgement (probe)' });
+    addPhase(last ?? rest, { boundary: end, evidence: 'first acknowledgement (probe)' });
   }
   return phases;
 }
@@ -107,7 +108,7 @@ function endingOf(
   const next = seen.find((event) => event.atMs >= from.atMs);
 
   if (next !== undefined && next.atMs <= stall.endMs) {
-    const again = earlier === undefined ? '' : `; also seen ${lag(from.atMs - first.atMs)} earlier`;
+    const again = earlier === undefined ? '' : `; also seen ${formatGap(from.atMs - first.atMs)} earlier`;
     return { boundary: boundaryAt(next, stall), evidence: asEvidence(next) + again };
   }
   if (earlier !== undefined) {
@@ -115,7 +116,7 @@ function endingOf(
       from.offsetMs === 0 ? 'the stall began' : 'the previous phase ended, so the order was unusual';
     return {
       boundary: { ...from, uncertaintyMs: Math.max(from.uncertaintyMs, earlier.uncertaintyMs) },
-      evidence: `${asEvidence(earlier)}, ${lag(from.atMs - earlier.atMs)} before ${since}`,
+      evidence: `${asEvidence(earlier)}, ${formatGap(from.atMs - earlier.atMs)} before ${since}`,
     };
   }
   if (first.atMs - first.uncertaintyMs <= stall.endMs)
@@ -125,7 +126,7 @@ function endingOf(
     };
   return {
     boundary: null,
-    evidence: `${asEvidence(first)}, but ${lag(first.atMs - stall.endMs)} after the stall`,
+    evidence: `${asEvidence(first)}, but ${formatGap(first.atMs - stall.endMs)} after the stall`,
   };
 }
 
@@ -139,6 +140,6 @@ export function asEvidence(event: TimelineEvent): string {
   return `${event.text} (${observer}, ±${event.uncertaintyMs.toFixed(1)} ms)`;
 }
 
-function lag(ms: number): string {
+function formatGap(ms: number): string {
   return `${(ms / 1000).toFixed(3)} s`;
 }

@@ -7,8 +7,8 @@ const segmentKinds = new Set([...retryKinds, 'connection-refused']);
 const sameCauseMs = 100;
 
 /**
- * Names the timer that actually ended an NFS client's wait (the stack only lists the candidates), based on the TCP segments of the client
- * that waited longest. Without such segments, the phase is left unchanged.
+ * Sets a phase's `governedBy` to the timer that actually ended an NFS client's wait; the stack only lists the candidates.
+ * The timer is inferred from the TCP segments of the client that waited longest. If there are none, the phase is unchanged.
  */
 export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'phases'>>(
   window: W,
@@ -20,28 +20,28 @@ export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'p
   const phases = window.phases.map((phase) => {
     const { endMs, timer } = phase;
     if (endMs === null || (timer !== 'timeo' && timer !== 'reset')) return phase;
-    const own = events.filter(
+    const clientEvents = events.filter(
       ({ subject, atMs }) => subject === stall.client && atMs >= stall.startMs && atMs <= endMs,
     );
     // Count a repeated FIN from the client as a retransmission.
     const isRepeatedFin = (event: TimelineEvent): boolean =>
       event.kind === 'connection-closed' &&
       event.node === stall.client &&
-      own.find(({ text }) => text === event.text) !== event;
-    const segments = own
+      clientEvents.find(({ text }) => text === event.text) !== event;
+    const segments = clientEvents
       .map((event): TimelineEvent => (isRepeatedFin(event) ? { ...event, kind: 'retransmission' } : event))
       .filter(({ kind }) => segmentKinds.has(kind));
-    const first = segments.findLastIndex(
+    const lastBurstStart = segments.findLastIndex(
       ({ atMs }, i) => atMs - (segments[i - 1]?.atMs ?? -Infinity) > sameCauseMs,
     );
-    const cause = segments[first];
+    const cause = segments[lastBurstStart];
     // If the client sent nothing during this phase, no retry ended it, so the phase stays as it is.
     if (cause === undefined || cause.atMs < (phase.startMs ?? Infinity)) return phase;
     const timeo = timer === 'timeo' ? String(mountTimeo) : undefined;
-    const before = own.findLast(
+    const before = clientEvents.findLast(
       ({ kind, atMs }) => atMs < cause.atMs && (segmentKinds.has(kind) || kind === 'connection-accepted'),
     );
-    // timeo is in tenths of a second. The client's timer may have started a little before the stall.
+    // timeo is in tenths of a second. Require only 90 % of it, because the timer may have started just before the stall.
     const hasTimeoPassed = cause.atMs - stall.startMs > 90 * mountTimeo;
     const governedBy = timerOf(cause, before, timeo, hasTimeoPassed);
     return governedBy === undefined ? phase : { ...phase, governedBy, timer: 'retry' as const };

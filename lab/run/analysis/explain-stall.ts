@@ -1,11 +1,12 @@
 import { isClientPhase } from '../../results/phases.ts';
 import type { Phase } from '../../results/record.ts';
 import type { Stall } from '../../results/stall.ts';
-import { unnoticedSeconds } from '../../results/stalls-outside-windows.ts';
+import { toleratedSeconds } from '../../results/stalls-outside-windows.ts';
 import { eventsDuring, type TimelineEvent } from '../../results/timeline.ts';
 import type { PhaseMarker } from '../../stack.ts';
 import type { ClusterState } from '../../results/state/cluster-state.ts';
 import type { StateChange } from '../../results/state/history.ts';
+import { thousandths } from '../../util/statistics.ts';
 import { asEvidence, cutIntoPhases } from './cut-into-phases.ts';
 import { stretchesOf, type Stretch } from '../../results/state/obstacles.ts';
 
@@ -56,7 +57,7 @@ function cutEpisode(episode: Episode, { events, markersOf }: Evidence): Phase[] 
   const markers = isFirst ? withFailedResource(markersOf(episode), episode, events) : markersOf(episode);
   const own = events.filter(({ atMs }) => (isFirst || atMs > startMs) && (!open || atMs <= endMs));
   if (isFirst) return cutIntoPhases(episode, markers, own);
-  // Skips the first phases of the takeover if they happened earlier or were not needed.
+  // In a later episode, skip the first phases of the takeover if they happened earlier or were not needed.
   const first = markers.findIndex(
     (marker) =>
       marker.name === 'unexplained' ||
@@ -73,8 +74,8 @@ function obstaclePhases(
   isOpen: boolean,
   evidence: Evidence,
 ): Phase[] {
-  // Blame no setting for a short wait: all startup timers are longer than `unnoticedSeconds`.
-  const governedBy = seconds > unnoticedSeconds ? evidence.governedBy[name] : undefined;
+  // Blame no setting for a short wait: all startup timers are longer than `toleratedSeconds`.
+  const governedBy = seconds > toleratedSeconds ? evidence.governedBy[name] : undefined;
   const common = {
     observed: true,
     startMs,
@@ -85,7 +86,7 @@ function obstaclePhases(
   };
   const phase = { ...common, name, ...(governedBy !== undefined && { governedBy }) };
   if (until !== undefined) return [{ ...phase, evidence: asEvidence(until) }];
-  const unseen = 'a write was acknowledged, although no server was seen to serve';
+  const unseen = 'a write was acknowledged, although no server appeared to be active';
   if (!isOpen) return [{ ...common, name: 'unexplained', evidence: unseen }];
   const rest = 'no acknowledged write until the end of the window';
   return [
@@ -94,7 +95,7 @@ function obstaclePhases(
   ];
 }
 
-/** Ends an episode that the event `by` interrupted. Its remaining time is assigned to the phase that was in progress. */
+/** Ends an episode at the event (`by`) that interrupted it. The leftover time goes to the phase that was in progress. */
 function closeInterrupted(phases: readonly Phase[], by: TimelineEvent): Phase[] {
   const rest = phases.at(-1);
   if (rest === undefined) return [];
@@ -107,18 +108,18 @@ function closeInterrupted(phases: readonly Phase[], by: TimelineEvent): Phase[] 
   ];
 }
 
-/** Relabels a client phase as `unexplained` if it includes unobserved cluster phases, or is a slow write without a fault. */
+/** Relabels as `unexplained` a slow write without a fault, and a client phase that absorbed unobserved cluster phases. */
 function withUnexplained(phases: readonly Phase[], state: ClusterState | undefined): Phase[] {
   const isClusterPhase = (name: string): boolean => !isClientPhase(name);
-  const expected = phases.filter(({ name }) => isClusterPhase(name)).length;
+  const clusterPhases = phases.filter(({ name }) => isClusterPhase(name)).length;
   const isFaulty = Object.values(state?.servers ?? {}).some(({ faults }) => faults.length > 0);
   return phases.map((phase) => {
     const { name, seconds, observed, startMs, endMs, includes, evidence, uncertaintyMs } = phase;
     const missed = includes.filter(isClusterPhase).length;
     const isUnexplained =
       name === 'write'
-        ? state !== undefined && !isFaulty && (seconds ?? 0) > unnoticedSeconds
-        : !isClusterPhase(name) && (seconds ?? 0) >= 1 && missed > 0 && missed >= Math.min(2, expected);
+        ? state !== undefined && !isFaulty && (seconds ?? 0) > toleratedSeconds
+        : !isClusterPhase(name) && (seconds ?? 0) >= 1 && missed > 0 && missed >= Math.min(2, clusterPhases);
     return isUnexplained
       ? { name: 'unexplained', seconds, observed, startMs, endMs, includes, evidence, uncertaintyMs }
       : phase;
@@ -137,7 +138,7 @@ function mergeAdjacent(phases: readonly Phase[]): Phase[] {
         ...last,
         ...phase,
         startMs: last.startMs,
-        seconds: Math.round(1000 * (last.seconds + phase.seconds)) / 1000,
+        seconds: thousandths(last.seconds + phase.seconds),
       };
   }
   return all;

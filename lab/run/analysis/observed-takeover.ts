@@ -13,9 +13,9 @@ const takeoverKinds: ReadonlySet<EventKind> = new Set([...progressKinds, 'addres
  * Returns the takeover that a stall was part of. It is not always the one that the scenario expected: the service may have moved
  * although it should stay, restarted in place, or stayed although it should move.
  * @param events the events of the window
- * @param expected the takeover that the window expects, or from the active server to its peer if it expects none
+ * @param expected the takeover that the window expects; if it expects none, a move from the active server to its peer
  * @param servers all servers that may take over
- * @returns undefined if the service stayed. For an open stall it is the expected takeover, which may have failed to start.
+ * @returns undefined if the service stayed. If writes never resumed (`open`), an expected takeover counts even if it never began.
  */
 export function takeoverSeen(
   events: readonly TimelineEvent[],
@@ -47,17 +47,19 @@ function moveSeen(
   guessed: Takeover,
   servers: readonly string[],
 ): Takeover | undefined {
-  const last = events
+  const lastHolder = events
     .filter(({ kind, node = '' }) => takeoverKinds.has(kind) && servers.includes(node))
     .filter(({ atMs, uncertaintyMs }) => atMs + uncertaintyMs >= startMs && atMs <= endMs)
     .sort((a, b) => a.atMs - b.atMs)
     .at(-1)?.node;
-  const expected = last === undefined || last === guessed.from ? guessed : { ...guessed, to: last };
+  const expected =
+    lastHolder === undefined || lastHolder === guessed.from ? guessed : { ...guessed, to: lastHolder };
   const { from, to } = expected;
-  const lost = events.some(({ kind, node }) => kind === 'peer-dead' && node === to);
-  if (last === to) return cause === 'none' && lost ? { ...expected, cause: 'node-lost' } : expected;
+  const sawPeerDie = events.some(({ kind, node }) => kind === 'peer-dead' && node === to);
+  if (lastHolder === to)
+    return cause === 'none' && sawPeerDie ? { ...expected, cause: 'node-lost' } : expected;
   if (cause === 'node-lost' && open) return expected;
-  if (last === undefined) return cause === 'planned' && open ? expected : undefined;
+  if (lastHolder === undefined) return cause === 'planned' && open ? expected : undefined;
   // Detect a second failover: the service moved to `to` before this stall, and now `from` declares its peer dead.
   const isLostAgain =
     events.findLast(({ kind, atMs }) => kind === 'promoted' && atMs < startMs)?.node === to &&

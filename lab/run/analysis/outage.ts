@@ -2,7 +2,7 @@ import type { Window } from '../../results/record.ts';
 import type { ServiceStays } from '../../scenario.ts';
 import type { PhaseMarker } from '../../stack.ts';
 import { phase } from '../../stack/phase-marker.ts';
-import { unnoticedSeconds } from '../../results/stalls-outside-windows.ts';
+import { toleratedSeconds } from '../../results/stalls-outside-windows.ts';
 import { eventsDuring, type TimelineEvent, type Period } from '../../results/timeline.ts';
 import type { EventKind } from '../../results/event-kinds.ts';
 import { sum } from '../../results/figures.ts';
@@ -40,15 +40,15 @@ export function resyncPhases(events: readonly TimelineEvent[], { startMs, endMs 
 const resyncSteps: ReadonlySet<EventKind> = new Set(['resync-started', 'resync-finished']);
 
 function outageUntil(until: 'fault-lifted' | 'replication-lost'): PhaseMarker {
-  return phase('outage', { ends: [[until]], governedBy: outageTerms[until] });
+  return phase('outage', { ends: [[until]], governedBy: outageCauses[until] });
 }
 
 /** What determines the length of an outage. */
-const outageTerms = {
+const outageCauses = {
   'fault-lifted': 'the fault itself',
   'replication-lost': 'timeouts of the replication, until it continues without its peer',
   'service-started': 'allowance for a boot, the wait for the other server, and the start of the service',
-  'service-restarted': 'allowance for the restart of the service, which is the repair',
+  'service-restarted': 'allowance for restarting the service to repair it',
 } as const;
 
 /** The phases that can occur between a power loss of all servers and the return of the service. */
@@ -58,19 +58,19 @@ const startPhases =
   );
 
 /** Returns the longest stall that is acceptable if the service stays where it is. */
-export function undisturbedBudget({ outageMs, outageEnds = 'fault-lifted' }: Outage): Window['budget'] {
+export function noTakeoverBudget({ outageMs, outageEnds = 'fault-lifted' }: Outage): Window['budget'] {
   const terms: Window['budget']['terms'] = [];
   if (outageMs !== undefined) {
     const seconds = outageMs / 1000;
     const ownPhase = outageEnds === 'service-restarted' ? 'restart' : 'outage';
     const phases = outageEnds === 'service-started' ? startPhases : [ownPhase];
-    terms.push({ name: 'outage', seconds, from: outageTerms[outageEnds], phases });
+    terms.push({ name: 'outage', seconds, from: outageCauses[outageEnds], phases });
     // Allow for TCP back-off, except after `replication-lost`: the server kept its connections, and answers at once.
-    if (outageEnds !== 'replication-lost') terms.push(retransmission(seconds));
+    if (outageEnds !== 'replication-lost') terms.push(retransmissionTerm(seconds));
   }
   terms.push({
     name: 'no takeover',
-    seconds: unnoticedSeconds,
+    seconds: toleratedSeconds,
     from: 'allowance: clients should hardly notice a fault that does not move the service',
     phases: ['reconnect', 'resync', 'write'],
   });
@@ -80,7 +80,7 @@ export function undisturbedBudget({ outageMs, outageEnds = 'fault-lifted' }: Out
 /** TCP_RTO_MAX of Linux. */
 const slowestRetrySeconds = 120;
 
-function retransmission(outageSeconds: number): Window['budget']['terms'][number] {
+function retransmissionTerm(outageSeconds: number): Window['budget']['terms'][number] {
   return {
     name: 'retransmission',
     seconds: Math.min(outageSeconds, slowestRetrySeconds),

@@ -62,10 +62,11 @@ export function withProvenPhases(record: RunRecord): RunRecord {
 function splitOffTimerExcess(phase: Phase, { settings, events }: RunRecord, waits: readonly Span[]): Phase[] {
   const [startMs, endMs] = [phase.startMs ?? 0, phase.endMs ?? 0];
   // Leave `detect` unchanged if the cluster manager started during it: other timers apply at startup, e.g. `initdead`.
-  const begunMs = events.findLast(({ kind, atMs }) => kind === 'manager-started' && atMs < endMs)?.atMs ?? 0;
+  const managerStartMs =
+    events.findLast(({ kind, atMs }) => kind === 'manager-started' && atMs < endMs)?.atMs ?? 0;
   const fromMs =
     {
-      detect: begunMs > startMs ? endMs : endMs - (detectionMs(settings) ?? Infinity),
+      detect: managerStartMs > startMs ? endMs : endMs - (detectionMs(settings) ?? Infinity),
       monitor: waits.find((each) => each.phase === 'monitor' && Math.abs(each.toMs - endMs) < 1000)?.fromMs,
     }[phase.name] ?? startMs;
   if (fromMs - startMs < longWaitMs) return [phase];
@@ -74,8 +75,8 @@ function splitOffTimerExcess(phase: Phase, { settings, events }: RunRecord, wait
 
 /**
  * Corrects the setting that a phase cites, in three cases:
- * - The user's files disagree about its value: cites those lines.
- * - It is `token`, but `consensus` is over twice as long and fits into the phase: cites both.
+ * - The user's files give the setting different values: cites those lines.
+ * - The setting is `token`, but `consensus` is over twice as long and fits into the phase: cites both.
  * - keepalived has a new master: cites that server's files rather than its peer's.
  */
 function withDecisiveSetting(phase: Phase, { startMs }: Window, record: RunRecord): Phase {
@@ -95,7 +96,7 @@ function withDecisiveSetting(phase: Phase, { startMs }: Window, record: RunRecor
     : { ...phase, governedBy: inFilesOf(record, node, governedBy) };
 }
 
-/** Makes `other-resources` cite every resource that it started, not just the last, if the earlier ones took 5 s or more. */
+/** Makes `other-resources` cite every resource started during it, not just the last, if the earlier ones took 5 s or more. */
 function withAllStarts(phase: Phase, record: RunRecord): Phase {
   const [fromMs, toMs] = [phase.startMs ?? 0, phase.endMs ?? 0];
   const starts = record.events.filter(
@@ -140,7 +141,7 @@ function withClientEvidence(phase: Phase, client: string | null, { events, clien
     (each, n) => each !== null && (ends[n] ?? 0) < endMs && (ends[n] ?? 0) > startMs - 1000,
   );
   // Blame no setting if the server replied with an error, or if the phase is brief and has no timer. `timeo` is only the default guess.
-  // If it is still set although packets were captured, the capture did not confirm it, so do not blame it either.
+  // If packets were captured and that guess is still set, the packets did not confirm it, so blame no setting then either.
   const isUnproven =
     isServerError(lastError) ||
     (timer === undefined && endMs - startMs < 500) ||
@@ -148,7 +149,7 @@ function withClientEvidence(phase: Phase, client: string | null, { events, clien
   return [isUnproven ? { ...bare(phase), includes: phase.includes, ...(timer && { timer }) } : phase];
 }
 
-/** Relabels the parts of an `unexplained` phase as `trouble` that overlap a wait with a known cause for 5 s or more. */
+/** Where an `unexplained` phase overlaps a wait with a known cause for 5 s or more, relabels the overlap as `trouble`. */
 function relabelAsTrouble(phase: Phase, waits: readonly (Wait & Span)[]): Phase[] {
   const [startMs, endMs] = [phase.startMs ?? 0, phase.endMs ?? 0];
   const wait = waits.find(
@@ -228,8 +229,8 @@ function relabelIfUnconfirmed(
   // If a demotion ended the phase, the takeover was rolled back, and the action that the phase is named after may never have run.
   const isRolledBack = eventSince(endMs - 1, ({ kind }) => kind === 'demoted');
   if (isRolledBack && actionPhases.includes(name)) return [unexplained];
-  // `outage` is a wait for a fault to end, or for blocked replication. If the phase did not end with the fault, and the
-  // service address was removed, the service was down, so blocked replication does not explain it either.
+  // `outage` has two possible explanations. The first, a wait for the fault to end, is ruled out if the phase did not end when the
+  // fault was healed. The second, blocked replication, is ruled out if the service address was removed.
   if (
     name === 'outage' &&
     eventSince(startMs - 1000, ({ kind }) => kind === 'address-removed') &&
@@ -256,11 +257,12 @@ function splitOffDowntime(phase: Phase, client: string | null, record: RunRecord
     ({ state, until }) =>
       until?.event.kind === 'address-added' && serversThat(state, hasAddress).length === 0,
   );
+  // Leave out waits whose explanation is vague (`isVague`), and those of other clients.
   const waits = run.happenings
     .flatMap((each) => each.waits ?? [])
     .filter(
       (each) =>
-        each.isRough !== true && (each.client ?? client) === client && each.toMs > startMs + longWaitMs,
+        each.isVague !== true && (each.client ?? client) === client && each.toMs > startMs + longWaitMs,
     );
   const stillDownTimes = [...withoutAddress, ...waits].map(({ toMs }) => toMs);
   if (name === 'reconnect' && endMs - startMs >= longWaitMs) {

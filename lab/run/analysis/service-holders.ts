@@ -1,10 +1,11 @@
 import { holderOf, type HoldingPeriod } from '../../results/record.ts';
 import type { TimelineEvent } from '../../results/timeline.ts';
+import { groupBy } from '../../util/group-by.ts';
 
 /** Gaps in the frames of a holder that are shorter than this do not end its holding period. */
 const mergeMs = 5000;
 
-/** Maps each kind of network event to what it proves that the node holds. */
+/** For each kind of network event: what the sending node must be holding. */
 const networkEvents: Readonly<Record<string, HoldingPeriod['of']>> = {
   'address-holder': 'address',
   'address-announcer': 'announcement',
@@ -45,16 +46,14 @@ export function holdingPeriodsOf(events: readonly TimelineEvent[], endMs: number
       reportedPeriods(of, begins, changes, losses, endMs),
     ),
   );
-  const sighted = Object.entries(networkEvents).flatMap(([kind, of]) =>
+  const seenOnWire = Object.entries(networkEvents).flatMap(([kind, of]) =>
     bySubject(inOrder, [kind]).flatMap((seen) =>
       observedPeriods(of, seen, [...losses, ...removalsOf(seen[0]?.subject, inOrder)], endMs),
     ),
   );
-  const periods = [
-    ...reported,
-    ...sighted.filter(({ of, subject }) => !reported.some((own) => own.of === of && own.subject === subject)),
-  ];
-  return periods.sort((a, b) => a.fromMs - b.fromMs);
+  const isUnreported = ({ of, subject }: HoldingPeriod): boolean =>
+    !reported.some((own) => own.of === of && own.subject === subject);
+  return [...reported, ...seenOnWire.filter(isUnreported)].sort((a, b) => a.fromMs - b.fromMs);
 }
 
 /** Adds the uncertainties of the events that begin and end a holding period. */
@@ -80,13 +79,10 @@ function removalsOf(address: string | undefined, events: readonly TimelineEvent[
 type NodeEvent = TimelineEvent & { node: string };
 
 function bySubject(events: readonly TimelineEvent[], kinds: readonly string[]): NodeEvent[][] {
-  const groups = new Map<string, NodeEvent[]>();
-  for (const event of events) {
-    if (event.node === undefined || !kinds.includes(event.kind)) continue;
-    const subject = event.subject ?? '';
-    groups.set(subject, [...(groups.get(subject) ?? []), { ...event, node: event.node }]);
-  }
-  return [...groups.values()];
+  const matching = events.filter(
+    (each): each is NodeEvent => each.node !== undefined && kinds.includes(each.kind),
+  );
+  return [...groupBy(matching, ({ subject = '' }) => subject).values()];
 }
 
 function observedPeriods(
@@ -108,23 +104,16 @@ function observedPeriods(
     if (before !== undefined && !lostSince && fromMs - before.toMs < mergeMs) {
       before.toMs = Math.max(before.toMs, toMs);
     } else {
-      merged.push({
-        of,
-        node,
-        ...(mac === undefined ? {} : { mac }),
-        ...subjectOf(networkEvent),
-        fromMs,
-        toMs,
-      });
+      merged.push({ of, node, ...(mac !== undefined && { mac }), ...subjectOf(networkEvent), fromMs, toMs });
     }
   });
   return merged.map((period) => {
-    const around = merged.find(
+    const enclosing = merged.find(
       (other) =>
         holderOf(other) !== holderOf(period) && other.fromMs < period.fromMs && other.toMs > period.toMs,
     );
-    if (around === undefined) return period;
-    const heldMs = Math.min(period.toMs + mergeMs, around.toMs);
+    if (enclosing === undefined) return period;
+    const heldMs = Math.min(period.toMs + mergeMs, enclosing.toMs);
     return { ...period, toMs: untilLost(period.node, period.fromMs, heldMs, losses) };
   });
 }

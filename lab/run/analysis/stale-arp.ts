@@ -54,7 +54,7 @@ function wasNotAnnounced(event: TimelineEvent, events: readonly TimelineEvent[])
   );
 }
 
-/** Returns the event with which a client learned the new MAC address: the answer itself, or its own request after that. */
+/** Returns when a client learned the new MAC address: at the ARP reply (`move`) if it had asked, else at its next request. */
 function learnedBy(
   client: string,
   move: TimelineEvent,

@@ -35,12 +35,12 @@ export function tightBudget(
       {
         name: 'timers and work',
         seconds: downtime,
-        from: `the timers at their longest and the work as measured; the settings allow at most ${roundUpToTenths(allowed)} s`,
+        from: `the worst case of the timers, plus the measured work; the settings allow at most ${roundUpToTenths(allowed)} s`,
       },
       {
         name: 'retries of the clients',
         seconds: retries,
-        from: 'at their longest, if the cluster does what it is set up to do',
+        from: 'the worst case, provided that the cluster behaves as configured',
       },
       { name: 'margin', seconds: explained, from: 'a safety margin of 100 %' },
     ],

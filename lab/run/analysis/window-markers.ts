@@ -8,7 +8,7 @@ import type { Episode } from './explain-stall.ts';
 import { takeoverSeen } from './observed-takeover.ts';
 import { outagePhases, replicationOutage, resyncPhases } from './outage.ts';
 
-/** Returns the phases into which an episode is cut: those of the takeover that was seen in it, or those of an outage. */
+/** Returns the phases to look for in an episode (a part of a stall): those of the observed takeover, or else of an outage. */
 export function markersOf(
   window: WindowRequest & { takeover: Takeover },
   episode: Episode,
@@ -32,11 +32,11 @@ export function markersOf(
       ? [phase('unexplained'), phase('reconnect')]
       : [phase('reconnect')];
   }
-  const up = state && serversThat(state);
+  const runningServers = state && serversThat(state);
   // If the active server is down and writes never resumed, use the phases of a takeover, whatever the scenario expected.
-  if (episode.open && up?.[0] !== undefined && !up.includes(window.from)) {
+  if (episode.open && runningServers?.[0] !== undefined && !runningServers.includes(window.from)) {
     const cause = window.cause === 'planned' ? 'planned' : 'node-lost';
-    const expected = { ...window.takeover, cause, to: up[0] } as const;
+    const expected = { ...window.takeover, cause, to: runningServers[0] } as const;
     return phasesOf(takeoverSeen(events, episode, cause, expected, servers) ?? expected);
   }
   const seen = takeoverSeen(events, episode, window.cause, window.takeover, servers);
@@ -74,7 +74,9 @@ function markersWithoutTakeover(
   events: readonly TimelineEvent[],
 ): readonly PhaseMarker[] {
   const during = eventsDuring(events, episode);
-  const isLifted = during.some(({ kind, atMs }) => kind === 'fault-lifted' && atMs > episode.startMs + 1000);
+  const hasFaultEnded = during.some(
+    ({ kind, atMs }) => kind === 'fault-lifted' && atMs > episode.startMs + 1000,
+  );
   const declaredOutage = window.cause === 'none' ? outagePhases(window) : [];
   const isSeen = during.some((event) => declaredOutage[0]?.matches(event));
   const faults = Object.values(episode.state?.servers ?? {}).flatMap((server) => server.faults);
@@ -85,7 +87,7 @@ function markersWithoutTakeover(
     isSeen ? declaredOutage : [],
     replicationOutage(events, episode),
     isOnlySlow ? [] : declaredOutage,
-    isLifted ? outagePhases({ outageMs: 0 }) : [],
+    hasFaultEnded ? outagePhases({ outageMs: 0 }) : [],
     resyncPhases(events, episode),
   ].filter((each) => each.length > 0);
   if (markers[0]?.name !== 'outage') return markers;

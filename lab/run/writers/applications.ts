@@ -12,7 +12,7 @@ import { readClientFiles } from './client-files.ts';
 
 /** The user's own client and the load, on all clients. They run beside the built-in writers. */
 export interface Applications {
-  /** One writer for each application on each client. The stage restarts them after their client has rebooted. */
+  /** One writer for each application on each client. `Stage.writerReturns` restarts them after a reboot of the client. */
   readonly writers: readonly RunningWriter[];
   /** @throws InfrastructureError if an application never succeeds */
   start(signal: AbortSignal): Promise<void>;
@@ -32,23 +32,20 @@ export function applicationsOf(lab: Lab, stack: Stack, settings: Settings, zeroM
   const limitMs = 1000 * Number(settings['client.wait'] ?? applicationDefaults.timeoutSeconds);
   const running: Caller[] = [];
   const onLiveClients = (): Caller[] => running.filter(({ writer }) => !writer.away);
-  const requiredSuccesses = ({ wanted }: Caller): number => (wanted.kind === 'own' ? 1 : timedCalls);
+  const requiredSuccesses = ({ job }: Caller): number => (job.kind === 'own' ? 1 : timedCalls);
 
   const verify = async (caller: Caller, timeoutMs: number, signal: AbortSignal): Promise<void> => {
-    const { wanted, result } = caller;
+    const { job, result } = caller;
     const succeeded = (await caller.stop()).map((call) => `${call}\n`).join('');
     const command = settings['client.verify'];
-    if (wanted.kind !== 'own' || command === undefined) return;
-    const machine = lab.machine(wanted.client);
+    if (job.kind !== 'own' || command === undefined) return;
+    const machine = lab.machine(job.client);
     await machine.upload(`${clientFolder}.succeeded`, succeeded, 0o644);
     // Drop the client's page cache, which could still hold data that the server has lost.
     await machine.exec('echo 3 >/proc/sys/vm/drop_caches', { signal, allowFailure: true });
-    const environment = { ...wanted.environment, LAB_SUCCEEDED: `${clientFolder}.succeeded` };
-    const verifier = await startCaller(
-      lab,
-      { ...wanted, command: String(command), intervalMs: 1e9, environment },
-      zeroMs,
-    );
+    const environment = { ...job.environment, LAB_SUCCEEDED: `${clientFolder}.succeeded` };
+    const runOnce = { ...job, command: String(command), intervalMs: 1e9, environment };
+    const verifier = await startCaller(lab, runOnce, zeroMs);
     await waitAtMost(timeoutMs, signal, () => verifier.calls > 0).finally(verifier.stop);
     result.verified = verifier.result.failures[0] ?? verifier.result.unfinished ?? verifier.calls > 0;
   };
@@ -60,37 +57,34 @@ export function applicationsOf(lab: Lab, stack: Stack, settings: Settings, zeroM
 
     start: async (signal) => {
       const files = await readClientFiles(settings, '.');
-      for (const wanted of commandsToRun(lab, stack, settings)) {
-        const machine = lab.machine(wanted.client);
-        const own = wanted.kind === 'own' ? files : [];
+      for (const job of commandsToRun(lab, stack, settings)) {
+        const machine = lab.machine(job.client);
+        const own = job.kind === 'own' ? files : [];
         const folders = new Set(own.map(({ path }) => `${clientFolder}/${path}`.replace(/\/[^/]*$/, '')));
         await machine.exec(`mkdir -p ${[clientFolder, ...folders].map(shellQuote).join(' ')}`, { signal });
         for (const { path, content } of own) await machine.upload(`${clientFolder}/${path}`, content, 0o755);
         // Flush the uploaded files, because the scenario may power off the client.
         await machine.exec(`sync -f ${clientFolder}`, { signal });
-        running.push(await startCaller(lab, wanted, zeroMs));
+        running.push(await startCaller(lab, job, zeroMs));
       }
       for (const caller of running) {
-        const { writer, wanted, result } = caller;
+        const { writer, job, result } = caller;
         const alwaysFails = (): boolean => writer.acknowledged === 0 && caller.calls >= maxInitialFailures;
-        await waitAtMost(
-          limitMs,
-          signal,
-          () => writer.acknowledged >= requiredSuccesses(caller) || writer.ended || alwaysFails(),
-        );
+        const hasSucceeded = (): boolean => writer.acknowledged >= requiredSuccesses(caller);
+        await waitAtMost(limitMs, signal, () => hasSucceeded() || writer.ended || alwaysFails());
         if (writer.acknowledged > 0) continue;
         await caller.stop();
         const last = result.failures.at(-1) ?? result.unfinished;
         throw new InfrastructureError(
-          `${wanted.kind === 'own' ? 'your client' : 'the load'} never succeeded on ${wanted.client}, although nothing was broken: ` +
+          `${job.kind === 'own' ? 'your client' : 'the load'} never succeeded on ${job.client}, although nothing was broken: ` +
             (last === undefined ? 'it did not start' : `call ${last.call} ${callInWords(last)}`),
         );
       }
     },
 
     untilMidWrite: async (signal) => {
-      const idle = onLiveClients().filter(({ wanted, isInCall }) => wanted.kind !== 'own' && !isInCall());
-      for (const { wanted, hurry } of onLiveClients()) if (wanted.kind !== 'own') hurry();
+      const idle = onLiveClients().filter(({ job, isInCall }) => job.kind !== 'own' && !isInCall());
+      for (const { job, hurry } of onLiveClients()) if (job.kind !== 'own') hurry();
       if (idle.length === 0) return;
       await waitAtMost(1000, signal, () => idle.every(({ isInCall }) => isInCall()), 5);
       await pause(Math.min(500, ...idle.map(({ lastCallMs }) => lastCallMs / 2)), signal);

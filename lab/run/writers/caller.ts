@@ -17,15 +17,15 @@ export type RepeatedCommand = Pick<Application, 'kind' | 'client' | 'bytes'> & {
 
 export type Caller = Awaited<ReturnType<typeof startCaller>>;
 
-/** Calls a command repeatedly on a client. `result` is complete after `stop`, which returns the numbers of the successful calls. */
-export async function startCaller(lab: Lab, wanted: RepeatedCommand, zeroMs: number) {
-  const { kind, client, bytes, command, intervalMs, environment } = wanted;
+/** Calls a command repeatedly on a client. `result` is complete after `stop`, which returns the successful calls' indexes. */
+export async function startCaller(lab: Lab, job: RepeatedCommand, zeroMs: number) {
+  const { kind, client, bytes, command, intervalMs, environment } = job;
   const samples: Application['samples'] = { intervalMs, dueMs: [], startMs: [], endMs: [], error: [] };
   const result: Application = { kind, client, ...(bytes && { bytes }), samples, failures: [], stoppedMs: 0 };
   const counters = { calls: 0, lastCallMs: 0 };
   let pending: FailedCall | undefined;
   const onLine = (line: string, hostMs: number): void => {
-    // application.pl prints `B` when a call begins, and `T <hex>` with the end of the output of a call that failed.
+    // application.pl prints `B` when a call begins, and `T <hex>` with the last output of a failed call.
     if (line === 'B')
       pending = { call: counters.calls, atMs: Math.round(hostMs - zeroMs), error: null, output: '' };
     if (line.startsWith('T ') && pending)
@@ -58,7 +58,7 @@ export async function startCaller(lab: Lab, wanted: RepeatedCommand, zeroMs: num
     return data.ledger.map(({ sequence }) => sequence);
   };
   return Object.assign(counters, {
-    ...{ wanted, result, writer },
+    ...{ job, result, writer },
     isInCall: () => pending !== undefined,
     hurry: () => {
       writer.writeToStdin('\n');

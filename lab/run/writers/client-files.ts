@@ -6,12 +6,12 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 const limits = { entries: 200, mib: 16 };
 
 interface ClientFile {
-  /** Relative to the folder in the guest in which the user's command runs. */
+  /** Relative to the command's working folder in the guest. It includes the name of a copied folder, e.g. `scripts/run.sh`. */
   path: string;
   content: Buffer;
 }
 
-/** Reads the files of the user's own client. A folder keeps its name. @throws UsageError if one is missing, or there are too many */
+/** Reads the files of the user's own client. @throws UsageError if a file is missing, or there are too many */
 export async function readClientFiles(settings: Settings, cwd: string): Promise<ClientFile[]> {
   const files: ClientFile[] = [];
   let [entries, bytes] = [0, 0];
@@ -25,7 +25,7 @@ export async function readClientFiles(settings: Settings, cwd: string): Promise<
     const found = await stat(from).catch(throwUnreadable);
     if (++entries > limits.entries || (bytes += found.isFile() ? found.size : 0) > limits.mib * 2 ** 20)
       throw new UsageError(
-        `client.files: with ${inQuotes(from)}, there are more than ${limits.entries} files and folders or ${limits.mib} MiB`,
+        `client.files: adding ${inQuotes(from)} brings the total to more than ${limits.entries} files and folders or ${limits.mib} MiB`,
         'list only the files that the client needs, and install programs with client.packages',
       );
     if (found.isDirectory())

@@ -38,7 +38,7 @@ interface LockContender extends LockProgram {
   tryNow(timeoutMs: number, signal: AbortSignal): Promise<LockTry | null>;
 }
 
-/** @param zeroMs host time of the run clock's zero */
+/** @param zeroMs when the run began, on `labClock` */
 export async function startLockHolder(machine: Machine, path: string, zeroMs: number): Promise<LockHolder> {
   let mountOptions: string | null = null;
   let taken: LockAction | undefined;
@@ -67,7 +67,7 @@ export async function startLockHolder(machine: Machine, path: string, zeroMs: nu
   };
 }
 
-/** @param zeroMs host time of the run clock's zero */
+/** @param zeroMs when the run began, on `labClock` */
 export async function startLockContender(
   machine: Machine,
   path: string,
@@ -89,14 +89,10 @@ export async function startLockContender(
       // Skip the attempts that are already answered, because the clock tolerance could otherwise match one of them.
       const answered = tries.length;
       command.write('try\n');
-      return untilSeen(
-        `${machine.name} to try the lock`,
-        () =>
-          tries.slice(answered).find((each) => each.startMs >= askedMs) ??
-          (program.endedMs() === null ? undefined : null),
-        timeoutMs,
-        signal,
-      );
+      const newAttempt = (): LockTry | null | undefined =>
+        tries.slice(answered).find((each) => each.startMs >= askedMs) ??
+        (program.endedMs() === null ? undefined : null);
+      return untilSeen(`${machine.name} to try the lock`, newAttempt, timeoutMs, signal);
     },
   };
 }

@@ -37,10 +37,7 @@ export interface LockWatch {
   stop(): Promise<NfsLock>;
 }
 
-/**
- * Starts the lock test, and returns when the lock is held or could not be taken.
- * @param at.zeroMs host time of the run clock's zero
- */
+/** Starts the lock test, and returns when the lock is held or could not be taken. `zeroMs` is when the run began. */
 export type StartLockWatch = (
   lab: Lab,
   workload: Workload,
@@ -97,15 +94,15 @@ function outcomeOf(facts: LockFacts, stolen: LockTry | undefined): Pick<NfsLock,
       reason: `${contender} got it at ${inSeconds(stolen.endMs)}, while ${holder} held it since ${inSeconds(takenMs)}`,
     };
   if (holderEndedMs !== null)
-    return unknown(`the program on ${holder} that held it ended at ${inSeconds(holderEndedMs)}`);
+    return unknown(`the program on ${holder} that held the lock exited at ${inSeconds(holderEndedMs)}`);
   if (facts.contender === null) return unknown('there is no other client that could try to get it');
   if (facts.contenderEndedMs !== null && tryAfterRelease === null)
     return unknown(
-      `the program on ${contender} that tried to get it ended at ${inSeconds(facts.contenderEndedMs)}`,
+      `the program on ${contender} that was requesting the lock exited at ${inSeconds(facts.contenderEndedMs)}`,
     );
-  if (lastTry === null) return unknown(`${contender} had no answer to its last try`);
+  if (lastTry === null) return unknown(`${contender} got no reply to its last lock request`);
   if (lastTry.result !== 'refused')
-    return unknown(`the last try of ${contender} ended with ${lastTry.result}`);
+    return unknown(`the last lock request from ${contender} ended with ${lastTry.result}`);
   if (released === null) return unknown(`${holder} did not answer the request to release it`);
   if (released.error !== null)
     return { outcome: 'lost', reason: `${holder} could not release it: ${released.error}` };

@@ -25,7 +25,7 @@ const latestSamples = 9;
 /** The program exits after this many seconds, in case lab was killed. */
 const lifetimeSeconds = 3600;
 
-/** A program of client-program.ts and its arguments. */
+/** One of the Perl programs from client-program.ts, and its arguments. */
 export interface WriterProgram {
   program: string;
   /** The path that the program writes to, as seen from the client. */
@@ -41,7 +41,7 @@ export interface WriterProgram {
 /**
  * Starts a writer on a client. It prints a line for each finished operation. The host keeps these lines, so nothing that was
  * acknowledged is forgotten when the client dies.
- * @param zeroMs host time of the run clock's zero
+ * @param zeroMs when the run began, on `labClock`
  */
 export async function startWriterProgram(
   lab: Lab,
@@ -63,12 +63,8 @@ export async function startWriterProgram(
   const begin = async (): Promise<void> => {
     const reported = runs.flatMap(({ samples }) => samples.map(({ sequence }) => sequence));
     const first = 1 + [...reported, ...confirmed].reduce((a, b) => Math.max(a, b), -1);
-    const run: ProgramRun = {
-      samples: [],
-      clock: machine.monotonicClock,
-      startedMs: labClock.nowMs(),
-      first,
-    };
+    const startedMs = labClock.nowMs();
+    const run: ProgramRun = { samples: [], clock: machine.monotonicClock, startedMs, first };
     const command = perlCommand(program, client, path, intervalMs, lifetimeSeconds, first, ...extraArguments);
     const started = await machine.stream(`exec ${command}`, (line, hostMs) => {
       onLine?.(line, hostMs);

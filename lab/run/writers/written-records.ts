@@ -65,8 +65,8 @@ export function parseRecords(text: string): FoundRecord[] {
 type Written = Pick<WriterData, 'client' | 'ledger'>; // `ledger` lists the client's acknowledged writes.
 
 /**
- * Compares a client's acknowledged writes with what each reader (another client or a replica) found. A write is lost or damaged
- * if any reader finds it so. Outdated replicas (`cutOff`) are ignored; if no other reader is left, both counts are null.
+ * Compares a client's acknowledged writes with what each reader (another client or a replica) found. One reader is enough to
+ * count a write as lost or damaged. Outdated replicas (`cutOff`) are ignored; if no other reader is left, both counts are null.
  */
 export function readBacksOf(
   written: Written,

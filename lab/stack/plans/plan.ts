@@ -31,7 +31,7 @@ interface StepBase {
   nodes: readonly string[];
   why?: string;
   /**
-   * Commands that a replacement machine in a standalone cluster runs instead of this step. If not set, the machine runs the step itself.
+   * Commands that a replacement machine in a standalone cluster runs instead of this step. If unset, it runs the step.
    * The exception is a `run` or `wait` step meant for only one server: such steps create the cluster and its data, so they are skipped.
    */
   onReplacement?: readonly string[];

@@ -5,7 +5,7 @@ import { both, mebibytesBetween, millisecondsBetween, onOffSetting, oneOf } from
 
 export const recommendedSetting: Setting = onOffSetting(
   'recommended',
-  'Whether the cluster follows the advice of experts instead of the article, in all settings that you do not give. Compare ' +
+  'Whether settings default to the values that experts recommend, instead of the values in the article. Compare ' +
     'both with lab sweep --set recommended=off,on. The period edition ignores it.',
 );
 

@@ -17,8 +17,8 @@ export function drbdEvents(node: string): Monitor {
 }
 
 /**
- * Parses a line of `drbdsetup events2 --timestamps`. Of the initial state (`exists`), only the role gets an event kind, so that the
- * record shows which server was Primary at the start.
+ * Parses a line of `drbdsetup events2 --timestamps`. The `exists` lines that describe the initial state become plain `log`
+ * events, except for the role: it becomes `promoted` or `demoted`, so that the record shows which server started as Primary.
  */
 export function parseDrbdEvent(line: string): MonitorEvent<EventKind> | undefined {
   const stamped = stampOf(line);

@@ -74,7 +74,7 @@ export function drbdResourceStep(
 }
 
 /** Brings up a resource on new disks without an initial sync. Afterwards both replicas are UpToDate and both servers Secondary. */
-export function equalReplicas(resource: string): PlanStep[] {
+export function bringUpInSync(resource: string): PlanStep[] {
   const connected = `grep -q '^ *${common.minor}: cs:Connected ' /proc/drbd`;
   return [
     run(servers, 'Write the meta-data and bring the resource up', [
@@ -97,7 +97,7 @@ export function equalReplicas(resource: string): PlanStep[] {
 /** Brings up equal replicas, makes the first server Primary, and creates an ext4 file system on the device. */
 export function firstStart(resource: string): PlanStep[] {
   return [
-    ...equalReplicas(resource),
+    ...bringUpInSync(resource),
     run(
       [first],
       'Create the file system',

@@ -13,7 +13,7 @@ export interface LoopDisk {
   covered?: string;
 }
 
-/** Returns the disk below DRBD: an image of the size that the setting drbd.size gives, with a device-mapper device on top. */
+/** Returns DRBD's backing disk: a loop device of drbd.size MiB, with a device-mapper device on top. */
 export function dataDisk(settings: Settings, image: string): LoopDisk {
   const sizeMib = numberSetting(settings, 'drbd.size');
   return { device: '/dev/loop0', image, sizeMib, covered: common.dataDisk };

@@ -15,9 +15,10 @@ makestep 0.1 -1
 export function timeSection(machines: Topology, log: string, articleSection?: string): PlanSection {
   const all = machines.nodes.map((node) => node.name);
   const [reference = '', ...followers] = all;
-  const source = addressOn(machines, reference, 'cluster');
+  // iburst and short polls let a node synchronise its clock within seconds of booting.
+  const serverLine = `server ${addressOn(machines, reference, 'cluster')} iburst minpoll 2 maxpoll 4`;
   const range = machines.networks.find(({ name }) => name === 'cluster')?.cidr ?? '';
-  // The leading "-" leaves the file unsynced, as Debian does for its own logs.
+  // The "-" before the path stops rsyslog from syncing after each line, as in Debian's own rules.
   const rsyslogConf = `$ActionFileDefaultTemplate RSYSLOG_FileFormat\nlocal0.*\t-${log}\n`;
   return {
     title: 'Clocks and logs',
@@ -26,12 +27,7 @@ export function timeSection(machines: Topology, log: string, articleSection?: st
     steps: [
       packages(all, ['chrony', 'rsyslog']),
       file([reference], '/etc/chrony/chrony.conf', `local stratum 8\nallow ${range}\n${chronyConf}`),
-      // iburst and short polls let a node synchronise its clock within seconds of booting.
-      file(
-        followers,
-        '/etc/chrony/chrony.conf',
-        `server ${source} iburst minpoll 2 maxpoll 4\n${chronyConf}`,
-      ),
+      file(followers, '/etc/chrony/chrony.conf', `${serverLine}\n${chronyConf}`),
       file(all, '/etc/rsyslog.d/10-lab.conf', rsyslogConf),
       run(all, 'Restart both', ['systemctl restart chrony.service rsyslog.service'], {
         why: `The cluster manager logs to ${log}. Every log line has a timestamp in microseconds.`,

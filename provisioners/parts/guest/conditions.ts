@@ -26,7 +26,7 @@ export async function checkThat(
   work: () => Promise<string[]>,
 ): Promise<Condition> {
   const reasonOf = (error: unknown): string[] => [
-    error instanceof TimeoutError ? 'the command hangs' : messageOf(error),
+    error instanceof TimeoutError ? 'the command timed out' : messageOf(error),
   ];
   return conditionFromProblems(what, failure, await work().catch(reasonOf));
 }

@@ -2,7 +2,7 @@ import type { MonitorEvent } from '../../../lab/stack.ts';
 import { syslogLine } from '../../../lab/results/log-lines.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
 
-/** smtpd.conf(5) of OpenSMTPD on the host that keeps the mail of its users. */
+/** Returns OpenSMTPD's smtpd.conf(5) for the host that delivers mail to local mailboxes. */
 export function mailHostConf(listenOn: string): string {
   return [
     'listen on lo',

@@ -51,7 +51,7 @@ export function startService(
   return run(nodes, `Start ${what}, now and at every boot`, commands, extra);
 }
 
-/** Returns commands that add a mount to fstab(5). It is `noauto`, or a hard mount would hang the boot while the service is down. */
+/** Returns commands that add a mount to fstab(5). It gets `noauto`, so that a boot cannot hang while the service is down. */
 export function fstabCommands(source: string, folder: string, type: string, ...options: string[]): string[] {
   return [
     `mkdir -p ${folder}`,

@@ -8,8 +8,7 @@ const defaultSystem = String(impliedSettings['system']);
 
 export const systemSetting: Setting = {
   name: 'system',
-  description:
-    'Operating system of the machines. The period edition ignores it and uses that of the article.',
+  description: 'Operating system of the machines. The period edition always uses the one from the article.',
   defaults: both(defaultSystem),
   schema: oneOf(...currentSystems.map(({ name }) => name)),
 };

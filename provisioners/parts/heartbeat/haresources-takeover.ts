@@ -10,7 +10,7 @@ export interface TakeoverOptions {
   /** The speed of the serial line, if there is one. */
   baud?: number;
   fences?: boolean;
-  /** How many resources haresources has beyond address, DRBD, file system and server. */
+  /** The number of resources in haresources beyond the usual four: address, DRBD, file system and daemon. */
   extraResourceCount?: number;
 }
 
@@ -21,8 +21,8 @@ export interface TakeoverOptions {
 const scriptsSeconds = { emulated: 25, accelerated: 8 };
 const extraScriptSeconds = { emulated: 7.5, accelerated: 2 };
 /**
- * How long releasing the service may take once the servers agree on it: stopping the server, unmounting, demoting, removing the address
- * and notifying the peer. Emulated machines took 4 to 18 s, with five scripts up to 36 s.
+ * Seconds allowed for giving up the resources in a planned takeover: stopping the daemon, unmounting, demoting, removing the
+ * address and notifying the peer. Emulated machines took 4 to 18 s, or up to 36 s with five scripts.
  */
 const releaseSeconds = { emulated: 20, accelerated: 5 };
 /**
@@ -32,7 +32,7 @@ const releaseSeconds = { emulated: 20, accelerated: 5 };
 const alreadyBlockedSeconds = { emulated: 10, accelerated: 3 };
 
 /** Returns the first phases of a takeover: the other server is declared dead, or releases its resources. */
-export function takeoverBegins({ cause, from, to, restarts }: Takeover, settings: Settings): PhaseMarker[] {
+export function firstPhases({ cause, from, to, restarts }: Takeover, settings: Settings): PhaseMarker[] {
   if (restarts === true) return restartPhases(to, numberSetting(settings, 'deadtime'));
   return cause === 'node-lost'
     ? [phase('detect', { on: to, about: from, settings, shorten: fasterDetection(settings) })]
@@ -89,7 +89,7 @@ export function takeoverDelays(
   if (cause === 'node-lost') return [detectionTimer(settings), start, ...serialLineTimers(settings, baud)];
   return [
     {
-      name: 'a write that is held up before',
+      name: 'already blocked write',
       seconds: alreadyBlockedSeconds[host],
       from: `allowance for a write that is already waiting, e.g. for a resync, on ${host} machines`,
       phases: ['held-up'],

@@ -65,8 +65,8 @@ export function patchMessageWritesStep(servers: readonly string[]): PlanStep {
 }
 
 /**
- * Corrects the packaged scripts and unit, and starts heartbeat. heartbeat restarts itself under a new process id after a partition, or
- * when its own heartbeats are late. The unit (Type=simple) mistakes that for the end of the service, and stops the new process.
+ * Patches the packaged scripts and unit, then starts heartbeat. The unit needs RemainAfterExit, because heartbeat restarts itself
+ * under a new PID after a partition, or when its own heartbeats are late. systemd (Type=simple) would stop the new process.
  */
 export function startClusterSteps(servers: readonly string[]): PlanStep[] {
   return [
@@ -93,7 +93,7 @@ export function startHeartbeatStep(servers: readonly string[]): PlanStep {
   );
 }
 
-export function seeEachOther(): PlanStep[] {
+export function awaitPeers(): PlanStep[] {
   return servers.map((name) =>
     wait(
       [name],
@@ -103,4 +103,4 @@ export function seeEachOther(): PlanStep[] {
   );
 }
 
-export const formCluster = (): PlanStep[] => [...startClusterSteps(servers), ...seeEachOther()];
+export const formCluster = (): PlanStep[] => [...startClusterSteps(servers), ...awaitPeers()];

@@ -5,7 +5,7 @@ import type { Manager, Reading } from '../../model/cluster-model.ts';
 import { commandOn } from '../../model/fault-targets.ts';
 import { degradedWaitSeconds, peerWaitSeconds } from '../cluster/drbd.ts';
 import { condition } from '../guest/conditions.ts';
-import { takeoverBegins, takeoverDelays, type TakeoverOptions } from './haresources-takeover.ts';
+import { firstPhases, takeoverDelays, type TakeoverOptions } from './haresources-takeover.ts';
 import { parseHeartbeatLine } from './heartbeat-log.ts';
 import { hasSerialLine } from './heartbeat-media.ts';
 
@@ -55,7 +55,7 @@ export function heartbeat(settings: Settings, options: HeartbeatOptions): Manage
       governedBy: { 'wait-for-peer': bootAlone.from },
     },
     phases: (takeover) => [
-      ...takeoverBegins(takeover, settings),
+      ...firstPhases(takeover, settings),
       ...(fences && takeover.cause === 'node-lost'
         ? [phase('fence', { on: takeover.to, about: takeover.from })]
         : []),
@@ -72,7 +72,7 @@ const targets: Omit<Manager['targets'], 'fences' | 'bootAlone'> = {
   revive: (node) =>
     commandOn(
       node,
-      `${node} is a part of the cluster again`,
+      `${node} rejoins the cluster`,
       'pgrep -x heartbeat >/dev/null || systemctl restart heartbeat',
     ),
   moves: {
@@ -94,13 +94,8 @@ function peerStatus(server: string, peer: string, { links, memberOf }: Heartbeat
         ...links.map((link, n) => `link ${link} ${output(`link${n}`)}`),
       ].join(', ');
       const isHeard = output('peer') === 'active' && links.every((_, n) => output(`link${n}`) === 'up');
-      return [
-        condition(
-          `${server} sees ${peer}`,
-          found,
-          !isHeard && `${server} misses heartbeats of ${peer}: ${found}`,
-        ),
-      ];
+      const problem = !isHeard && `${server} is missing heartbeats from ${peer}: ${found}`;
+      return [condition(`${server} sees ${peer}`, found, problem)];
     },
   };
 }

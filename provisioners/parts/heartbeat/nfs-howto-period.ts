@@ -31,17 +31,14 @@ export function nfsSteps(servers: readonly string[], network: string): PlanStep[
 
 /** Installs the sources of DRBD, builds the module on the same servers, and writes drbd.conf. */
 export function drbdInstallSection(articleSection: string, sources: PlanStep, conf: PlanStep): PlanSection {
-  return { title: 'Installing DRBD', articleSection, steps: [sources, buildModuleStep(sources.nodes), conf] };
-}
-
-export function buildModuleStep(servers: readonly string[]): PlanStep {
-  return run(servers, 'Build the module', [
+  const build = run(sources.nodes, 'Build the module', [
     'cd /usr/src/',
     'tar xvfz drbd0.7.tar.gz',
     'cd modules/drbd/drbd',
     'make',
     'make install',
   ]);
+  return { title: 'Installing DRBD', articleSection, steps: [sources, build, conf] };
 }
 
 /** `label` is what the comments in drbd.conf call the server. */
@@ -117,7 +114,7 @@ export function nfsStateSteps(servers: readonly [first: string, second: string])
   ];
 }
 
-/** In `files`, `haCfEnd` contains the last lines of ha.cf, which name the media and the nodes. */
+/** Installs, configures and starts heartbeat. `files.haCfEnd` holds the last lines of ha.cf: the media and the nodes. */
 export function heartbeatSection(
   servers: readonly string[],
   articleSection: string,

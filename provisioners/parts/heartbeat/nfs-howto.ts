@@ -7,13 +7,13 @@ import type { LoopDisk } from '../cluster/loop-disk.ts';
 import { common, first, second, servers } from '../cluster/machines.ts';
 import { file, packages, run, wait } from '../guest/steps.ts';
 import { systemOf } from '../guest/system.ts';
-import type { ClientState } from '../nfs/nfs-client.ts';
+import type { NfsTimes } from '../nfs/nfs-client.ts';
 import { nfsResourceScript, nfsScopeStep, nfsUnits, unusedNfsUnits } from '../nfs/nfs-server.ts';
-import { authKeysStep, haCfOf, haResourcesStep, seeEachOther, startClusterSteps } from './heartbeat-steps.ts';
+import { authKeysStep, haCfOf, haResourcesStep, awaitPeers, startClusterSteps } from './heartbeat-steps.ts';
 import { dopdFencing, dopdSteps } from './safeguards.ts';
 import { autoFailbackSetting, timeSettings } from './settings.ts';
 
-/** heartbeat-sarge and heartbeat-etch-iscsi set NFS, DRBD and heartbeat up in the same way, because their articles do. */
+/** The NFS, DRBD and heartbeat setup that the stacks heartbeat-sarge and heartbeat-etch-iscsi share. */
 
 export const howtoLayout = {
   ...common,
@@ -36,17 +36,10 @@ const notInArticleNote = ' The article does not set it; the period edition write
 export const heartbeatSettings: readonly Setting[] = [
   ...timeSettings({ keepalive: 2, deadtime: 10 }),
   ...timeSettings({ warntime: 0, initdead: 30 }, notInArticleNote),
-  autoFailbackSetting(
-    true,
-    ' The period edition does not write the value on, which is the default of that heartbeat release.',
-  ),
+  autoFailbackSetting(true, ' The period edition writes it only if it is off; heartbeat defaults to on.'),
 ];
 
-export function nfsServerSection(
-  articleSection: string,
-  settings: Settings,
-  times: ClientState,
-): PlanSection {
+export function nfsServerSection(articleSection: string, settings: Settings, times: NfsTimes): PlanSection {
   const unused = unusedNfsUnits(settings);
   const stop = [
     ['systemctl disable --no-reload nfs-server.service nfs-client.target nfs-blkmap.service', ...unused],
@@ -109,7 +102,7 @@ export function drbdSection(
       drbdResourceStep(machines, settings, howtoLayout, {
         ...backing,
         metaDisk: '/dev/loop1',
-        // The article omits -n, so halt syncs the disks and hangs: DRBD blocks writes until this handler returns.
+        // recommended=on adds -n. Without it, halt syncs the disks and hangs: DRBD blocks writes until this handler returns.
         init: { inconsistentCommand: settings['recommended'] === true ? 'halt -f -f -n' : 'halt -f -f' },
         activityLogExtents: 257,
         ...dopdFencing(settings),
@@ -205,7 +198,7 @@ export function checkSection(
     articleSection,
     text: `${first} must have the service address and ${mountPoint}; ${second} must have neither.`,
     steps: [
-      ...seeEachOther(),
+      ...awaitPeers(),
       wait([first], 'the service to run', `${addresses}; cat /proc/fs/nfsd/threads; ${serves}`, {
         timeoutMs: 300_000,
       }),

@@ -24,7 +24,7 @@ export const safeguardSettings: readonly Setting[] = [
   ),
 ];
 
-/** Guards against split brain, stale data, an unreachable active server, and a second outage at failback. */
+/** What recommended=on sets, to guard against split brain, stale data, an unreachable server and a second outage at failback. */
 export const safeSettings: Settings = {
   'heartbeat.media': 'eth+serial',
   'heartbeat.dopd': true,
@@ -80,7 +80,7 @@ export function dopdSteps(servers: readonly string[], settings: Settings): PlanS
   return [run(servers, 'Let heartbeat mark a replica as outdated', commands)];
 }
 
-/** Returns the options for DRBD that replicates over the crossover cable and is started by its init script. */
+/** Returns DRBD options for stacks that replicate over the crossover cable and start DRBD from its init script. */
 export function drbdOverCable(settings: Settings): DrbdOptions {
   return { network: 'crossover', init: {}, ...dopdFencing(settings) };
 }

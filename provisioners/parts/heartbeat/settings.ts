@@ -8,11 +8,11 @@ import { safeguardProblems } from './safeguards.ts';
 const times = {
   keepalive: { description: 'Interval between heartbeats.', schema: secondsBetween(0.1, 60) },
   deadtime: {
-    description: 'Silence after which heartbeat declares the other server dead.',
+    description: 'How long the other server may be silent before heartbeat declares it dead.',
     schema: secondsBetween(1, 600),
   },
   warntime: {
-    description: 'Silence after which heartbeat logs a warning; 0 means half of deadtime.',
+    description: 'How long the other server may be silent before a warning; 0 means half of deadtime.',
     schema: secondsBetween(0, 600),
   },
   initdead: {
@@ -32,11 +32,8 @@ export function timeSettings(defaults: Partial<Record<Time, number>>, note = '')
 }
 
 export function autoFailbackSetting(value: boolean, note = ''): Setting {
-  return onOffSetting(
-    'autoFailback',
-    `Whether the service moves back to the first server when that returns.${note}`,
-    value,
-  );
+  const description = `Whether the service moves back to the first server once that server is up again.${note}`;
+  return onOffSetting('autoFailback', description, value);
 }
 
 export function heartbeatProblems(values: Settings, baud = defaultBaud): string[] {

@@ -22,12 +22,12 @@ export interface InitiatorTimes {
 export const initiatorSettings: Setting[] = [
   time(
     'replacementTimeout',
-    'How long disk operations wait for a lost session before they fail.',
+    'How long I/O waits for a lost session to recover before failing.',
     120,
     1,
     86_400,
   ),
-  time('noopInterval', 'Silence after which a client pings the target; 0 disables pings.', 5, 0),
+  time('noopInterval', 'Idle time after which a client pings the target; 0 disables pings.', 5, 0),
   time('noopTimeout', 'How long a client waits for the response to a ping.', 5, 0),
   time('loginTimeout', 'Time limit for connecting and logging in.', 15, 1),
 ];
@@ -35,7 +35,7 @@ export const initiatorSettings: Setting[] = [
 function time(name: keyof InitiatorTimes, meaning: string, seconds: number, min: number, max = 600): Setting {
   return {
     name: `iscsi.${name}`,
-    description: `${meaning} The default is that of open-iscsi.`,
+    description: `${meaning} The default is the same as in open-iscsi.`,
     ...wholeSeconds(both(seconds), { min, max }),
   };
 }
@@ -101,17 +101,17 @@ export function initiatorTerms(
       ? {
           name: 'back-off of the clients',
           seconds: Math.min(downtimeSeconds, 120),
-          from: 'without pings, a client notices the failover only at the next TCP retry: after at most another outage, and at most 120 s (TCP_RTO_MAX)',
+          from: 'without pings, a client notices the failover only at the next TCP retry, which can take as long as the outage so far, up to 120 s (TCP_RTO_MAX)',
         }
       : {
           name: 'pings of the clients',
           seconds: Math.max(0, detectionSeconds - downtimeSeconds),
-          from: `noopInterval=${noopInterval} and noopTimeout=${noopTimeout}, less the outage: only then does a client notice that its connection is dead`,
+          from: `noopInterval=${noopInterval} and noopTimeout=${noopTimeout}, minus the outage: a client needs this long to notice that its connection is dead`,
         },
     {
       name: 'attempt to log in',
       seconds: Math.max(loginTimeout, reopenSeconds),
-      from: `loginTimeout=${loginTimeout}: a login without a response is repeated only then; a refused one after ${reopenSeconds} s`,
+      from: `loginTimeout=${loginTimeout}: an unanswered login is retried after this long, a refused login after ${reopenSeconds} s`,
     },
     {
       name: 'login',

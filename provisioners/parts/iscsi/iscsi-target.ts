@@ -31,10 +31,11 @@ export function targetConf({ iqn, files, writeCache }: FileTarget): string {
 }
 
 /**
- * Returns a drop-in of tgt.service for a target that fails over (tgt 1.0.85). The packaged unit opens the port before the LUNs exist and
- * closes each connection, so an initiator waits for its whole login timeout. With this drop-in, tgtd listens on the service address only
- * once the LUNs exist. The packaged unit also fails to delete a target whose sessions are still ending, and tgtd then ignores SIGTERM until
- * systemd's time limit. Killing it at once is safe: confirmed writes are on disk, and clients resend the others.
+ * Returns a drop-in that fixes two failover problems in the packaged tgt.service (tgt 1.0.85):
+ * - tgtd opens its port before the LUNs exist and drops each connection, which costs an initiator its whole login timeout.
+ *   The drop-in adds the portal on the service address only once the LUNs exist.
+ * - A stop cannot delete a target whose sessions are still closing, and tgtd then ignores SIGTERM until systemd times out.
+ *   The drop-in kills tgtd at once. That is safe: confirmed writes are on disk, and clients resend the rest.
  * @param address the service address, which is up before the target starts
  */
 export function targetDropIn(address: string): string {

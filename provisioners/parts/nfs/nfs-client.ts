@@ -32,31 +32,31 @@ const afterCloseSeconds = 10;
 export const graceRetrySeconds = 15;
 
 /** How long an NFSv4 server keeps the state of its clients: the lease time and the grace period. */
-export interface ClientState {
+export interface NfsTimes {
   leaseSeconds: number;
   graceSeconds: number;
 }
 
-export const kernelTimes: ClientState = { leaseSeconds: 90, graceSeconds: 90 };
+export const defaultNfsTimes: NfsTimes = { leaseSeconds: 90, graceSeconds: 90 };
 
-export function nfsTimes(settings: Settings): ClientState {
+export function nfsTimes(settings: Settings): NfsTimes {
   return {
     leaseSeconds: numberSetting(settings, 'nfs.leaseTime'),
     graceSeconds: numberSetting(settings, 'nfs.graceTime'),
   };
 }
 
-/** Returns undefined for NFSv3, which has no state. */
-export function clientStateOf(settings: Settings): ClientState | undefined {
+/** Returns the lease and grace times, or undefined for NFSv3, which is stateless. */
+export function nfs4TimesOf(settings: Settings): NfsTimes | undefined {
   return settings['nfs.version'] === '3' ? undefined : nfsTimes(settings);
 }
 
 export interface NfsMount {
   options: string;
-  /** Absent for NFSv3. */
-  state?: ClientState | undefined;
+  /** The server's lease and grace times; absent for NFSv3. */
+  state?: NfsTimes | undefined;
   /** Set if the new active server resets the clients' connections (portblock), so that they reconnect at once. */
-  isReset?: boolean;
+  resetsTcp?: boolean;
   /** Set if the new active server has the list of clients (nfsdcld), and so ends its grace period when all have reconnected. */
   graceEndsEarly?: boolean;
 }
@@ -83,10 +83,10 @@ export function nfsClientTiming(mount: NfsMount, cause: Takeover['cause']): Retu
       : `; it includes the grace period of NFSv4, at most nfs.graceTime=${mount.state.graceSeconds}`;
   return {
     expectedSeconds: (downtimeSeconds) => {
-      const { isReset = false, graceEndsEarly = false, state } = mount;
+      const { resetsTcp = false, graceEndsEarly = false, state } = mount;
       const terms = nfsClientTerms(downtimeSeconds, mount, cause);
       if (state !== undefined && !graceEndsEarly) return sum(terms);
-      return isReset ? refusedSeconds : sum(terms.filter(({ name }) => name !== 'grace'));
+      return resetsTcp ? refusedSeconds : sum(terms.filter(({ name }) => name !== 'grace'));
     },
     grows: cause === 'node-lost',
     from:
@@ -125,7 +125,7 @@ function retransmission(downtimeSeconds: number, { options, state }: NfsMount): 
       seconds: replyTimeoutSeconds - downtimeSeconds,
       from:
         state === undefined
-          ? `timeo: the client repeats a request that the failed server had received only after ${timeoSeconds} s`
+          ? `timeo: if the failed server had already received a request, the client repeats it only after ${timeoSeconds} s`
           : `the client does not repeat a request that the failed server had received (RFC 8881, 2.9.2); it notices the failure when it renews its lease, after two thirds of nfs.leaseTime=${state.leaseSeconds}, or by TCP keep-alive, after timeo (${timeoSeconds} s)`,
     };
   return {
@@ -146,12 +146,12 @@ function latestRetrySeconds(downtimeSeconds: number): number {
   return rtoMultiple * initialRtoSeconds.most;
 }
 
-function graceTerms({ graceSeconds }: ClientState, reconnectSeconds: number): Budget['terms'] {
+function graceTerms({ graceSeconds }: NfsTimes, reconnectSeconds: number): Budget['terms'] {
   return [
     {
       name: 'grace',
       seconds: Math.max(0, graceSeconds - reconnectSeconds),
-      from: `nfs.graceTime=${graceSeconds}, less the time in which the clients reconnect; it ends when all of them have reclaimed their state`,
+      from: `nfs.graceTime=${graceSeconds}, minus the time that the clients take to reconnect; the grace period ends when all of them have reclaimed their state`,
     },
     {
       name: 'another try',

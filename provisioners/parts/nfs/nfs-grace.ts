@@ -3,7 +3,7 @@ import { guestProgram, perlCommand } from '../../../lab/util/guest-program.ts';
 import { stampOf } from '../../../lab/results/log-lines.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import type { EventKind } from '../../../lab/results/event-kinds.ts';
-import { graceRetrySeconds, type ClientState } from './nfs-client.ts';
+import { graceRetrySeconds, type NfsTimes } from './nfs-client.ts';
 
 const everySeconds = 0.1;
 
@@ -18,14 +18,14 @@ export function graceWatch(node: string): Monitor {
 }
 
 /**
- * Returns the phases in which an NFSv4 client returns to a server that has just started. The grace period starts with the server, but
- * only delays clients that are connected. So the time until the server accepts the connection counts as reconnecting.
+ * Returns the phases that an NFSv4 client goes through after a takeover: reconnect, grace and resume. The grace period cannot
+ * delay a client that is not connected yet, so all the time until the server accepts the connection counts as `reconnect`.
  * @param to the server that takes over
  * @param reconnecting the reconnect phase, as it would be without a grace period
  */
 export function gracePhases(
   to: string,
-  { graceSeconds }: ClientState,
+  { graceSeconds }: NfsTimes,
   reconnecting: PhaseMarker,
 ): PhaseMarker[] {
   const isAccepted: PhaseMarker['matches'] = ({ kind, node, subject }, client) =>
@@ -63,8 +63,8 @@ export function parseGraceLine(line: string): MonitorEvent<EventKind> | undefine
     kind: state === 'over' ? 'grace-ended' : 'grace-begun',
     text:
       state === 'over'
-        ? `v4_end_grace of nfsd says Y, looked at every ${1000 * everySeconds} ms`
-        : 'v4_end_grace of nfsd says N',
+        ? `nfsd's v4_end_grace is Y (polled every ${1000 * everySeconds} ms)`
+        : "nfsd's v4_end_grace is N",
     guestMs: stamped.guestMs,
   };
 }

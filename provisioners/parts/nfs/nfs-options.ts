@@ -14,12 +14,12 @@ const tcpDefaults = { timeo: 600, retrans: 2 };
 /** Linux silently caps timeo at this value (NFS_MAX_TCP_TIMEOUT). */
 const maxTimeo = 6000;
 /** Debian 12 sets CONFIG_NFS_DISABLE_UDP_SUPPORT, which exists since Linux 5.6. */
-const noUdp = 'the kernel of Debian 12 has no NFS over UDP, and the budget of a takeover is that of TCP';
+const noUdp = 'the kernel of Debian 12 has no NFS over UDP, and the stall budget assumes TCP';
 /** Options of the separate mount and lock protocols, which NFSv4 does not have. */
 const v3OnlyOptions = ['mountport', 'mountproto', 'mounthost', 'mountvers', 'lock', 'nolock', 'local_lock'];
 const v4OnlyOptions = ['clientaddr', 'migration', 'nomigration'];
 
-/** If an option is given twice, the last one counts, as in mount(8). */
+/** Reads the timeouts from mount options. If an option is given twice, the last value wins, as in mount(8). */
 export function nfsTimeouts(mountOptions: string): NfsTimeouts {
   const options = parseOptions(mountOptions);
   const timeoSeconds = Number(options.get('timeo') ?? tcpDefaults.timeo) / 10;
@@ -50,7 +50,7 @@ export function mountOptionProblems(mountOptions: string, version: string): stri
       ...(version === '3' && udp ? [noUdp] : []),
       ...numberProblems(options),
       ...(hardness.length > 1 ? [`${hardness.join(' and ')} contradict each other`] : []),
-      ...(options.has('ro') ? ['ro would block the writers, whose writes are what is measured'] : []),
+      ...(options.has('ro') ? ['ro would block the writers, so there would be nothing to measure'] : []),
     ].map((rule) => `nfs.mountOptions=${mountOptions}: ${rule}`),
   ];
 }

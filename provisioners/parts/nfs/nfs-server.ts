@@ -4,7 +4,7 @@ import { guestProgram } from '../../../lab/util/guest-program.ts';
 import { common, servers } from '../cluster/machines.ts';
 import { file, run } from '../guest/steps.ts';
 import { systemOf } from '../guest/system.ts';
-import type { ClientState } from './nfs-client.ts';
+import type { NfsTimes } from './nfs-client.ts';
 
 /**
  * Writes a drop-in of nfs-server.service. NFSv4.1 clients compare the server's scope, which the kernel takes from the host name of the
@@ -62,11 +62,7 @@ export function nfsResourceScript(keepsClients = false): string {
  * Sets up an NFSv4 server that Pacemaker starts, and whose clients keep their locks when it moves.
  * @param clientsDirectory where nfsdcld lists the clients; on the replicated disk
  */
-export function nfs4ServerSteps(
-  settings: Settings,
-  state: ClientState,
-  clientsDirectory: string,
-): PlanStep[] {
+export function nfs4ServerSteps(settings: Settings, state: NfsTimes, clientsDirectory: string): PlanStep[] {
   const conf = `[nfsd]
 threads=8
 vers3=n

@@ -4,7 +4,7 @@ import { contradiction } from '../cluster/cluster-settings.ts';
 import { both, oneOf, optionWords, wholeSeconds } from '../guest/setting-values.ts';
 
 const timeDescriptions = {
-  'nfs.leaseTime': 'How long the server keeps the state of an NFSv4 client that is silent.',
+  'nfs.leaseTime': 'How long the server keeps the state of a silent NFSv4 client.',
   'nfs.graceTime':
     'How long clients may reclaim their locks after the NFS server starts. During this time, new locks and new NFSv4 ' +
     'opens are refused. It ends early when all clients have reclaimed.',
@@ -14,7 +14,7 @@ const timeDescriptions = {
 export const nfsTimeSettings = (note = ''): Setting[] =>
   Object.entries(timeDescriptions).map(([name, description]) => ({
     name,
-    description: `${description} The default is that of the kernel${note}.`,
+    description: `${description} The default is the same as in the kernel${note}.`,
     ...wholeSeconds(both(90), { min: 10, max: 3600 }),
   }));
 

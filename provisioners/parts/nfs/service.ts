@@ -8,11 +8,11 @@ import { filesOn, printEncoded, type Replica } from '../../model/replicas.ts';
 import { clientKernelLog, clientsReadEachOther, filesIn, onEachClient } from '../cluster/clients.ts';
 import { common, commonService } from '../cluster/machines.ts';
 import { condition } from '../guest/conditions.ts';
-import { nfsClientTerms, nfsClientTiming, type ClientState, type NfsMount } from './nfs-client.ts';
+import { nfsClientTerms, nfsClientTiming, type NfsTimes, type NfsMount } from './nfs-client.ts';
 import { gracePhases, graceWatch } from './nfs-grace.ts';
 import { nfsTimeouts } from './nfs-options.ts';
 
-/** `startsAlone` avoids `systemctl restart`, which would also restart nfsd (it requires this unit) and drop the clients' locks. */
+/** `startsAlone` revives only mountd. `systemctl restart` would also restart nfsd, which requires it, and drop all locks. */
 export const mountDaemon: Daemon = { process: 'rpc.mountd', service: 'nfs-mountd', startsAlone: true };
 
 export const nfsdPart: Part = {
@@ -32,7 +32,7 @@ export function exportPart(paths: readonly string[]): Part {
   };
 }
 
-export interface NfsUse extends NfsMount {
+export interface NfsClientSetup extends NfsMount {
   version: string;
   /** The time between two writes of a client. */
   intervalMs: number;
@@ -48,7 +48,7 @@ interface NfsLayout extends Replica {
 }
 
 /** Describes an NFS export of a replicated file system. The caller adds `starts`, the phases of the service's startup. */
-export function nfsService(layout: NfsLayout, setup: NfsUse): Omit<ServiceModel, 'starts'> {
+export function nfsService(layout: NfsLayout, setup: NfsClientSetup): Omit<ServiceModel, 'starts'> {
   const { mountPoint, exported, clientMountPoint, recordsFolder } = layout;
   return {
     ...commonService,
@@ -65,13 +65,13 @@ export function nfsService(layout: NfsLayout, setup: NfsUse): Omit<ServiceModel,
   };
 }
 
-export function nfsClients(mountPoint: string, recordsFolder: string, setup: NfsUse): Clients {
+export function nfsClients(mountPoint: string, recordsFolder: string, setup: NfsClientSetup): Clients {
   const directory = `${mountPoint}/${recordsFolder}`;
   const wanted = describeMount(setup.version, setup.options);
   const mountProblems = (mounts: string): string[] => {
     const options = mountedOptions(mounts, mountPoint);
     if (options === undefined) return [`no NFS mount at ${mountPoint}`];
-    const found = describeMount(/(?:^|,)vers=([\d.]+)/.exec(options)?.[1] ?? 'of no version', options);
+    const found = describeMount(/(?:^|,)vers=([\d.]+)/.exec(options)?.[1] ?? 'version unknown', options);
     return found === wanted ? [] : [found];
   };
   return {
@@ -79,8 +79,8 @@ export function nfsClients(mountPoint: string, recordsFolder: string, setup: Nfs
     phases: (server) => {
       const timeo = `timeo=${nfsTimeouts(setup.options).timeoSeconds * 10} of the mount, and the back-off of TCP`;
       const reconnect = phase('reconnect', {
-        governedBy: setup.isReset === true ? resetByServer : timeo,
-        timer: setup.isReset === true ? 'reset' : 'timeo',
+        governedBy: setup.resetsTcp === true ? resetByServer : timeo,
+        timer: setup.resetsTcp === true ? 'reset' : 'timeo',
       });
       return setup.state === undefined ? [reconnect] : gracePhases(server, setup.state, reconnect);
     },
@@ -90,7 +90,7 @@ export function nfsClients(mountPoint: string, recordsFolder: string, setup: Nfs
     health: async (lab, { thorough, signal }) => {
       if (!thorough) return [];
       // Check the mount, because the budgets are computed from its NFS version and options.
-      const words = [`has mounted ${wanted}`, 'lacks the mount that the settings ask for'] as const;
+      const words = [`has mounted ${wanted}`, 'does not have the configured mount'] as const;
       const mounts = await onEachClient(lab, words, () => 'cat /proc/mounts', signal, mountProblems);
       return [...mounts, ...(await clientsReadEachOther(lab, filesIn(directory), signal))];
     },
@@ -113,10 +113,10 @@ function describeMount(version: string, options: string): string {
   return `NFS ${version}, ${soft ? 'soft' : 'hard'}, timeo=${timeoSeconds * 10}, retrans=${retrans}`;
 }
 
-/** Checks the lease and grace times, and that nfsdcld's client list is replicated, which clients need to reclaim locks. */
+/** Checks the lease and grace times. Also checks that nfsdcld's client list is replicated: without it, reclaims are refused. */
 export function allowsReclaim(
   mountPoint: string,
-  { leaseSeconds, graceSeconds }: ClientState,
+  { leaseSeconds, graceSeconds }: NfsTimes,
 ): (server: string) => Reading<Health> {
   const wanted = `lease ${leaseSeconds} s, grace ${graceSeconds} s`;
   return (server) => ({
@@ -131,14 +131,9 @@ export function allowsReclaim(
       const found = `${times}, ${isListed ? output('clients') : 'no list of clients on the replicated device, or no nfsdcld'}`;
       const problem = isListed
         ? times !== wanted && `${server} has ${times} instead of ${wanted}`
-        : `NFSv4 clients of ${server} could not reclaim after a takeover: ${found}`;
-      return [
-        condition(
-          `${server} lets NFSv4 clients reclaim: ${wanted}, the list of clients replicated`,
-          found,
-          problem,
-        ),
-      ];
+        : `NFSv4 clients of ${server} would be unable to reclaim their locks after a takeover: ${found}`;
+      const expected = `${server} lets NFSv4 clients reclaim: ${wanted}, client list replicated`;
+      return [condition(expected, found, problem)];
     },
   });
 }

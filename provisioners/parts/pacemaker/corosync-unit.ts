@@ -1,4 +1,4 @@
-// When systemd starts and stops Corosync. Both matter in a cluster that fences.
+// Drop-ins for clusters with fencing: one delays Corosync at boot, the other stops it together with Pacemaker.
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { servers } from '../cluster/machines.ts';
@@ -20,7 +20,7 @@ export const corosyncUnitSettings = (isOn: boolean): Setting[] => [
   ),
 ];
 
-/** Returns the uptime before which Corosync does not start; 0 if corosync.bootDelay is off. */
+/** Returns how long a server must have been up before Corosync starts; 0 if corosync.bootDelay is off. */
 export function bootDelaySeconds(values: Settings): number {
   return values['corosync.bootDelay'] === true ? Math.ceil(detectionMs(values) / 1000) + 1 : 0;
 }

@@ -70,8 +70,8 @@ export function fencingDelaySetting(seconds: number): Setting {
   return {
     name: 'fencing.delay',
     description:
-      'How long the standby waits before it fences the active server. If the servers lose each other, the active one is ' +
-      'then faster and survives. The failover after a crash of the active server takes this much longer.',
+      'How long the standby waits before it fences the active server. In a partition, this lets the active server win ' +
+      'the fence race. The failover after a crash of the active server takes this much longer.',
     ...wholeSeconds(both(seconds), { min: 0, max: 60 }),
   };
 }

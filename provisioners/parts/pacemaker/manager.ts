@@ -9,7 +9,7 @@ import { othersThan } from '../../model/server-state.ts';
 import { condition } from '../guest/conditions.ts';
 import { parsePacemakerLine } from './pacemaker-log.ts';
 import { parseStatus, statusCommand } from './pacemaker-status.ts';
-import { takeoverDelays, detectionMs, takeoverBegins, type TakeoverOptions } from './pacemaker-takeover.ts';
+import { takeoverDelays, detectionMs, firstPhases, type TakeoverOptions } from './pacemaker-takeover.ts';
 
 export interface PacemakerOptions extends TakeoverOptions {
   networks: readonly string[];
@@ -29,7 +29,7 @@ export interface PacemakerOptions extends TakeoverOptions {
   servers?: readonly string[];
   /** The time that a server needs to join, in addition to the failure detection time. */
   joinDelaySeconds?: number;
-  /** The settings whose effect on a stall is predicted, in addition to `token`. */
+  /** The settings, besides `token`, that the prediction of a stall takes into account. */
   timerSettings?: readonly string[];
   /** Returns Pacemaker's name for a server. */
   memberOf?: (server: string) => string;
@@ -65,7 +65,7 @@ export function pacemaker(settings: Settings, options: PacemakerOptions): Manage
       fences: options.fences,
       bootAlone: {
         waitMs: 1000 * dcDeadtimeSeconds,
-        from: `dc-deadtime=${dcDeadtimeSeconds}s of Pacemaker, which looks for another controller as long`,
+        from: `dc-deadtime=${dcDeadtimeSeconds}s of Pacemaker, which spends that long looking for an existing controller`,
       },
       moves: movesOf(promotable, options.anyOf, memberOf),
     },
@@ -74,7 +74,7 @@ export function pacemaker(settings: Settings, options: PacemakerOptions): Manage
     failsBack: options.failsBack ?? false,
     joinSeconds: detectionMs(settings, options) / 1000 + joinDelaySeconds,
     waits: waitsOf(settings, options),
-    phases: (takeover) => takeoverBegins(takeover, settings, options),
+    phases: (takeover) => firstPhases(takeover, settings, options),
     delays: (takeover, starts) => takeoverDelays(takeover, settings, options, starts),
     timerSettings: ['token', ...(options.timerSettings ?? [])],
   };
@@ -113,8 +113,8 @@ function waitsOf(settings: Settings, options: PacemakerOptions): Waits {
 
 /**
  * Returns commands that move the service with bans, which last until they are cleared (crm_resource(8)). A location preference would not
- * work, because it cannot outweigh an infinite stickiness. With `anyOf`, the service is banned from all servers except the destination;
- * otherwise the current server is banned from the promoted role.
+ * work, because it cannot outweigh an infinite stickiness. With DRBD, bans the active server from the promoted role.
+ * Without DRBD, `anyOf` lists the servers that may run the service, and all but the destination are banned.
  */
 function movesOf(
   resource: string,
@@ -151,7 +151,8 @@ function statusConditions(
     return [allOnline, noFailures].map((what) =>
       condition(what, 'Pacemaker does not respond', `Pacemaker on ${server} does not respond`),
     );
-  const { online, quorate, ill } = status;
+  const { online, quorate } = status;
+  const failures = status.ill.join('; ');
   const absent = [server, ...others].filter((each) => !online.includes(memberOf(each))).sort();
   return [
     condition(
@@ -162,6 +163,6 @@ function statusConditions(
         ...(quorate ? [] : [`${server} has no quorum`]),
       ].join('; '),
     ),
-    condition(noFailures, ill.join('; ') || 'none', ill.length > 0 && `Pacemaker reports ${ill.join('; ')}`),
+    condition(noFailures, failures || 'none', failures !== '' && `Pacemaker reports ${failures}`),
   ];
 }

@@ -35,8 +35,8 @@ export function tokenSetting(ms: number): Setting {
   return {
     name: 'token',
     description:
-      'Silence after which Corosync forms a new membership. A node that does not join within the consensus time, 1.2 ' +
-      'times as long, counts as lost (corosync.conf(5)).',
+      'How long Corosync waits for the token before it forms a new membership. A node that does not join within the ' +
+      'consensus time (1.2 × token) counts as lost (corosync.conf(5)).',
     unit: 'ms',
     defaults: both(ms),
     schema: millisecondsBetween(500, 120_000),
@@ -118,7 +118,7 @@ export function loadConfigurationStep(settings: Settings): PlanStep {
 }
 
 /** `afterwards` is a sentence for the plan that says where the service runs once the constraint is removed. */
-export function removeFirstPlaceStep(afterwards: string): PlanStep {
+export function removePreferenceStep(afterwards: string): PlanStep {
   return run(
     [first],
     'Remove the constraint that chose the first server',
@@ -139,7 +139,7 @@ export function serviceRunsStep(exported: string, ...extraChecks: string[]): Pla
 }
 
 /** Waits until the standby holds no resources. `mount` is the start of the line in /proc/mounts that must be absent. */
-export function standbyStep(mount: string): PlanStep {
+export function waitForStandbyStep(mount: string): PlanStep {
   const command = `cat /proc/drbd; grep -q ' ds:UpToDate/UpToDate ' /proc/drbd && ! ${hasAddress} && ! grep -q '^${mount} ' /proc/mounts`;
   return wait([second], 'the standby to hold nothing', command);
 }

@@ -14,7 +14,7 @@ export function membersStep(servers: readonly string[]): WaitStep {
 export const idleCommand =
   'dc=$(crmadmin -q -D 2>&1); state=$(crmadmin -S "$dc" 2>&1); echo "$dc: $state"; case "$state" in *S_IDLE*) ;; *) false ;; esac';
 
-/** Fails, and prints the status, if a start has failed. A failed start bans the resource from the node, even if the cluster looks healthy. */
+/** Fails, and prints the status, if a start has failed. By default, a failed start bans the resource from the node, even if the cluster looks healthy. */
 export const noFailedStartCommand = `if ${statusCommand} | grep -q '<failure .* task="start"'; then crm_mon -1r >&2; exit 1; fi`;
 
 /** Patches DRBD's crm-fence-peer.sh on Debian 13, so that it understands the node states of newer Pacemaker releases. */
@@ -23,7 +23,7 @@ export function fencePeerStep(servers: readonly string[]): RunStep {
     'case $in_ccm in 0) in_ccm=false;; [1-9]*) in_ccm=true;; esac; case $crmd in 0) crmd=offline;; [1-9]*) crmd=online;; esac';
   return run(
     servers,
-    'Let the handler read the states of Pacemaker 3',
+    'Patch crm-fence-peer.sh for the node state format of Pacemaker 3',
     [
       `sed -i '/# if it is not enabled, no point in waiting for it/i ${timestampsToWords}' /usr/lib/drbd/crm-fence-peer.sh`,
     ],

@@ -13,8 +13,8 @@ export interface FenceDelay {
   /** The delay is random, and `seconds` is its maximum. */
   isRandom?: boolean;
   /**
-   * Set if the device or a watchdog causes the delay. Fencing then only counts as done when Pacemaker has confirmed it. `why` explains the
-   * delay in reports. `risk` is the risk of shortening it; without one, lab does not advise a shorter delay.
+   * Set if the fence device or a watchdog causes the delay; the fence phase then lasts until Pacemaker confirms the fencing.
+   * `why` explains the delay in reports. `risk` describes the danger of a shorter delay; if it is unset, lab does not advise one.
    */
   ofDevice?: { why: string; risk?: string };
 }
@@ -65,11 +65,7 @@ function fenceDelaysOf({ cause, from }: Takeover, { fences, fenceDelays }: Takeo
 }
 
 /** The first phases of a takeover, until Pacemaker starts the first resource. */
-export function takeoverBegins(
-  takeover: Takeover,
-  settings: Settings,
-  options: TakeoverOptions,
-): PhaseMarker[] {
+export function firstPhases(takeover: Takeover, settings: Settings, options: TakeoverOptions): PhaseMarker[] {
   const { cause, from: about, to: on } = takeover;
   const ends = [['resource-starting', options.drbd]] as const;
   if (cause === 'planned') return [phase('release', { on, ends })];
@@ -94,8 +90,7 @@ function adviceToShorten({ setting, ofDevice }: FenceDelay): Advice[] {
   const change = `a smaller ${setting}: the standby takes over sooner`;
   if (ofDevice !== undefined)
     return ofDevice.risk === undefined ? [] : [{ change, risk: ofDevice.risk, source: 'sbd(8)' }];
-  const risk =
-    'if the servers lose each other, the standby may be faster, and the service moves without need';
+  const risk = 'in a partition, the standby may win the fence race and cause a needless failover';
   return [{ change, risk, source: 'pacemaker-fenced(7); pacemaker-schedulerd(7), priority-fencing-delay' }];
 }
 
@@ -161,7 +156,7 @@ function voteTimer(voteMs: number): Timer {
     leastSeconds: 0,
     likelySeconds: voteMs / 6000,
     mostSeconds: voteMs / 1000,
-    from: 'sync_timeout: Corosync waits for the quorum device, which first has to miss the lost server too',
+    from: 'sync_timeout: Corosync waits for the quorum device, which must also notice that the server is gone',
   };
 }
 

@@ -52,7 +52,7 @@ export function portblockParams({
   };
 }
 
-/** Waits until portblock has saved the clients' connections, which only its monitor does. Before that, a failover would reset none. */
+/** Waits until portblock's monitor action has saved the clients' connections. An earlier failover could not reset them. */
 export function connectionsListedStep({ service, connectionsDirectory }: PortblockLayout): PlanStep {
   const list = `${connectionsDirectory}/${service}`;
   return wait(

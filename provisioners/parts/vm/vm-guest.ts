@@ -26,7 +26,7 @@ export function guestBoot(): string {
   return program('guest-boot.sh', { report: `${guestWebRoot}${fsckReportPage}` });
 }
 
-/** Returns the script that brings up the network. The web server runs it once it listens. */
+/** Returns the script that brings up the network. The web server calls it after opening its port. */
 export function guestNetwork({ address }: Pick<Guest, 'address'>): string {
   return program('guest-network.sh', { address });
 }

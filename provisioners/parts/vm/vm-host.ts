@@ -30,9 +30,8 @@ export const consoleLogging = `:programname, isequal, "${consoleTag}" -${console
 
 /**
  * Returns the unit of the virtual machine. It is not enabled, because heartbeat starts it. The guest's memory is a file in TMPDIR.
- * `setarch -R` turns off address space randomisation, with which that file would grow beyond the size of the memory.
- * `ubd0s` opens the disk with O_SYNC: the driver of Linux 6.1
- * drops flushes, so a power cut of the node would otherwise lose data that the virtual machine had synced.
+ * `setarch -R` turns off address space randomisation, which would make that file larger than the guest's memory.
+ * `ubd0s` opens the disk with O_SYNC. The ubd driver of Linux 6.1 drops flushes, so a power cut would otherwise lose synced data.
  */
 export function vmUnit(vm: VmHost): string {
   const { name, image, memoryMib, tap, stopSeconds } = vm;

@@ -19,7 +19,7 @@ export interface WebService {
 export const httpTimeoutSetting: Setting = {
   name: 'http.timeoutSeconds',
   description:
-    'How long a client waits for a response, including the connection, before it gives up a request.',
+    'How long a client waits for a response, including the time to connect, before it abandons a request.',
   unit: 's',
   defaults: both(5),
   schema: secondsBetween(0.5, 60),

@@ -11,9 +11,9 @@ import { serverNamed } from '../servers.ts';
 import { hasFenceDevice, heartbeatSteps } from './steps.ts';
 
 /**
- * Detects that heartbeat has given up starting the service. heartbeat goes standby 30 s after a failed start (ResourceManager). Usually it
- * hands over only the foreign resources, and never restarts its own. If it hands over all resources, the peer may hand them back, so only a
- * second failure counts as final.
+ * Detects that heartbeat has given up starting the service. 30 s after a failed start, ResourceManager makes the node go standby.
+ * After `standby [foreign]`, the usual case, the node never retries its own resources, so the failure is final.
+ * After `standby [all]`, the peer may hand the resources back, so wait for a second failure at least 30 s after the first.
  */
 export function givenUp({ group }: Pick<Layout, 'group'>, node: string): Hopeless {
   return async ({ seen, ask }) => {
@@ -46,7 +46,7 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
   return {
     title: 'heartbeat',
     preferred,
-    // Check only the rules that keep heartbeat from starting; for the other rules it just logs a warning.
+    // Reject only timers that keep heartbeat from starting. The two overrides disable the other checks in `timerProblems`.
     validate: (settings) => [
       ...timerProblems({ ...settings, warntime: 0, initdead: Infinity }),
       ...(numberSetting(settings, 'initdead') < numberSetting(settings, 'deadtime')

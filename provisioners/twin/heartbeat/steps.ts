@@ -78,7 +78,7 @@ function haCfOf(layout: Layout, server: Server, settings: Settings): string {
     source === undefined
       ? [`bcast ${networks.all[0].nic}`]
       : tunedText(source, configuration, settings).trimEnd().split('\n');
-  if (source === undefined) addCaveat(start, 'There is no ha.cf; heartbeat has its defaults.');
+  if (source === undefined) addCaveat(start, 'There is no ha.cf; heartbeat uses its defaults.');
   const replace = ({ at }: Option, line: string, why: string): void => {
     lines[at.line - 1] = line;
     addCaveat(at, why);
@@ -91,23 +91,20 @@ function haCfOf(layout: Layout, server: Server, settings: Settings): string {
       replace(
         option,
         `ucast ${first} ${peer}`,
-        `On ${server.node}, this line names the other server: ${peer}.`,
+        `On ${server.node}, this line is changed to point to the peer: ${peer}.`,
       );
     if (name === 'serial' && value !== serialPort)
       replace(option, `serial ${serialPort}`, `The serial line is ${serialPort}.`);
     if (name === 'watchdog') addCaveat(option.at, "The watchdog is the kernel's softdog.");
     if (name === 'respawn' && !/\/(?:ipfail|dopd)$/.test(second))
-      replace(option, '', `${second} does not run.`);
+      replace(option, '', `The twin does not run ${second}.`);
     if (name === 'logfacility' && value === 'none') replace(option, '', 'heartbeat also logs to syslog.');
     if (name.startsWith('stonith')) replace(option, '', "The lab's power switch is the fence device.");
   }
+  const namesThisServer = (value: string): boolean =>
+    ['*', server.host.toLowerCase()].includes(value.toLowerCase().replace(/ .*/, ''));
   if (
-    haCf.some(
-      ({ name, value }) =>
-        name === 'stonith' ||
-        (name === 'stonith_host' &&
-          ['*', server.host.toLowerCase()].includes(value.toLowerCase().replace(/ .*/, ''))),
-    )
+    haCf.some(({ name, value }) => name === 'stonith' || (name === 'stonith_host' && namesThisServer(value)))
   )
     lines.push(`stonith_host * external/lab ${servers[other].node}`);
   if (optionOf(haCf, 'node') === undefined) lines.push(...servers.map(({ host }) => `node ${host}`));
@@ -122,9 +119,10 @@ function haCfOf(layout: Layout, server: Server, settings: Settings): string {
     lines[failback === undefined ? lines.length : failback.at.line - 1] = 'auto_failback on';
     addCaveat(
       failback?.at ?? start,
-      'auto_failback is on instead of legacy, with which heartbeat ignores hb_standby.',
+      'auto_failback is on instead of legacy, because heartbeat ignores hb_standby in legacy mode.',
     );
   }
+  // Append changed settings that have no line in the user's ha.cf. Names with a dot belong to other files.
   for (const { setting, written, text } of changed)
     if (written.length === 0 && !setting.name.includes('.'))
       lines.push(`${setting.name.replace('autoFailback', 'auto_failback')} ${text}`);
@@ -139,11 +137,8 @@ function scriptSteps(layout: Layout, settings: Settings): PlanStep[] {
     const script = (text: string): PlanStep =>
       file(layout.nodes, `/etc/ha.d/resource.d/${type}`, text, { mode: 0o755 });
     if (runsUnchanged(layout, resource)) return [];
-    if (
-      !correctsAgents(settings) &&
-      ['nfs-kernel-server', 'apache2', 'nginx', 'mariadb', 'tgt'].includes(type)
-    )
-      return [];
+    const hasInitScript = ['nfs-kernel-server', 'apache2', 'nginx', 'mariadb', 'tgt'].includes(type);
+    if (hasInitScript && !correctsAgents(settings)) return [];
     if (unit !== undefined) {
       layout.addCaveat(at, `${type} starts and stops ${unit}.service.`);
       return script(kind === 'nfs' ? nfsResourceScript() : program('unit-resource.sh', { unit }));

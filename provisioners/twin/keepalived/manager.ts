@@ -62,7 +62,7 @@ export function givenUp(layout: Layout, node: string): Hopeless {
   return async ({ sameForMs, ask }) =>
     sameForMs >= 20_000 && (await ask(command)) !== undefined
       ? {
-          reason: `${node} is the master, but the scripts of keepalived have ended without starting the service`,
+          reason: `${node} is the master, but keepalived's scripts finished without starting the service`,
         }
       : undefined;
 }
@@ -78,12 +78,12 @@ function modelOf(layout: Layout, settings: Settings): Manager {
     leastSeconds: 2 * interval,
     likelySeconds: 3 * interval,
     mostSeconds: deadSeconds,
-    from: `advert_int=${interval}: the standby takes over after three missing advertisements, and a skew by its priority`,
+    from: `advert_int=${interval}: the standby takes over after three missed advertisements plus a delay based on its priority`,
   };
   const replication = {
     name: 'replication',
     seconds: drbdSilenceMs / 1000,
-    from: 'DRBD refuses the promotion until it has given up its peer',
+    from: 'DRBD refuses the promotion until it has declared its peer dead',
     phases: ['promote'],
   };
   const preemptSeconds = Number(settings['preempt_delay'] ?? valueOf(options, 'preempt_delay') ?? 0);
@@ -143,7 +143,7 @@ function modelOf(layout: Layout, settings: Settings): Manager {
       phase(cause === 'planned' ? 'release' : 'detect', { on: to, ends: [['became-master']], settings }),
     ],
     delays: ({ cause, emulated }, starts) => [
-      // A planned takeover does not wait for missed advertisements, but its budget allows the same time for the release.
+      // A planned takeover does not wait for missed advertisements, but the old master gets the same time to stop.
       ...(cause === 'planned' ? termsOf([{ ...advertisements, phase: 'release' }]) : [advertisements]),
       ...(layout.storage.resources.length === 0 ? [] : [replication]),
       {

@@ -27,8 +27,8 @@ function priorityOf({ configuration: { keepalived } }: Server): number {
 }
 
 /**
- * Returns whether the master still has the higher priority when it returns. Checks for resources that only the active server has fail at
- * that time, and their weights lower its priority.
+ * Returns whether the former master still has the higher priority when it rejoins. It is passive then, so any vrrp_script that
+ * tests for a mount, a DRBD primary or a running service fails, and the script's weight counts against its priority.
  */
 export function outranksPeerOnReturn(layout: Layout): boolean {
   const master = masterOf(layout);

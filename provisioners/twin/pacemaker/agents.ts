@@ -60,15 +60,15 @@ export function adaptAgent(layout: Layout, resource: Resource, primitive: Elemen
     report(
       kdumpSeconds(resource) === undefined
         ? `the lab's power switch replaces ${type}, with your delays. It needs no network, and switches at once unless you set fence.actSeconds.`
-        : 'no server of the twin writes a crash dump, so this device fails after its timeout.',
+        : 'twins write no crash dumps, so this device fails after its timeout.',
     );
   } else if (isCloudAddress && resource === layout.address) {
     removePairs(primitive, () => true);
     setPairs(setAgent(primitive, 'ocf:heartbeat:IPaddr2'), { ip: layout.networks.service });
     report(
       type === 'azure-lb'
-        ? `the address ${layout.networks.service} replaces the load balancer, whose probes add to a real stall.`
-        : 'an ordinary address stands in. The calls to the cloud add to a real stall.',
+        ? `the address ${layout.networks.service} replaces the load balancer. On your cluster, its health probes make stalls longer.`
+        : 'IPaddr2 replaces the cloud agent. On your cluster, cloud API calls make stalls longer.',
     );
   } else if (kind === 'other' && unit !== undefined) {
     removePairs(primitive, () => true);
@@ -90,9 +90,7 @@ export function adaptAgent(layout: Layout, resource: Resource, primitive: Elemen
     const kept = options.replace(/--(?:bind[-_]address=(?:localhost|127\S+)|skip[-_]networking\S*)/g, '');
     if (kept !== options) {
       setPairs(primitive, { additional_parameters: kept });
-      report(
-        "your database takes no connections from other machines; the twin's does, so that its clients can write.",
-      );
+      report("your database accepts no remote connections; the twin's does, so that its clients can write.");
     }
     if (kind === 'postgresql')
       setPairs(primitive, {
@@ -103,7 +101,7 @@ export function adaptAgent(layout: Layout, resource: Resource, primitive: Elemen
     const implementation = valueOf(params, 'implementation');
     if (type.startsWith('iSCSI') && implementation !== 'tgt' && implementation !== 'lio-t') {
       setPairs(primitive, { implementation: 'lio-t' });
-      report('the target is LIO.');
+      report('the twin uses LIO as its iSCSI target.');
     }
   }
 }

@@ -27,7 +27,7 @@ import { nodeIdOf } from './corosync.ts';
 import { fences, powerSwitchParams } from './fence-devices.ts';
 import { removePairs, setPairs } from './pairs.ts';
 
-/** The constraint that chooses the first active server. It is deleted once the service runs. */
+/** The constraint that makes the service start on the preferred server. It is deleted once the service runs. */
 export const initialLocationId = 'lab-first-place';
 
 interface Ids {
@@ -48,7 +48,7 @@ function drbdIds({ configuration }: Layout, name: string): Ids {
 }
 
 /** Returns the ids of the resource that starts first in the first service. An operator bans this resource to move the service. */
-export function leaderOf(layout: Layout): Ids & { isPromoted: boolean } {
+export function firstResourceOf(layout: Layout): Ids & { isPromoted: boolean } {
   const [replicated] = layout.storage.resources;
   if (replicated !== undefined) return { ...drbdIds(layout, replicated.name), isPromoted: true };
   const [{ id, parents } = layout.address] = layout.group;
@@ -63,10 +63,8 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
     if (!configuration.children.includes(found)) configuration.children.push(found);
     return found;
   };
-  applyChangedSettings(
-    section,
-    new Map(changedTunables(layout.configuration, settings).map(({ setting, text }) => [setting.name, text])),
-  );
+  const changed = changedTunables(layout.configuration, settings);
+  applyChangedSettings(section, new Map(changed.map(({ setting, text }) => [setting.name, text])));
   for (const [name, value] of addedOptions(layout.configuration, settings)) addOption(section, name, value);
   for (const primitive of descendantsOf(configuration, 'primitive')) {
     const resource = cib.resources.find(({ id }) => id === attribute(primitive, 'id'));
@@ -95,16 +93,12 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
       layout.start,
       "Fencing is on without a device, so the twin gets the lab's power switch.",
     );
-    section('resources').children.push(
-      setPairs(
-        setAgent(element('primitive', { id: 'lab-fence' }), 'stonith:fence_lab'),
-        powerSwitchParams(layout),
-      ),
-    );
+    const device = setAgent(element('primitive', { id: 'lab-fence' }), 'stonith:fence_lab');
+    section('resources').children.push(setPairs(device, powerSwitchParams(layout)));
   }
   addDrbd(layout, section);
   keepDrbdOnItsServers(layout, section);
-  const { outermost, isPromoted } = leaderOf(layout);
+  const { outermost, isPromoted } = firstResourceOf(layout);
   const rule = { score: '-INFINITY', ...(isPromoted && { role: 'Promoted' }) };
   const elsewhere = {
     id: `${initialLocationId}-node`,
@@ -116,6 +110,7 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
   return xmlOf(configuration);
 }
 
+/** Returns the CIB section with this tag, and creates it if it is missing. */
 type Section = (tag: string) => Element;
 
 /** Returns the elements that have settings, each with the prefix of its setting names. */
@@ -166,7 +161,7 @@ function applyChangedSettings(section: Section, changed: ReadonlyMap<string, str
       else
         for (const key of Object.keys(each.attributes))
           set(each, key, `${operationName(id, attribute(each, 'name'), attribute(each, 'role'))}.${key}`);
-    // The remaining values are not written in this element, because they are defaults or come from a template, so add them.
+    // Add the settings that had no XML entry to overwrite, because their value was a default or came from a template.
     for (const [name, value] of pending)
       if (name === 'op_defaults.timeout' && id === 'op_defaults')
         setPairs(owner, { timeout: value }, 'meta_attributes');
@@ -207,7 +202,7 @@ function removeAlertsAndTemporaryState({ addCaveat, start }: Layout, cib: Cib, s
 function keepDrbdOnItsServers(layout: Layout, section: Section): void {
   for (const { member, node } of layout.servers.slice(layout.storage.dataServers.length))
     for (const { name, at } of layout.storage.resources) {
-      layout.addCaveat(at, `${node} has no replica, and a constraint of the twin keeps DRBD off it.`);
+      layout.addCaveat(at, `${node} has no replica, so the twin adds a constraint to keep DRBD off it.`);
       const rsc = drbdIds(layout, name).outermost;
       section('constraints').children.push(
         element('rsc_location', {
@@ -233,7 +228,7 @@ function addDrbd(layout: Layout, section: Section): void {
     )
       throw new NoTwinError(
         resource.at,
-        `no resource promotes ${resource.name}, and the DRBD 8.4 of twins cannot promote itself`,
+        `no resource promotes ${resource.name}, and twins run DRBD 8.4, which has no auto-promote`,
         'add a promotable clone of ocf:linbit:drbd in a copy of the files',
       );
     layout.addCaveat(resource.at, `No resource promotes ${resource.name}, so the twin adds one.`);
@@ -245,13 +240,9 @@ function addDrbd(layout: Layout, section: Section): void {
       'ocf:linbit:drbd',
     );
     setPairs(drbd, { drbd_resource: resource.name });
-    section('resources').children.push(
-      setPairs(
-        element('clone', { id: clone }, drbd),
-        { promotable: 'true', notify: 'true' },
-        'meta_attributes',
-      ),
-    );
+    const promotable = element('clone', { id: clone }, drbd);
+    setPairs(promotable, { promotable: 'true', notify: 'true' }, 'meta_attributes');
+    section('resources').children.push(promotable);
     const users = layout.storage.devices
       .filter(({ minor }) => minorsOf(resource).includes(minor))
       .map(({ user }) => (user.parents.at(-1) ?? user).id);

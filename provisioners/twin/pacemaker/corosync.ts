@@ -14,7 +14,7 @@ import { tunedText } from '../tuned-files.ts';
 function whyUnusable({ configuration: { corosync, haCf }, servers, start }: Layout): Line | undefined {
   if (corosync === undefined)
     return {
-      text: haCf === undefined ? 'there is none' : 'Pacemaker 2 does not run on heartbeat',
+      text: haCf === undefined ? 'your files include none' : 'Pacemaker 2 does not run on heartbeat',
       at: haCf?.[0]?.at ?? start,
     };
   const { options, invalidLines, sections } = corosync;
@@ -37,7 +37,7 @@ function whyUnusable({ configuration: { corosync, haCf }, servers, start }: Layo
     transport === undefined &&
     optionOf(options, 'totem.rrp_mode', 'totem.interface.bindnetaddr') !== undefined;
   if (isMulticast || ((transport ?? 'knet') !== 'knet' && (isSigned || hasRings)))
-    return { text: 'Corosync 3 has other transports', at };
+    return { text: 'Corosync 3 does not support your transport settings', at };
   return undefined;
 }
 
@@ -65,10 +65,16 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, given:
     const addsToken = !hasToken && settings['token'] !== defaultTokenMs;
     return `${text.replace(/^[ \t]*totem\s*\{/m, `$&${addsToken ? lines(['token']) : ''}`).trimEnd()}\n`;
   }
-  const own = optionOf(configuration.corosync?.options, 'quorum.provider') && quorumSection(text ?? '');
-  const usual = layout.servers.length > 2 ? 'quorum {\n    provider: corosync_votequorum\n}' : undefined;
+  const userQuorum =
+    optionOf(configuration.corosync?.options, 'quorum.provider') && quorumSection(text ?? '');
+  const majorityQuorum =
+    layout.servers.length > 2 ? 'quorum {\n    provider: corosync_votequorum\n}' : undefined;
   const votes =
-    own !== undefined ? 'your quorum' : usual === undefined ? 'two_node' : 'one vote for each server';
+    userQuorum !== undefined
+      ? 'your quorum section'
+      : majorityQuorum === undefined
+        ? 'two_node'
+        : 'one vote for each server';
   layout.addCaveat(
     obstacle?.at ?? layout.start,
     `The twin generates a new corosync.conf with ${votes}${source === undefined ? '' : ' and your timers'}: ${obstacle?.text ?? ''}.`,
@@ -81,7 +87,7 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, given:
   return corosyncConf({
     tokenMs: numberSetting(settings, 'token'),
     nodes,
-    quorum: own ?? usual,
+    quorum: userQuorum ?? majorityQuorum,
     logFile: '/var/log/corosync/corosync.log',
     facility: 'daemon',
   }).replace('totem {', `$&${lines(corosyncSections.totem)}`);

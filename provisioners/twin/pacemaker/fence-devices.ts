@@ -50,7 +50,7 @@ export function kdumpSeconds({ type, params }: Resource): number | undefined {
   return type === 'fence_kdump' ? Number(valueOf(params, 'timeout') ?? 60) : undefined;
 }
 
-/** Returns /etc/lab-fence, which tells the power switch how to behave as each device. */
+/** Returns /etc/lab-fence, which sets, for each fence device, how long the lab's power switch takes and whether it fails. */
 export function behaviourFile({ configuration }: Layout, settings: Settings): string {
   const failing = String(settings['fence.failing'] ?? 'none');
   const seconds = (name: string): number => Number(settings[`fence.${name}`] ?? 0);
@@ -120,8 +120,8 @@ function matchesPattern(pattern: string, name: string): boolean {
 }
 
 const watchdogExplanation = {
-  why: 'the others wait this long, until the watchdog of the lost server must have reset it',
-  risk: 'below twice the timeout of the watchdog, the lost server may still write when the other one takes over',
+  why: 'the other servers wait this long to be sure that the watchdog has reset the lost server',
+  risk: 'at less than twice the watchdog timeout, the lost server may still be writing when the other one takes over',
 };
 
 function powerSwitchDelays(settings: Settings): FenceDelay[] {
@@ -135,7 +135,7 @@ function powerSwitchDelays(settings: Settings): FenceDelay[] {
 function delaysOf(device: Resource, server: Server, settings: Settings): FenceDelay[] {
   const delayOf = (name: string): FenceDelay => {
     const setting = `${device.id}.${name}`;
-    // Either one time, or node:time;node:time.
+    // The value is one duration for all nodes, or one per node, e.g. `nfs1:0s;nfs2:5s`.
     const parts = String(settings[setting] ?? valueOf(device.params, name) ?? 0).split(/[;\s]/);
     const own = parts.find((each) => !each.includes(':') || each.startsWith(`${server.member}:`));
     return { setting, seconds: secondsOf(own?.replace(/.*:/, '') ?? '0') };

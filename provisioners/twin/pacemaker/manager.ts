@@ -16,13 +16,13 @@ import { startUnit } from '../boot-script.ts';
 import { plainWord } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import { clusterLog, type ManagerDesign } from '../manager.ts';
-import { cibOf, initialLocationId, leaderOf } from './cib.ts';
+import { cibOf, initialLocationId, firstResourceOf } from './cib.ts';
 import { corosyncConfOf } from './corosync.ts';
 import { behaviourFile, fenceDelays, fenceLevels, fences } from './fence-devices.ts';
 import { hasVoteCommand, supportHealth } from './health.ts';
 import { leasePhases, leaseTerms } from './lease-wait.ts';
 import { preferenceOf, stickinessOf } from './preference.ts';
-import { refusedBySbd, sbdSteps, sbdTargets } from './sbd.ts';
+import { sbdSettingProblems, sbdSteps, sbdTargets } from './sbd.ts';
 
 const cibFile = '/root/lab-cib.xml';
 const startTimeoutSeconds = 180;
@@ -40,13 +40,13 @@ const defaultTokenCoefficientMs = 650;
 export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
   const { server: preferred, score } = preferenceOf(layout, cib);
   const first = [preferred.node];
-  const leader = leaderOf(layout);
+  const leader = firstResourceOf(layout);
   const quorumHelper = layout.networks.helpers.find(({ job }) => job === 'quorum');
   const memberOf = (name: string): string => layout.servers.find(({ node }) => node === name)?.member ?? name;
   return {
     title: 'Pacemaker',
     preferred,
-    validate: (settings) => refusedBySbd(layout, settings),
+    validate: (settings) => sbdSettingProblems(layout, settings),
     section: (settings, secrets, serves) => ({
       title: 'Pacemaker',
       steps: [
@@ -168,12 +168,12 @@ function corosyncSteps(layout: Layout, settings: Settings, secrets: Secrets): Pl
 }
 
 /**
- * Detects a failure from which Pacemaker does not recover. "Not configured" (6) is fatal on every server, and counts if the service
- * address needs the resource. A failed start counts only once the cluster is idle with all servers online, because fencing a server
- * clears its failures.
- * @param retries whether a failure-timeout may clear a failure before the wait ends
+ * Ends the wait for the service early after either of two failures from which Pacemaker does not recover:
+ * - A resource that the service address needs returns "not configured" (6), which bans it from every server.
+ * - A start has failed, and the cluster is idle with all servers online. Until then, fencing could still clear the failure.
+ * @param mayRetry whether a failure-timeout may clear a failure before the wait ends
  */
-export function givenUp({ configuration, address }: Layout, retries: boolean): Hopeless {
+export function givenUp({ configuration, address }: Layout, mayRetry: boolean): Hopeless {
   const needed = [address, ...startedBefore(configuration, address)].map(({ id }) => id);
   return async ({ seen, ask }) => {
     if (!/Failed \w+ Actions|UNCLEAN|OFFLINE/.test(seen)) return undefined;
@@ -186,7 +186,7 @@ export function givenUp({ configuration, address }: Layout, retries: boolean): H
           (failure.includes(' exitcode="6"') && needed.includes(id)) ||
           (failure.includes(' task="start"') && isSettled),
       ) ?? [];
-    if (id === undefined || retries) return undefined;
+    if (id === undefined || mayRetry) return undefined;
     const at = resourcesOf(configuration).find((each) => each.id === id)?.at;
     return {
       reason: `Pacemaker cannot start ${id}${at ? ` (${placeText(at)})` : ''} on ${node}`,

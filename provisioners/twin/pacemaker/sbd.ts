@@ -28,7 +28,7 @@ export function sbdSteps(layout: Layout, settings: Settings): PlanStep[] {
   if (sbd.watchdog === undefined)
     addCaveat(
       sbd.at,
-      `The files do not show the timeouts of SBD, so they have their defaults. Add ${paths.length > 0 ? "the output of 'sbd -d <disk> dump' as sbd.txt" : '/etc/sysconfig/sbd'}.`,
+      `Your files do not include SBD's timeouts, so the twin uses the defaults. Add ${paths.length > 0 ? "the output of 'sbd -d <disk> dump' as sbd.txt" : '/etc/sysconfig/sbd'}.`,
     );
   const variables = (server: Configuration): string[] => [
     ...Object.entries(copiedVariables).map(([name, otherwise]) => {
@@ -62,15 +62,12 @@ export function sbdSteps(layout: Layout, settings: Settings): PlanStep[] {
 }
 
 /** Returns a message if diskless SBD would never finish starting, because the quorum device may be slower than the watchdog. */
-export function refusedBySbd({ configuration }: Layout, settings: Settings): string[] {
+export function sbdSettingProblems({ configuration }: Layout, settings: Settings): string[] {
   if (sbdOf(configuration)?.disks.length !== 0 || !('qdevice.sync_timeout' in settings)) return [];
   const syncMs = numberSetting(settings, 'qdevice.sync_timeout');
   const watchdog = numberSetting(settings, 'sbd.watchdogTimeout');
-  return syncMs > 1000 * watchdog
-    ? [
-        `SBD does not start if qdevice.sync_timeout (${syncMs} ms) is longer than sbd.watchdogTimeout (${watchdog} s)`,
-      ]
-    : [];
+  const problem = `SBD does not start if qdevice.sync_timeout (${syncMs} ms) is longer than sbd.watchdogTimeout (${watchdog} s)`;
+  return syncMs > 1000 * watchdog ? [problem] : [];
 }
 
 export function sbdTargets(layout: Layout, settings: Settings): Pick<FaultTargets, 'sbd'> {

@@ -9,14 +9,14 @@ import { connectionClientSetup, databaseClientSetup } from './request-clients.ts
 import { sambaClientSetup } from './samba.ts';
 import type { ClientSetup } from './service.ts';
 
-export interface UsedService {
+export interface TestedService {
   /** The twin's layout, with the address, resource group and protocol of this service. */
   layout: Layout;
   clientSetup: ClientSetup;
 }
 
 /** Returns what the clients do with each service. The first service has two clients, and each additional service has one. */
-export function usedServices(layout: Layout): [UsedService, ...UsedService[]] {
+export function usedServices(layout: Layout): [TestedService, ...TestedService[]] {
   const clients = clientsOf(layout);
   const first = { layout, clientSetup: clientSetupOf(layout, clients.slice(0, 2)) };
   const further = layout.services.slice(1).flatMap((service, n) => {
@@ -25,7 +25,7 @@ export function usedServices(layout: Layout): [UsedService, ...UsedService[]] {
       return { layout: view, clientSetup: clientSetupOf(view, clients.slice(n + 2, n + 3)) };
     } catch (error) {
       if (!(error instanceof NoTwinError)) throw error;
-      layout.addCaveat(service.address.at, `No client uses ${view.networks.service}: ${error.reason}.`);
+      layout.addCaveat(service.address.at, `${view.networks.service} is not tested: ${error.reason}.`);
       return [];
     }
   });
@@ -39,10 +39,8 @@ function clientSetupOf(layout: Layout, clients: Client[]): ClientSetup {
   if (resource !== undefined && (protocol === 'mariadb' || protocol === 'postgresql'))
     return databaseClientSetup(layout, clients, resource);
   const [folder] = mountPointsOf(layout);
-  if (
-    protocol === 'connect' ||
-    (protocol === 'http' && (folder === undefined || layout.options.port !== undefined))
-  )
+  const canUpload = folder !== undefined && layout.options.port === undefined;
+  if (protocol === 'connect' || (protocol === 'http' && !canUpload))
     return connectionClientSetup(layout, clients, protocol === 'http');
   if (protocol === 'records' && keepsNoData(layout.configuration)) return standInClientSetup(layout, clients);
   if (folder === undefined)

@@ -19,7 +19,7 @@ export function databasePort(resource: Resource): number {
   );
 }
 
-/** Returns the data folder of a database: the user's folder if it moves with the database, or else a new folder that does. */
+/** Returns the data folder of a database: the user's if it is on one of the service's file systems, or else a new one there. */
 export function dataFolderOf({ configuration, storage, addCaveat }: Layout, resource: Resource): string {
   const mounts = storage.mounts.filter((mount) =>
     movingWith(configuration, resource).includes(mount.resource),
@@ -33,12 +33,12 @@ export function dataFolderOf({ configuration, storage, addCaveat }: Layout, reso
     throw new NoTwinError(
       resource.at,
       `no file system moves with ${resource.id}`,
-      'twins have databases on DRBD or a shared disk, without replication of their own',
+      'twins support databases on DRBD or a shared disk, but not databases that replicate themselves',
     );
   const folder = `${mounts[0].directory}/${kindOf(resource)}`;
   addCaveat(
     resource.at,
-    `The files do not put the data of ${resource.id} on the replicated disk; the twin has it in ${folder}.`,
+    `The files do not put the data of ${resource.id} on the replicated disk; the twin stores it in ${folder}.`,
   );
   return folder;
 }
@@ -57,11 +57,8 @@ export function prepareDatabases(layout: Layout): Preparation[] {
       resource.at,
       `${resource.id} is an empty ${kind === 'mariadb' ? 'MariaDB' : 'PostgreSQL'} ${layout.system.databases[kind]} that flushes each commit, unless the parameters of the resource turn that off. A large database takes longer to recover.`,
     );
-    return (kind === 'mariadb' ? mariadb : postgresql)(
-      layout,
-      dataFolderOf(layout, resource),
-      databasePort(resource),
-    );
+    const prepare = kind === 'mariadb' ? mariadb : postgresql;
+    return prepare(layout, dataFolderOf(layout, resource), databasePort(resource));
   });
 }
 

@@ -25,7 +25,7 @@ export function iscsiClientSetup(layout: Layout, clients: Client[]): ClientSetup
     throw new NoTwinError(
       layout.start,
       'the iSCSI target has no LUN',
-      'add /etc/tgt, or a resource iSCSILogicalUnit',
+      'add /etc/tgt, or an iSCSILogicalUnit resource',
     );
   const portal = { iqn: lun.iqn, address: layout.networks.service };
   const disk = diskPath(portal, lun.number);

@@ -10,6 +10,7 @@ export interface Lun {
   iqn: string;
   number: number;
   path: string;
+  /** The cluster resource that exports the LUN. */
   user: Resource;
 }
 
@@ -46,7 +47,7 @@ export function prepareIscsi(input: Input & { nodes: string[] }): Preparation {
   const files = tgtFiles(input).map((source) => {
     const text = source.text.replace(/^[ \t#]*(?:\w+user|initiator-\w+)\b.*/gm, '');
     if (text !== source.text)
-      input.addCaveat(startOf(source.file), 'The targets let every initiator in, without a password.');
+      input.addCaveat(startOf(source.file), 'The targets accept any initiator, without a password.');
     return file(input.nodes, source.file.replace(/.*etc\/tgt\//, '/etc/tgt/'), text);
   });
   return {

@@ -8,7 +8,7 @@ import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import { shellQuote } from '../../../lab/util/shell-quote.ts';
 import { both, oneOf } from '../../parts/guest/setting-values.ts';
 import { run } from '../../parts/guest/steps.ts';
-import { clientStateOf, nfsMountOptions } from '../../parts/nfs/nfs-client.ts';
+import { nfs4TimesOf, nfsMountOptions } from '../../parts/nfs/nfs-client.ts';
 import { graceWatch } from '../../parts/nfs/nfs-grace.ts';
 import { mountOptionProblems } from '../../parts/nfs/nfs-options.ts';
 import { mountOptionsSetting } from '../../parts/nfs/nfs-settings.ts';
@@ -49,7 +49,7 @@ export function nfsClientSetup(layout: Layout, plainClients: readonly Client[]):
     `date >${directory}/.health-${client} && sync ${directory}/.health-${client}`;
   layout.addCaveat(
     chosen.at,
-    `The clients write to ${chosen.directory}; nfs.version and nfs.mountOptions say how they mount it.`,
+    `The clients write to ${chosen.directory}; nfs.version and nfs.mountOptions control how they mount it.`,
   );
   return {
     title: 'NFS',
@@ -62,7 +62,7 @@ export function nfsClientSetup(layout: Layout, plainClients: readonly Client[]):
         defaults: both(hasVersion4 ? '4.2' : '3'),
         schema: oneOf('3', '4.0', '4.1', '4.2'),
       },
-      mountOptionsSetting('Options of the clients, without the version.', 'hard'),
+      mountOptionsSetting('Mount options of the clients, without the version.', 'hard'),
     ],
     validate: (settings) =>
       mountOptionProblems(textSetting(settings, 'nfs.mountOptions'), textSetting(settings, 'nfs.version')),
@@ -84,7 +84,7 @@ export function nfsClientSetup(layout: Layout, plainClients: readonly Client[]):
       ...nfsClients('/mnt', recordsFolder, {
         version: textSetting(settings, 'nfs.version'),
         options: textSetting(settings, 'nfs.mountOptions'),
-        state: clientStateOf(settings),
+        state: nfs4TimesOf(settings),
         intervalMs: numberSetting(settings, 'probe.intervalMs'),
         attach: () => attach(settings),
       }),
@@ -96,7 +96,7 @@ export function nfsClientSetup(layout: Layout, plainClients: readonly Client[]):
             `echo 3 >/proc/sys/vm/drop_caches; ls ${directory} >/dev/null; [ ! -e ${path} ] || cat ${path}`,
         ),
     }),
-    monitors: (settings) => clientStateOf(settings) && ((server) => [graceWatch(server)]),
+    monitors: (settings) => nfs4TimesOf(settings) && ((server) => [graceWatch(server)]),
     records: recordsIn(posix.join(chosen.directory, recordsFolder)),
   };
 }

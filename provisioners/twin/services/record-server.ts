@@ -14,8 +14,8 @@ const firstPort = 7070;
 const program = '/usr/local/lib/lab/record-server.pl';
 
 /**
- * Clients upload records to lab's own server, which stores them below `mountPoint`. That server either replaces an unknown service or runs
- * behind the user's web server.
+ * Clients upload their writes (records) to lab's test server, which stores them below `mountPoint`. The test server either
+ * replaces an unknown service or runs behind the user's web server.
  */
 export function recordClientSetup(layout: Layout, clients: Client[], mountPoint: string): ClientSetup {
   const { serviceType, networks, address, addCaveat } = layout;
@@ -26,8 +26,8 @@ export function recordClientSetup(layout: Layout, clients: Client[], mountPoint:
   addCaveat(
     (resource ?? address).at,
     protocol === 'http'
-      ? `The web server passes the clients' uploads to a small server of the lab, which stores them in ${folder}.`
-      : `A small server of the lab ${isManaged ? `takes the place of ${resource.id}` : 'runs on all servers'}, and stores the clients' records in ${folder}. Your service may take longer to start.`,
+      ? `The web server passes the clients' uploads to lab's test server, which stores them in ${folder}.`
+      : `A small test server ${isManaged ? `takes the place of ${resource.id}` : 'runs on all servers'}, and stores the clients' records in ${folder}. Your service may take longer to start.`,
   );
   const service = { addresses: [networks.service] as const, port: protocol === 'http' ? 80 : port, uploads };
   return {
@@ -53,7 +53,7 @@ export function standInClientSetup(layout: Layout, clients: Client[]): ClientSet
   const { resource } = layout.serviceType;
   layout.addCaveat(
     (resource ?? layout.address).at,
-    `A small server of the lab ${resource === undefined ? 'runs on all servers' : `takes the place of ${resource.id}`}. Your service may take longer to start.`,
+    `A small test server ${resource === undefined ? 'runs on all servers' : `takes the place of ${resource.id}`}. Your service may take longer to start.`,
   );
   return {
     ...connectionClientSetup({ ...layout, options: { port: firstPort } }, clients, false),
@@ -67,10 +67,8 @@ function serverSteps(
   port: number,
   folder: string,
 ): PlanStep[] {
-  const [isManaged, unit] = [
-    protocol === 'records' && resource !== undefined,
-    `${recordUnit(number)}.service`,
-  ];
+  const isManaged = protocol === 'records' && resource !== undefined;
+  const unit = `${recordUnit(number)}.service`;
   return [
     file(nodes, program, guestProgram(new URL('record-server.pl', import.meta.url))),
     file(

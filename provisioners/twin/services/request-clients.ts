@@ -83,7 +83,7 @@ export function connectionClientSetup(
   const { port = 80 } = options;
   addCaveat(
     start,
-    `The clients ${http ? "request / from Debian's default site on" : 'connect to'} port ${port}. They write nothing, so no run can show lost data.`,
+    `The clients ${http ? "request / from Debian's default site on" : 'connect to'} port ${port}. They write nothing, so data loss cannot be detected.`,
   );
   return {
     settings: [timeoutSetting],

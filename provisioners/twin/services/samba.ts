@@ -36,7 +36,7 @@ export function sambaClientSetup(
   const share = `lab${serviceType.number}`;
   addCaveat(
     (serviceType.resource ?? address).at,
-    `Samba does not get your smb.conf. Linux clients write to a share at ${folder} with SMB 3; Windows reconnects differently.`,
+    `The twin does not use your smb.conf. Linux clients write to a share at ${folder} with SMB 3; Windows reconnects differently.`,
   );
   const attach = (values: Settings): string =>
     `mountpoint -q /mnt || mount -t cifs //${networks.service}/${share} /mnt -o ip=${networks.service},vers=3.0,username=root,password=lab,${textSetting(values, 'smb.mount')},echo_interval=${numberSetting(values, 'smb.echoInterval')}`;
@@ -89,7 +89,7 @@ function reconnecting(echoSeconds: number): Pick<Clients, 'phases' | 'terms' | '
       {
         name: 'back-off of the clients',
         seconds: Math.max(Math.min(downtimeSeconds, 120), 2 * echoSeconds - downtimeSeconds),
-        from: `TCP doubles the time between retries; a client whose request had arrived only sends again with an echo, within twice ${governedBy}`,
+        from: `TCP doubles the time between retries; a client that is waiting for a reply stays silent until its next SMB echo, for up to twice ${governedBy}`,
         phases: ['reconnect'],
       },
       {

@@ -2,7 +2,7 @@ import type { Resource } from '../../../lab/own-cluster/cluster.ts';
 import { exportsOf, kindOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
 import type { TwinOptions } from '../../../lab/own-cluster/twin-options.ts';
 import { NoTwinError, type Input } from '../input.ts';
-import { doesNothing } from '../own-scripts.ts';
+import { becomesDummy } from '../own-scripts.ts';
 
 type Protocol = NonNullable<TwinOptions['clients']>;
 
@@ -41,7 +41,7 @@ export function serviceTypeOf(
     offered.push(...offered.splice(0, 1));
   const protocol = clients ?? (port === undefined ? (offered[0]?.protocol ?? 'records') : 'connect');
   if (protocol === 'records')
-    return { protocol, resource: group.findLast((each) => doesNothing(input, each)), number };
+    return { protocol, resource: group.findLast((each) => becomesDummy(input, each)), number };
   const resource = offered.find((each) => each.protocol === protocol)?.resource;
   if (resource === undefined && !(port !== undefined && (protocol === 'connect' || protocol === 'http')))
     throw new NoTwinError(

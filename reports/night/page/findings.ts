@@ -45,7 +45,7 @@ function figures({ judged, medianSeconds, beforeSeconds }: CellView): Html {
   if (beforeSeconds === null)
     return h`<p class="stall"><b>${shortSeconds(medianSeconds)}</b> median stall</p>`;
   const { shift } = judged;
-  return h`<p class="stall"><b>${shortSeconds(medianSeconds)}</b> median stall, before ${shortSeconds(beforeSeconds)}${
+  return h`<p class="stall"><b>${shortSeconds(medianSeconds)}</b> median stall, previously ${shortSeconds(beforeSeconds)}${
     shift !== null &&
     h`: ${signedSeconds(shift.seconds)}, ${signedPercent(shift.share)}${shift.pValue !== null && h` <span class="note">p ${pValueText(shift.pValue)}</span>`}`
   }</p>`;
@@ -78,8 +78,8 @@ function failures({ summary }: RunView): Content {
   const { lost, damaged, lock } = summary;
   const notes = [
     ...(summary.broken === null ? [] : [summary.broken]),
-    ...((lost ?? 0) === 0 ? [] : [`${counted(lost ?? 0, 'write')} lost`]),
-    ...((damaged ?? 0) === 0 ? [] : [`${counted(damaged ?? 0, 'write')} damaged`]),
+    ...(lost ? [`${counted(lost, 'write')} lost`] : []),
+    ...(damaged ? [`${counted(damaged, 'write')} damaged`] : []),
     ...(lock === 'lost' ? ['a client lost its NFS lock'] : []),
     ...(errors === '' ? [] : [errors]),
     ...(summary.broken === null ? summary.failed.map(({ name, message }) => `${name}: ${message}`) : []),
@@ -95,10 +95,8 @@ function runLink(run: RunView): Html {
 
 /** The phases before and tonight as two bars with the same scale, and as a table that marks the largest change. */
 function phaseComparison(cell: CellView): Html {
-  const changes = phaseChanges(
-    phaseMedians(cell.history),
-    phaseMedians(cell.measured.flatMap(({ summary }) => summary ?? [])),
-  );
+  const tonight = cell.measured.flatMap(({ summary }) => summary ?? []);
+  const changes = phaseChanges(phaseMedians(cell.history), phaseMedians(tonight));
   if (changes.length === 0) return h``;
   const longest = Math.max(sumOf(changes, 'beforeSeconds'), sumOf(changes, 'nowSeconds'));
   const heads = ['Before', 'Tonight', 'Change'].map(

@@ -13,19 +13,19 @@ export function networkSentences(window: Window, { events }: RunRecord): string[
       `${shortSeconds((stall.endMs - event.atMs) / 1000)} before ${stall.open ? 'the window ended' : 'it wrote again'}`;
     const sentences: Record<string, (seen: Occurrences) => string> = {
       retransmission: ({ all, last }) =>
-        `${client} retransmitted data ${times(all.length)}, last ${before(last)}; the longest pause was ${shortSeconds(longestGapMs(all, stall.startMs) / 1000)}.`,
+        `${client} retransmitted data ${times(all.length)}, the last time ${before(last)}; the longest pause was ${shortSeconds(longestGapMs(all, stall.startMs) / 1000)}.`,
       'request-unanswered': ({ all, last }) =>
-        `${client} sent a request that got no answer ${times(all.length)}, last ${before(last)}: ${last.text}.`,
+        `${client} sent a request that got no answer ${times(all.length)}, the last time ${before(last)}: ${last.text}.`,
       'connection-attempt': ({ all, last }) =>
-        `${client} tried to connect ${times(all.length)}, last ${before(last)}.`,
+        `${client} tried to connect ${times(all.length)}, the last time ${before(last)}.`,
       'connection-refused': ({ all, first }) =>
         `The server reset connections of ${client} ${times(all.length)}, first at ${moment(first.atMs)}: the address was up, but the old connection was gone.`,
       'connection-reset': ({ all }) => `${client} reset its connection ${times(all.length)}.`,
       'address-asked': ({ all, last }) =>
-        `${client} sent an ARP request for the service address ${times(all.length)}, last ${before(last)}.`,
+        `${client} sent an ARP request for the service address ${times(all.length)}, the last time ${before(last)}.`,
       'client-tries': ({ last }) => `${last.text}.`,
       'server-silent': ({ all, first }) =>
-        `The kernel of ${client} reported ${times(all.length)} that the server does not respond, first ${shortSeconds((first.atMs - stall.startMs) / 1000)} into the stall: “${first.text}”.`,
+        `The kernel of ${client} reported ${times(all.length)} that the server was not responding, starting ${shortSeconds((first.atMs - stall.startMs) / 1000)} into the stall: “${first.text}”.`,
     };
     return Object.entries(sentences).flatMap(([kind, sentence]) => {
       const all = during.filter((each) => each.kind === kind && [each.node, each.subject].includes(client));

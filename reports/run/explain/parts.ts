@@ -32,7 +32,7 @@ export function partsOf(window: Window, { faults, events }: RunRecord): Explaine
   return parts.map((part, i) => {
     const endEvent = events.find(({ kind, atMs }) => kind !== 'log' && atMs === window.phases[i]?.endMs);
     const event = eventOf(part, part === parts.at(-1), window.worst ?? 'the client', endEvent);
-    const words = inWords(part, event);
+    const words = explainPart(part, event);
     if (expectsNoTakeover(window))
       return { ...words, sentence: `The service did not have to move${causeOf(window, faults)}.` };
     if (part.name !== 'reconnect') return words;
@@ -44,7 +44,7 @@ export function partsOf(window: Window, { faults, events }: RunRecord): Explaine
 /** Explains each part of the time in which no client could lock a file. */
 export function lockPartsOf({ client, phases, seconds }: LockWait): ExplainedPart[] {
   return phaseParts({ phases, stallSeconds: seconds }).map((part) =>
-    inWords(part, eventOf(part, false, client)),
+    explainPart(part, eventOf(part, false, client)),
   );
 }
 
@@ -56,7 +56,7 @@ function attemptNote(window: Window, events: RunRecord['events']): string {
   return before === undefined ? '' : `its previous attempt was ${shortSeconds(last - before)} earlier`;
 }
 
-function inWords(part: PhasePart, event: string): ExplainedPart {
+function explainPart(part: PhasePart, event: string): ExplainedPart {
   return {
     phase: part.name,
     seconds: part.ms === null ? null : part.ms / 1000,

@@ -52,7 +52,7 @@ export function predictionSentences(window: Window): string[] {
   if (expectedSeconds === null || band === null)
     return [
       floor,
-      `There is no further prediction: ${basis}.`,
+      `No more precise prediction is possible: ${basis}.`,
       ...(standing === 'below the floor' ? [belowFloor] : []),
     ];
   const why = terms.map((term) => `${shortSeconds(term.seconds)} ${term.name}: ${term.from}`).join('; ');

@@ -21,7 +21,7 @@ export function throughoutSentences(record: RunRecord): string[] {
 export function delaySentences({ blow: delay }: RunRecord): string[] {
   if (delay === null) return [];
   return [
-    `The first fault was delayed by ${shortSeconds(delay.waitMs / 1000)}, a random part of the ${shortSeconds(delay.heartbeatIntervalMs / 1000)} between two heartbeats (seed ${delay.seed}, run ${delay.run} of ${delay.of}).`,
+    `The first fault was delayed by ${shortSeconds(delay.waitMs / 1000)}, a random fraction of the ${shortSeconds(delay.heartbeatIntervalMs / 1000)} between two heartbeats (seed ${delay.seed}, run ${delay.run} of ${delay.of}).`,
   ];
 }
 

@@ -1,5 +1,5 @@
 import { lacksReplicas } from '../../../lab/results/twin-facts.ts';
-import { missingNumbers } from '../../../lab/results/missing-writes.ts';
+import { listMissingWrites } from '../../../lab/results/missing-writes.ts';
 import type { RunRecord } from '../../../lab/results/record.ts';
 import { moment, shortSeconds } from '../../shared/figures.ts';
 import { count, counted } from '../../../lab/util/counted.ts';
@@ -16,13 +16,11 @@ export function checkSection({ checks }: RunRecord): Html {
   const passed = checks.filter(({ verdict }) => verdict === 'pass');
   if (checks.length > 0 && passed.length === 0) return h``;
   const rows = passed.map(({ name, message }) => [name, message]);
+  const title = `${counted(passed.length, 'check')} passed`;
   const body =
     passed.length === 0
       ? h`<p class="note">No check was run.</p>`
-      : collapsible(
-          `${counted(passed.length, 'check')} passed`,
-          table('Checks that passed', ['Check', 'Found'], rows),
-        );
+      : collapsible(title, table('Checks that passed', ['Check', 'Found'], rows));
   return h`<section aria-labelledby="checks"><h2 id="checks">Checks</h2>${body}</section>`;
 }
 
@@ -38,7 +36,7 @@ export function clientSection(record: RunRecord): Html {
       ...(readBack.cutOff === true
         ? [`${count(readBack.lost)} missing, replica is not up to date`, count(readBack.damaged)]
         : [lossCount(readBack.lost), lossCount(readBack.damaged)]),
-      missingNumbers(readBack, 10),
+      listMissingWrites(readBack, 10),
     ]),
   );
   const stallHeads = windows.map((window) => `Stall, ${window.name}`);

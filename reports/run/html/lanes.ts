@@ -88,7 +88,7 @@ export function failingLane(client: ClientResult, endMs: number): Content {
 /** Short labels for the things that only one server should hold at a time. */
 const labels = { address: 'address', announcement: 'ARP', service: 'answers', replica: 'Primary' } as const;
 
-/** Renders a row for each node and each thing that it held. The ARP rows are shown only if two servers announced the address at once. */
+/** Renders rows such as "nfs01 Primary". ARP rows appear only if two servers announced the address at once. */
 function holderLanes(periods: readonly HoldingPeriod[], endMs: number): Content {
   return holdingKinds.map((of) => {
     const own = periods.filter((period) => period.of === of);

@@ -74,10 +74,10 @@ export const script = `
       }).join('');
     };
     readout.hidden = false;
-    readout.textContent = 'Point at the chart, or focus it and use the arrow keys, to read single writes.';
+    readout.textContent = 'Point at the chart, or focus it and use the arrow keys, to see individual writes.';
     chart.tabIndex = 0;
     chart.setAttribute('role', 'group');
-    chart.setAttribute('aria-label', 'Latency over time; arrow keys move the reading');
+    chart.setAttribute('aria-label', 'Latency over time; use the arrow keys to move the cursor');
     chart.addEventListener('pointermove', (event) => {
       const plot = plots[0].getBoundingClientRect();
       if (event.clientX >= plot.left && event.clientX <= plot.right) show(((event.clientX - plot.left) / plot.width) * endMs);

@@ -26,7 +26,7 @@ function lockFigure(record: RunRecord): Html {
   const parts = phaseParts({ phases: wait.phases, stallSeconds: wait.seconds });
   const length = exactSeconds(wait.seconds);
   return h`<article aria-labelledby="lock-wait"><h3 id="lock-wait"><span class="name">locks</span> no client could lock a file</h3>
-<p class="stall"><b>${length}</b> on ${wait.client}${wait.open && h`, <em>still open at the end of the run</em>`}</p>
+<p class="stall"><b>${length}</b> on ${wait.client}${wait.open && h`, <em>still waiting at the end of the run</em>`}</p>
 ${bar(parts, wait.seconds, 'lock-wait')}
 ${legend(parts, length, 'Wait')}</article>`;
 }
@@ -40,7 +40,7 @@ function stallFigure(window: Window, id: string, record: RunRecord): Html {
   const stall = exactSeconds(window.stallSeconds);
   return h`<article aria-labelledby="${id}">${title}
 <p class="stall"><b>${stall}</b>${window.worst !== null && h` on ${window.worst}`}${
-    isStallUnfinished(window) && h`, <em>still open when the window ended</em>`
+    isStallUnfinished(window) && h`, <em>still stalled when the window ended</em>`
   }</p>
 ${parts.length > 0 ? bar(parts, window.stallSeconds, id) : h`<p class="note">No phases were recorded for this stall.</p>`}
 ${parts.length > 0 && legend(parts, stall)}
@@ -83,7 +83,7 @@ function budget(window: Window, seconds: number): Html {
 ${terms.length > 0 && calculation}</div>`;
 }
 
-/** The prediction, marked where the stall differs from it. */
+/** Renders the line "expected ...". If the prediction was wrong, it reads "Not as expected ...". */
 function predicted(window: Window): Html {
   const line = predictionLine(window);
   if (line === '') return h``;
@@ -119,7 +119,7 @@ function observations(window: Window, record: RunRecord): Html {
     ...hostSentences(window, record),
   ];
   if (sentences.length === 0) return h``;
-  return h`<details open class="words"><summary>What clients, network and host did</summary><ul>${sentences.map(
+  return h`<details open class="words"><summary>Client, network and host activity</summary><ul>${sentences.map(
     (sentence) => h`<li>${nonBreaking(sentence)}</li>`,
   )}</ul></details>`;
 }

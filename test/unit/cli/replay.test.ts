@@ -108,7 +108,7 @@ describe('lab replay', () => {
         await mkdir(directory, { recursive: true });
         await writeFile(join(directory, 'record.json'), JSON.stringify(run));
         const { stderr } = await runLab(folder, ['replay']);
-        expect(stderr.includes('ran other commands in the machines'), stderr).to.equal(warns);
+        expect(stderr.includes('ran different commands in the machines'), stderr).to.equal(warns);
       }));
 });
 

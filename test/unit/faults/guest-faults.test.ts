@@ -249,7 +249,7 @@ describe('a fault in a node that nobody has healed', () => {
 
   it('has ended with the power of the node', async () => {
     const fault = kill('no-such-daemon');
-    expect(await fault.ended?.(await injected(fault, { isOff: true }))).to.match(/nfs01 lost its power$/);
+    expect(await fault.ended?.(await injected(fault, { isOff: true }))).to.match(/nfs01 lost power$/);
   });
 
   it('has ended if the daemon runs again', async () => {

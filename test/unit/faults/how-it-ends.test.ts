@@ -14,8 +14,8 @@ describe('how a fault ends that was injected by hand', () => {
   const notFenced = { node: 'nfs01', isFenced: false };
   const undo = "Run 'lab heal' to undo it";
   const cases: [Fault, string, string][] = [
-    [halt, `${undo}.`, 'The cluster fences nfs01 as soon as it counts as lost'],
-    [freeze(), `${undo}.`, 'The cluster fences nfs01 as soon as it counts as lost'],
+    [halt, `${undo}.`, 'The cluster fences nfs01 as soon as it detects the failure'],
+    [freeze(), `${undo}.`, 'The cluster fences nfs01 as soon as it detects the failure'],
     [powerOff(), `${undo}.`, `${undo}. Fencing does not switch nfs01 on again.`],
     [reset(), 'nfs01 is booting; there is nothing to undo.', 'nfs01 is booting; there is nothing to undo.'],
     [linkCut('eth1'), `${undo}.`, 'restarts the server but does not end the fault.'],

@@ -206,7 +206,7 @@ describe('a bond', () => {
       bonded({ slaves: ['eth1', 'eth7'] }),
       'no NIC is called eth7; did you mean eth1',
     ],
-    ['one slave twice', bonded({ slaves: ['eth1', 'eth1'] }), 'eth1 is in a bond already'],
+    ['one slave twice', bonded({ slaves: ['eth1', 'eth1'] }), 'eth1 is already in a bond'],
     ['no slave', bonded({ slaves: [] }), 'nodes[1].bonds[0].slaves'],
     [
       'a slave on another network',
@@ -235,6 +235,6 @@ describe('a bond', () => {
     const twice = structuredClone(json) as { nodes: { bonds?: { name: string }[] }[] };
     const own = twice.nodes[1]?.bonds;
     own?.push({ ...structuredClone(own[0]), name: 'bond1' });
-    expect(complaintOf(twice)).to.include('nodes[1].bonds[1].slaves: eth1 is in a bond already');
+    expect(complaintOf(twice)).to.include('nodes[1].bonds[1].slaves: eth1 is already in a bond');
   });
 });

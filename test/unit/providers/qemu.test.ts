@@ -4,7 +4,7 @@ import { expect } from 'chai';
 import { silent } from '../../../lab/util/progress.ts';
 import type { LabRequest } from '../../../lab/provider.ts';
 import { endEverything, qemuProvider } from '../../../lab/providers/qemu.ts';
-import { runtimeDirectory, runtimeNote, runtimeRoot } from '../../../lab/providers/qemu/paths.ts';
+import { runtimeDirectory, runtimePointerFile, runtimeRoot } from '../../../lab/providers/qemu/paths.ts';
 import { debian12 } from '../../../lab/machines/platforms/debian-12.ts';
 import { fakeTopology } from '../../fakes/lab.ts';
 import { newPrivateRuntime, usePrivateRuntime } from '../../private-runtime.ts';
@@ -64,7 +64,7 @@ describe('the embedded provider', () => {
     const runtime = runtimeDirectory(join(home, 'one'));
     for (const name of ['copy', 'one']) {
       runtimeWith(runtime, join(home, name));
-      writeFileSync(runtimeNote(join(home, name)), runtime);
+      writeFileSync(runtimePointerFile(join(home, name)), runtime);
     }
     usePrivateRuntime(join(folder, 'b'));
     await qemuProvider({ home }).destroy('copy', { purge: true });

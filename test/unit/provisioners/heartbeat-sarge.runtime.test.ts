@@ -85,7 +85,7 @@ describe('the state of heartbeat-sarge', () => {
       what: 'sv02 has mounted NFS 3, hard, timeo=600, retrans=2',
       ok: false,
       found: 'NFS 4.2, soft, timeo=50, retrans=2',
-      problem: 'sv02 lacks the mount that the settings ask for: NFS 4.2, soft, timeo=50, retrans=2',
+      problem: 'sv02 does not have the configured mount: NFS 4.2, soft, timeo=50, retrans=2',
     });
     expect(broken.slice(1).map(({ what }) => what.slice(0, 4))).to.deep.equal(['sv01', 'sv02']);
   });

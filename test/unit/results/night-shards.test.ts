@@ -95,7 +95,7 @@ describe('the shards of a night', () => {
       [[shard(1, 2, 'a'), shard(2, 2, 'b', { seed: 8 })], 'their seed is 7 and 8'],
       [[shard(1, 2, 'a'), shard(2, 2, 'b', { provider: 'libvirt' })], 'their provider is qemu and libvirt'],
       [[shard(1, 2, 'a'), shard(2, 3, 'b')], 'their number of shards is 2 and 3'],
-      [[shard(1, 2, 'a'), shard(1, 2, 'b')], `shard 1 of 2 of ${id} is there twice`],
+      [[shard(1, 2, 'a'), shard(1, 2, 'b')], `shard 1 of 2 of ${id} appears twice`],
       [[shard(1, 2, 'a'), shard(2, 2, 'a')], `a/hard-halt is in two shards of ${id}`],
       [[], 'there is no shard to join'],
     ];

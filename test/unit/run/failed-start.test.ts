@@ -85,7 +85,7 @@ describe('a cluster that does not start', () => {
     const healthy = noFsid.slice(0, noFsid.lastIndexOf('\n', noFsid.indexOf('exportfs(share)')));
     expect((await start(serviceRuns(undefined, 20), logging(healthy))).lines.slice(0, 2)).to.deep.equal([
       'waited 0.02 s for the service to run on nfs01',
-      'lab found no error in what the servers logged meanwhile.',
+      'lab found no errors in the server logs from that time.',
     ]);
   });
 

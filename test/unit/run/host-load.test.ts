@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { othersBetween, startHostLoad, type Ticks } from '../../../lab/run/host-load.ts';
+import { otherCpuUse, startHostLoad, type Ticks } from '../../../lab/run/host-load.ts';
 import { startJournal } from '../../../lab/run/journal.ts';
 
 function ticks(total: number, idle: number, steal: number, own: Record<number, number>): Ticks {
@@ -11,21 +11,21 @@ describe('what other programs of this host take', () => {
 
   it('is what is neither the lab’s, nor idle, nor stolen', () => {
     const now = ticks(2000, 200, 60, { 1: 700, 2: 150 });
-    expect(othersBetween(before, now)).to.deep.equal({ share: 0.25, idle: 0.1 });
+    expect(otherCpuUse(before, now)).to.deep.equal({ share: 0.25, idle: 0.1 });
   });
 
   it('does not count a process of the lab that has begun since', () => {
     const now = ticks(2000, 100, 10, { 1: 700, 2: 150, 3: 400 });
-    expect(othersBetween(before, now)).to.deep.equal({ share: 0, idle: 0 });
+    expect(otherCpuUse(before, now)).to.deep.equal({ share: 0, idle: 0 });
   });
 
   it('is unknown when one has ended, whose time would look like that of others, or when no time has passed', () => {
-    expect(othersBetween(before, ticks(2000, 200, 10, { 1: 700 }))).to.equal(undefined);
-    expect(othersBetween(before, before)).to.equal(undefined);
+    expect(otherCpuUse(before, ticks(2000, 200, 10, { 1: 700 }))).to.equal(undefined);
+    expect(otherCpuUse(before, before)).to.equal(undefined);
   });
 
   it('is never less than nothing, whatever the rounding of ticks makes of it', () => {
-    expect(othersBetween(before, ticks(1010, 100, 10, { 1: 209, 2: 52 }))?.share).to.equal(0);
+    expect(otherCpuUse(before, ticks(1010, 100, 10, { 1: 209, 2: 52 }))?.share).to.equal(0);
   });
 
   it('is watched from this host’s own figures, and not said where nobody knows the lab’s processes', async () => {

@@ -72,7 +72,7 @@ describe('the stage', () => {
       'serviceOn when nobody answers',
       { active: () => new Promise(() => undefined) },
       (stage, timeoutMs) => stage.serviceOn('nfs01', { timeoutMs }),
-      'did not answer',
+      'no response to the last check',
     ],
     [
       'redundant',

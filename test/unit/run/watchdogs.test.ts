@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { expect } from 'chai';
 import type { NetworkEvent } from '../../../lab/machines/fabric/network-event.ts';
 import { startJournal } from '../../../lab/run/journal.ts';
-import { parsePace, startWatchdogs, watchdogCommand } from '../../../lab/run/watchdogs.ts';
+import { parseWatchdogLine, startWatchdogs, watchdogCommand } from '../../../lab/run/watchdogs.ts';
 import { eventually } from '../../fakes/failure.ts';
 import { fakeLab, type FakeLab } from '../../fakes/lab.ts';
 
@@ -90,13 +90,13 @@ describe('the watchdogs of a run', () => {
   });
 
   it('read only what is a pace', () => {
-    expect(parsePace('pace 1795297673581.912 51 3.919')).to.deep.equal({
+    expect(parseWatchdogLine('pace 1795297673581.912 51 3.919')).to.deep.equal({
       guestMs: 1795297673581.912,
       wakes: 51,
       worstLateMs: 3.919,
     });
     for (const line of ['', 'pace', 'pace 1 2 3', 'a pace 1.0 2 3.0', 'pace 1.0 2 3.0 4'])
-      expect(parsePace(line), line).to.equal(undefined);
+      expect(parseWatchdogLine(line), line).to.equal(undefined);
   });
 });
 
@@ -113,7 +113,7 @@ describe('the watchdog in a guest', () => {
       await new Promise((resolve) => setTimeout(resolve, 900));
       child.kill('SIGCONT');
       await eventually('a late wake', () => lines.length > 0);
-      expect(parsePace(lines[0] ?? '')?.worstLateMs).to.be.within(600, 5000);
+      expect(parseWatchdogLine(lines[0] ?? '')?.worstLateMs).to.be.within(600, 5000);
     } finally {
       child.kill('SIGCONT');
       child.stdin.end();

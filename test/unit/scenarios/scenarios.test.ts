@@ -145,6 +145,11 @@ describe('scenarios that make no sense', () => {
     expect(reasons).to.have.all.keys(...Object.keys(refused({ sharedDisk: 'storage' })), 'busy-mount');
   });
 
+  it('include a resync under load where DRBD has no file system to write to', () => {
+    const reasons = refused({ replication: { ...fakeTargets.replication, mountPoint: '' } });
+    expect(reasons['resync-under-load']).to.equal('its servers mount no file system');
+  });
+
   it('are not those about quorum where there is a quorum device', () => {
     expect(refused({ quorumDevice: 'quorum' })).to.not.have.any.keys('minority-cut', 'quorum-device-loss');
   });

@@ -226,7 +226,7 @@ describe('a lock', () => {
     const startTime = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19] ?? '';
     writeFileSync(`${file}.${process.pid}-${startTime}-00000000`, '');
     const error = await failureOf(holdLock(file, 'mine', { waitMs: 0 }));
-    expect(error.message).to.include('(taking it)');
+    expect(error.message).to.include('(acquiring the lock)');
   });
 
   it('minds no file that is no claim', async () => {

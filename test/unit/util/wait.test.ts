@@ -88,7 +88,7 @@ describe('waitFor', () => {
     const startMs = performance.now();
     const error = await errorOf(waitFor('nfs01', never, { timeoutMs: 20 }));
     expect(error).to.be.instanceOf(TimeoutError);
-    expect(String(error)).to.include('a check that did not answer');
+    expect(String(error)).to.include('no response to the last check');
     expect(elapsedSince(startMs)).to.be.lessThan(1000);
   });
 
@@ -99,7 +99,7 @@ describe('waitFor', () => {
       return looks === 1 ? Promise.resolve({ done: false, state: 'booting' }) : never();
     };
     const error = await errorOf(waitFor('nfs01', look, { timeoutMs: 20, everyMs: 1 }));
-    expect(String(error)).to.include('did not answer; before that: booting');
+    expect(String(error)).to.include('no response to the last check; before that: booting');
   });
 
   it('is not ended by an abandoned look that fails later', async () => {

@@ -111,7 +111,7 @@ interface HistoryQuery {
 
 /**
  * Returns the accepted runs by the key of the cell, oldest first.
- * @param which `anchor` for the runs that slow growth is measured against
+ * @param which `anchor` selects the fixed set of old runs that is used to detect a slowly growing stall
  */
 export function historyOf(
   { baseline, runs, before }: HistoryQuery,

@@ -24,7 +24,7 @@ export interface Comparison {
 
 /** The smallest divisor for `share` (the usual write interval), so that a tiny earlier stall does not give a huge percentage. */
 const minBaseSeconds = 0.1;
-/** The t-test is only used if the p-value of the rank test is at most this, or is the lowest possible for so few runs. */
+/** Two samples "barely overlap" (see `pValueOf`) if the rank test gives at most this p-value, or the lowest that it can give. */
 const rankTestThreshold = 0.01;
 
 /**
@@ -68,7 +68,7 @@ function pValueOf(
   { level, spread }: Significance,
   { nightShare }: Rules,
 ): number {
-  // Move tonight's stalls towards the earlier ones by the normal variation between nights, so that only a larger change is evidence.
+  // Discount the normal variation between nights (`nightShare`) from tonight's stalls, so that only a larger change counts.
   const corrected = now.map((stall) => (isSlower ? stall / (1 + nightShare) : stall * (1 + nightShare)));
   const ranks = rankTest(corrected, before);
   const side = isSlower ? 'higher' : 'lower';

@@ -109,10 +109,9 @@ function pointOf(
 }
 
 /** Returns the links to the runs' reports, relative to the night's page in `nights/<night>/`. */
-function pagesOf(runs: readonly RunSummary[], drawn: ReadonlySet<string>): Map<string, string> {
-  return new Map(
-    runs.flatMap(({ id }) => (drawn.has(id) ? [[id, `../../${encodeURIComponent(id)}/report.html`]] : [])),
-  );
+function pagesOf(runs: readonly RunSummary[], runsWithReport: ReadonlySet<string>): Map<string, string> {
+  const linked = runs.filter(({ id }) => runsWithReport.has(id));
+  return new Map(linked.map(({ id }) => [id, `../../${encodeURIComponent(id)}/report.html`]));
 }
 
 /** Returns the cells that are missing because their shards were not merged. */

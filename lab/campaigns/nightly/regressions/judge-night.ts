@@ -24,7 +24,7 @@ import { onlyChangeOfLab, suspectsOf, type VersionsOf } from './suspects.ts';
 import { counted } from '../../../util/counted.ts';
 
 export interface JudgeInput extends NightRuns {
-  /** By the key of the cell, the runs against which slow growth is measured: those last accepted by hand, or else its first runs. */
+  /** For each cell, the reference runs that reveal a slowly growing stall: those last accepted by hand, else its first runs. */
   anchors?: ReadonlyMap<string, readonly RunSummary[]>;
   /** Returns the package versions of a run. It is called only for runs whose versions differ from those of the accepted run. */
   versionsOf: VersionsOf;
@@ -54,7 +54,7 @@ function nightVerdict(cells: readonly CellJudgement[], night: NightRuns['night']
 function judgeCell(figures: CellFigures, significance: Significance, input: JudgeInput): CellJudgement {
   const { night, anchors, versionsOf } = input;
   const { cell, series, isVirtual } = figures;
-  // A single run in virtual time is enough to compare with.
+  // Virtual time is deterministic, so require only one accepted run to compare with.
   const rules = isVirtual ? { ...input.rules, leastHistory: 1 } : input.rules;
   const suspects = suspectsOf(figures, versionsOf);
   const stalls = isVirtual
@@ -88,15 +88,11 @@ function judgeCell(figures: CellFigures, significance: Significance, input: Judg
   };
 }
 
-/** Downgrades a finding to a notice if a change in `lab` itself explains it. */
+/** Downgrades a finding to a notice if a change in `lab` itself may explain it. */
 function downgradeIfCausedByLab(finding: NightFinding, reason: string | undefined): NightFinding {
   if (reason === undefined) return finding;
-  return {
-    ...finding,
-    kind: 'moved',
-    weight: 'notice',
-    message: `${finding.message}; the reason is ${reason}`,
-  };
+  const message = `${finding.message}; this may be due to ${reason}`;
+  return { ...finding, kind: 'moved', weight: 'notice', message };
 }
 
 /** Returns a notice if runs failed in a cell that has too little history to compare with. */
@@ -113,10 +109,8 @@ function cellVerdict(
   leastHistory: number,
 ): CellJudgement['verdict'] {
   if (findings.some(({ weight }) => weight === 'regression')) return 'regressed';
-  if (runs.length === 0)
-    return unknown.length + broken.length + otherHost.length + missingRecords.length > 0
-      ? 'unknown'
-      : 'not-run';
+  const unusableRuns = unknown.length + broken.length + otherHost.length + missingRecords.length;
+  if (runs.length === 0) return unusableRuns > 0 ? 'unknown' : 'not-run';
   if (history.length < leastHistory) return 'first-night';
   return findings.some(({ weight }) => weight === 'improvement') ? 'improved' : 'unchanged';
 }

@@ -88,14 +88,11 @@ function mostFrequent(words: readonly string[]): string | undefined {
 
 function seriesOf(runs: readonly RunSummary[], history: readonly RunSummary[]): Series[] {
   const windows = new Set(runs.flatMap((run) => run.windows.map(({ name }) => name)));
-  return [
-    { window: null, now: stallsOf(runs), before: stallsOf(history) },
-    ...[...windows].map((window) => ({
-      window,
-      now: stallsOf(runs, window),
-      before: stallsOf(history, window),
-    })),
-  ];
+  return [null, ...windows].map((window) => ({
+    window,
+    now: stallsOf(runs, window),
+    before: stallsOf(history, window),
+  }));
 }
 
 /** Stalls in a window (default: the first). */

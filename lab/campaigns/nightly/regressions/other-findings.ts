@@ -21,7 +21,11 @@ export function lostWrites({ runs, unknown, history }: CellFigures, rules: Rules
   const withLoss = [...runs, ...unknown].filter((run) => lossOf(run) > 0);
   if (withLoss.length > 0 && withLoss.every((run) => wasUndetectable(run, history)))
     return [
-      lossFinding(withLoss, 'notice', '; the NFS writer of the accepted runs could not see so small a loss'),
+      lossFinding(
+        withLoss,
+        'notice',
+        '; the NFS writer of the accepted runs could not detect such a small loss',
+      ),
     ];
   const forbidden = withLoss.filter(
     ({ failed, lossExpected }) => !lossExpected && failed.some(({ name }) => name === lossCheck),
@@ -49,12 +53,12 @@ function lossFinding(
   return { kind: 'lost-write', weight, message, runs: idsOf(runs) };
 }
 
-/** Reports runs in which two servers were active for a time so short that accepted runs ignored it. */
+/** Returns a notice if two servers were active so briefly that the older `lab` of the accepted runs would have ignored it. */
 export function shortOverlaps({ runs, history }: CellFigures): NightFinding[] {
   const short = runs.filter((run) => wasOverlapIgnored(run, history));
   if (short.length === 0) return [];
   const ms = Math.round(Math.max(...short.map(({ overlapMs }) => overlapMs)));
-  const message = `two servers were active for ${ms} ms in ${counted(short.length, 'run')}; accepted runs ignored so short an overlap`;
+  const message = `two servers were active for ${ms} ms in ${counted(short.length, 'run')}; accepted runs ignored such short overlaps`;
   return [{ kind: 'verdict-rate', weight: 'notice', message, runs: idsOf(short) }];
 }
 
@@ -126,11 +130,11 @@ export function failureRateFindings(
   if (fisherHigher(accepted, now) <= level)
     return [{ kind: 'verdict-rate', weight: 'improvement', message: rates, runs: idsOf(runs) }];
   const passed = history.filter(({ verdict }, i) => verdict === 'pass' && (before[i]?.length ?? 0) > 0);
-  return stricterRules(fails, passed.length);
+  return stricterRulesNotice(fails, passed.length);
 }
 
 /** Returns a notice for failed runs if accepted runs that passed at the time would also fail under today's rules. */
-function stricterRules(fails: readonly RunSummary[], passed: number): NightFinding[] {
+function stricterRulesNotice(fails: readonly RunSummary[], passed: number): NightFinding[] {
   if (fails.length === 0 || passed === 0) return [];
   const message =
     `${counted(fails.length, 'run')} failed because the rules are stricter now, not because of the cluster: ` +
@@ -154,12 +158,8 @@ export function outsidePrediction({ runs }: CellFigures): NightFinding[] {
 }
 
 /** Returns a notice for each group of runs that have no usable result. */
-export function infrastructureNotices({
-  broken,
-  unknown,
-  otherHost,
-  missingRecords,
-}: CellFigures): NightFinding[] {
+export function infrastructureNotices(figures: CellFigures): NightFinding[] {
+  const { broken, unknown, otherHost, missingRecords } = figures;
   const finding = (message: string, runs: string[]): NightFinding[] =>
     runs.length === 0 ? [] : [{ kind: 'infrastructure', weight: 'notice', message, runs }];
   const why = broken.find((each) => each.why !== null)?.why;
@@ -180,10 +180,8 @@ export function infrastructureNotices({
   ];
 }
 
-export function notRun(
-  { cell, runs, unknown, otherHost, missingRecords }: CellFigures,
-  night: Night,
-): NightFinding[] {
+export function notRun(figures: CellFigures, night: Night): NightFinding[] {
+  const { cell, runs, unknown, otherHost, missingRecords } = figures;
   const missing = cell.repeats - runs.length - unknown.length - otherHost.length - missingRecords.length;
   if (missing <= 0) return [];
   const reasons = new Set(night.leftOut.flatMap((each) => (each.cell === cell.key ? each.why : [])));
@@ -220,13 +218,13 @@ function wasOverlapIgnored({ overlapMs }: RunSummary, history: readonly RunSumma
 
 /**
  * Returns the checks that an accepted run would fail under the current rules. Older versions of `lab` had larger budgets, and
- * passed runs with lost locks, lost writes or client errors. Uncorrected, an unchanged cluster would appear to have regressed.
+ * passed runs with lost locks, lost writes or client errors. Without this, an unchanged cluster would seem to have regressed.
  * @param budgets the stall budgets of tonight's runs, one for each window
  */
 function failedUnderCurrentRules(run: RunSummary, budgets: readonly number[]): string[] {
   const { errors, lock } = run;
   const stalls = [run.stallSeconds, ...run.windows.map(({ stallSeconds }) => stallSeconds)];
-  // A summary does not show whether the scenario filled the disk, so assume that it did.
+  // A summary does not show whether the scenario filled the disk, so assume that it did, and excuse "disk full" errors.
   const workload = 'smb.mount' in run.settings ? 'smb-append' : undefined;
   const harmful = harmfulErrors(errors, { lock, diskWasFull: true, workload });
   return [

@@ -5,7 +5,7 @@ import { CellJudgement, Judgement, Rules } from '../../../results/judgement.ts';
 import type { RunRecord } from '../../../results/record.ts';
 import { emptyBaseline, readBaseline } from '../../../results/store/baseline-file.ts';
 import type { SetAside, Store } from '../../../results/store.ts';
-import { versionsBehind } from '../../../results/summarise.ts';
+import { versionsOfRun } from '../../../results/summarise.ts';
 import { nightDirectory, readNights } from '../../../results/store/night-files.ts';
 import type { NightSources } from './gather-night.ts';
 import { readJson, reasonOf } from '../../../util/strict-schema.ts';
@@ -71,16 +71,14 @@ export async function readSources(store: Store): Promise<ReadSources> {
     ...(problem === null ? [] : [{ run: 'baseline.json', problem }]),
   ];
   // Strip the results folder from the messages, because reports must not contain paths of the host.
-  const problems = skipped.map(({ run, problem: why }) => ({
-    run,
-    problem: why.replaceAll(`${folder}/`, ''),
+  const problems = skipped.map((each) => ({
+    run: each.run,
+    problem: each.problem.replaceAll(`${folder}/`, ''),
   }));
-  const drawn = new Set(runs.flatMap(({ id }) => (existsSync(join(folder, id, 'report.html')) ? [id] : [])));
-  return {
-    sources: { runs, nights, baseline, setAside: problems, earlierVerdicts: judged, runsWithReport: drawn },
-    notes,
-    baselineProblem: problem,
-  };
+  const hasReport = (id: string): boolean => existsSync(join(folder, id, 'report.html'));
+  const runsWithReport = new Set(runs.map(({ id }) => id).filter(hasReport));
+  const sources = { runs, nights, baseline, setAside: problems, earlierVerdicts: judged, runsWithReport };
+  return { sources, notes, baselineProblem: problem };
 }
 
 /** Returns the software versions that each run used, by run id. A run whose record cannot be read is left out. */
@@ -91,7 +89,7 @@ export async function versionsOf(
   const versions = new Map<string, RunRecord['versions']>();
   for (const run of runs) {
     const record = await store.readRecord(run).catch(() => undefined);
-    if (record !== undefined) versions.set(run, versionsBehind(record));
+    if (record !== undefined) versions.set(run, versionsOfRun(record));
   }
   return versions;
 }

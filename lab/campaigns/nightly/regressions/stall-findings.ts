@@ -65,7 +65,7 @@ function secondsOf(runs: readonly RunSummary[], name: string): number[] {
   return runs.flatMap(({ phases }) => phases.find((phase) => phase.name === name)?.seconds ?? []);
 }
 
-/** The setting that governs the phase, with tonight's value. */
+/** Returns the setting that determines the length of a phase, with tonight's value, e.g. `deadtime=30`. */
 function governedBy(runs: readonly RunSummary[], name: string): string | null {
   for (const { phases, settings } of [...runs].reverse()) {
     const settingName = phases.find((phase) => phase.name === name)?.governedBy ?? null;
@@ -154,9 +154,9 @@ function changedRuns(
         changed.some(hasChange(each)) && (!setupDiffers || series.some((all) => wayOf(all, rules) === each)),
     ) ?? 'same';
   const shown = changed.find(hasChange(way)) ?? first;
-  const [moved] = shown.differences;
-  const stall = shown.differences.find((each) => each.isStall && each !== moved);
-  const texts = [moved, stall].flatMap((each) => (each === undefined ? [] : textOf(each)));
+  const [earliest] = shown.differences;
+  const stall = shown.differences.find((each) => each.isStall && each !== earliest);
+  const texts = [earliest, stall].flatMap((each) => (each === undefined ? [] : textOf(each)));
   const cause = setupDiffers
     ? ''
     : '; settings and versions are the same, so the cluster behaves differently, or lab itself has changed';

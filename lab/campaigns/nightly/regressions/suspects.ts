@@ -11,7 +11,7 @@ export type VersionsOf = (run: string) => RunRecord['versions'] | undefined;
 /** A difference between two runs that may explain a changed result. */
 interface Suspect {
   text: string;
-  /** Set if `lab` has a new writer, runs other commands in the guests (`observer`), or has rebuilt the cluster (`provisioning`). */
+  /** Which part of `lab` changed, if any: its writer, its commands in the guests (`observer`), or its build of the cluster. */
   of?: 'writer' | 'observer' | 'provisioning' | undefined;
 }
 

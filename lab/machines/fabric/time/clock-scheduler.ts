@@ -49,7 +49,7 @@ const serveAfterMs = 5;
 const pacedServeMs = 2;
 /** While the clock is paced, the maximum virtual time that passes before the main loops run again. */
 const maxGrantNs = 20e6;
-/** If just one machine is busy, it may run this many extra rounds without reporting. More would keep new commands waiting. */
+/** A lone busy machine may run this many extra rounds without reporting. A higher limit would delay new commands. */
 const maxSoloRounds = 80;
 /** A QEMU that does not reply for this long is disconnected, which makes it exit. Replies normally take milliseconds. */
 const stuckAfterMs = 120_000;
@@ -124,7 +124,7 @@ export function startClockScheduler({
     if (!isHanging(isBatchPending ? batch : undefined)) return;
     for (const { name, gate, isReplyPending } of guests.values())
       if (isReplyPending) {
-        log(`${name}: its machine has been stuck for ${stuckAfterMs / 1000} s and is ended`);
+        log(`${name}: QEMU has been stuck for ${stuckAfterMs / 1000} s; stopping it`);
         gate.close();
       }
   }, checkEveryMs);
@@ -134,12 +134,12 @@ export function startClockScheduler({
     await Promise.all(work);
     isBatchPending = false;
   };
-  const atGate = (): GuestClock[] => [...guests.values()].filter(({ state }) => state === 'at gate');
+  const readyGuests = (): GuestClock[] => [...guests.values()].filter(({ state }) => state === 'at gate');
   /**
-   * The value of `changes` in the last round. Undefined if a guest sent something or a timer fired, because `clockUsers` may then be about
-   * to stop the clock.
+   * The value of `changes` in the last round; undefined if a guest has just sent something or a timer has fired. Solo rounds are
+   * allowed only while this equals `changes`, because otherwise a `lab` command may be about to stop the clock.
    */
-  let quietAt: number | undefined;
+  let changesAtQuietRound: number | undefined;
 
   /**
    * Runs one round: every machine that has work before `endNs` runs until one quantum after the earliest such work.
@@ -150,10 +150,10 @@ export function startClockScheduler({
     for (let timer = timers.first(); timer !== undefined && timer.atNs <= nowNs; timer = timers.first()) {
       timers.take();
       timer.act?.();
-      quietAt = undefined;
+      changesAtQuietRound = undefined;
     }
     const limitNs = Math.min(endNs, timers.first()?.atNs ?? Infinity);
-    const machines = atGate();
+    const machines = readyGuests();
     const firstNs = Math.max(nowNs, Math.min(...machines.map(nextNs)));
     const idleUntilNs = Math.min(limitNs, paceNs);
     if (firstNs >= idleUntilNs) {
@@ -165,7 +165,8 @@ export function startClockScheduler({
     const untilNs = Math.min(firstNs + quantumNs, limitNs);
     const busy = machines.filter((guest) => nextNs(guest) < untilNs);
     const soloRounds = (guest: GuestClock): number => {
-      if (busy.length > 1 || quietAt !== changes || paceNs !== Infinity || guest.nowNs !== firstNs) return 0;
+      const isQuiet = changesAtQuietRound === changes;
+      if (busy.length > 1 || !isQuiet || paceNs !== Infinity || guest.nowNs !== firstNs) return 0;
       const freeNs = Math.min(limitNs, aloneUntilNs(guest, machines)) - untilNs;
       return Math.max(0, Math.min(maxSoloRounds, Math.floor(freeNs / quantumNs)));
     };
@@ -173,24 +174,21 @@ export function startClockScheduler({
     nowNs = untilNs;
     await awaitBatch(runs);
     counts.rounds++;
-    // Poll again to read all data sent in this round: Node may have checked a data socket just before data and report arrived.
+    // Poll again to read all data sent in this round: Node may have checked a data socket just before its data arrived.
     await pollAgain();
-    quietAt = (await collect()) ? undefined : seen;
+    changesAtQuietRound = (await collect()) ? undefined : seen;
   };
 
   /** Advances the clocks of idle machines, which were skipped, to the current virtual time. */
   const catchUp = async (): Promise<void> => {
-    await awaitBatch(
-      atGate()
-        .filter((guest) => guest.nowNs < nowNs)
-        .map((guest) => run(guest, nowNs)),
-    );
+    const lagging = readyGuests().filter((guest) => guest.nowNs < nowNs);
+    await awaitBatch(lagging.map((guest) => run(guest, nowNs)));
   };
 
   /** Lets each QEMU serve its monitor and SSH with the clock paused, until `changes` differs from `seen` or `limitMs` passes. */
   const serve = async (seen: number, limitMs = Infinity): Promise<void> => {
     await catchUp();
-    const served = atGate();
+    const served = readyGuests();
     for (const { gate } of served) gate.serve();
     await changeSince(seen, limitMs);
     await awaitBatch(served.filter(({ state }) => state === 'at gate').map(look));
@@ -204,8 +202,8 @@ export function startClockScheduler({
       if (endNs === undefined) {
         pace = undefined;
         if (!(await changeSince(seen, serveAfterMs))) await serve(seen);
-        // Reads what was sent on other sockets before the change, because this turn of the event loop may have polled them too early.
-        // Repeats if another change arrives meanwhile.
+        // Poll all sockets again, to read any data that was sent before the change but arrived after its socket was polled.
+        // Repeat if another change arrives meanwhile.
         for (let last; last !== changes;) {
           last = changes;
           await pollAgain();
@@ -213,7 +211,8 @@ export function startClockScheduler({
         }
         continue;
       }
-      if ([...guests.values()].some(({ state }) => state === 'coming')) {
+      const isGuestResuming = [...guests.values()].some(({ state }) => state === 'coming');
+      if (isGuestResuming) {
         await changeSince(seen);
         continue;
       }

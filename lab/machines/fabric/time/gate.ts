@@ -86,15 +86,15 @@ export function openGate(node: string, socket: Socket, { onReport, onSolo, onEnd
     socket.write(encode(instruction, lastNumber, untilNs, deliveries, soloRounds));
   };
   const handle = (bytes: Buffer): void => {
-    const { answers, soloRounds, ...report } = readReport(bytes);
+    const { replyTo, soloRounds, ...report } = readReport(bytes);
     onSolo?.(soloRounds);
     if (report.state !== 'at gate') isServing = false;
-    if (pending !== undefined && (answers === pending.number || report.state === 'paused')) {
+    if (pending !== undefined && (replyTo === pending.number || report.state === 'paused')) {
       const { resolve } = pending;
       pending = undefined;
       resolve(report);
       if (report.state === 'paused') onReport(report);
-    } else if (answers === 0 && pending === undefined) {
+    } else if (replyTo === 0 && pending === undefined) {
       // QEMU interrupts `serve` when it needs the guest's CPU thread, e.g. for a reset. In that case, send `serve` again.
       if (isServing && report.state === 'at gate') send('serve');
       else onReport(report);
@@ -129,21 +129,19 @@ export function openGate(node: string, socket: Socket, { onReport, onSolo, onEnd
       isServing = true;
       send('serve');
     },
-    close: () => {
-      socket.destroy();
-    },
+    close: () => socket.destroy(),
   };
 }
 
-/** `answers` is the number of the instruction that the report answers; 0 if the machine sent the report by itself. */
-function readReport(bytes: Buffer): Report & { answers: number; soloRounds: number } {
+/** `replyTo` is the number of the instruction that the report answers; 0 for an unsolicited report. */
+function readReport(bytes: Buffer): Report & { replyTo: number; soloRounds: number } {
   const nowNs = Number(bytes.readBigInt64LE(0));
   const untilTimerNs = Number(bytes.readBigInt64LE(8));
-  const answers = bytes.readUInt32LE(16);
+  const replyTo = bytes.readUInt32LE(16);
   const state = states[bytes[20] ?? 0] ?? 'paused';
   const isIdle = bytes[21] !== 0;
   const wakeNs = !isIdle ? nowNs : untilTimerNs < 0 ? Infinity : nowNs + untilTimerNs;
-  return { nowNs, wakeNs, state, answers, wrappers: bytes[22], soloRounds: bytes.readUInt8(23) };
+  return { nowNs, wakeNs, state, replyTo, wrappers: bytes[22], soloRounds: bytes.readUInt8(23) };
 }
 
 function encode(

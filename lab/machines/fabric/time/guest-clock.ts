@@ -92,7 +92,7 @@ export async function run(guest: GuestClock, untilNs: number, soloRounds = 0): P
   await ask(guest, 'run', untilNs - offsetNs, deliveries, soloRounds);
 }
 
-/** Ends the serving phase that `gate.serve` began, and fetches a new report from the machine. */
+/** Fetches the machine's time and state again after `gate.serve`, during which a monitor command or SSH may have woken it. */
 export async function look(guest: GuestClock): Promise<void> {
   await ask(guest, 'look');
 }

@@ -6,7 +6,7 @@ import { maxQueueBytes } from '../port.ts';
 import type { ClockScheduler } from './clock-scheduler.ts';
 
 /** Identifies one NIC or serial port of a guest. `port` is its index among the arguments of the guest's QEMU plugin (the gate). */
-export interface Place {
+export interface GuestPort {
   node: string;
   port: number;
   isNic: boolean;
@@ -14,16 +14,16 @@ export interface Place {
 
 /**
  * The connections of all guests in virtual time. What a guest sends in a round is handled after the round, in a fixed order of guests, so
- * that the host's scheduling does not affect the result. What is sent to a guest goes through its gate.
+ * that the host's scheduling does not affect the result. What is sent to a guest goes through its QEMU plugin.
  */
 export interface GuestLines {
-  open(place: Place, socket: Socket): Duplex;
+  open(place: GuestPort, socket: Socket): Duplex;
   /** Passes on the data that guests have sent since the last call. Returns false if there was none. */
   collect: () => Promise<boolean>;
 }
 
 interface Line {
-  place: Place;
+  place: GuestPort;
   duplex: Duplex;
   held: Buffer[];
 }
@@ -54,9 +54,7 @@ export function createGuestLines(latencyNs: number, scheduler: () => ClockSchedu
       });
       const line = { place, duplex, held };
       lines = [...lines, line].sort((a, b) => byNodeAndPort(a.place, b.place));
-      socket.on('data', (chunk) => {
-        held.push(chunk);
-      });
+      socket.on('data', (chunk) => held.push(chunk));
       socket.on('error', () => undefined);
       socket.on('close', () => {
         lines = lines.filter((each) => each !== line);
@@ -83,7 +81,7 @@ export function createGuestLines(latencyNs: number, scheduler: () => ClockSchedu
   };
 }
 
-function byNodeAndPort(a: Place, b: Place): number {
+function byNodeAndPort(a: GuestPort, b: GuestPort): number {
   return a.node === b.node ? a.port - b.port : a.node < b.node ? -1 : 1;
 }
 

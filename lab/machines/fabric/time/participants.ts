@@ -59,8 +59,8 @@ export function createParticipants({
     untilNs: () => {
       if (pauseCount > 0 || participants.size === 0) return undefined;
       let untilNs = Infinity;
-      // Messages also come between rounds (steps of the clock), e.g. after fencing. Wake their readers before the clock goes on. Otherwise
-      // the host's speed would decide at which virtual time they react, and a run could not be replayed.
+      // A message can also be sent between two clock steps, e.g. after fencing. Wake the participants before the next step;
+      // otherwise the virtual time at which they react would depend on the host's speed, and a run could not be replayed.
       for (const participant of notified) wake(participant);
       for (const sleep of participants.values()) {
         if (sleep === undefined) return undefined;

@@ -20,6 +20,7 @@ export interface ClockParticipation {
 
 interface Timer {
   atMs: number;
+  /** Undefined once the timer is cancelled. */
   act: (() => void) | undefined;
   /** Cancels the host timer that replaces this timer once the fabric has exited. */
   cancelOnHost?: () => void;
@@ -46,18 +47,15 @@ const clockFilesInUse: string[] = [];
 
 /** Short work ends within this many turns of the event loop. After that, polling slows down to save CPU time. */
 const fastPollTurns = 100;
-let settling: Promise<void> | undefined;
+/** The pending call of `untilIdle`, which all connections of this process share. */
+let idleWait: Promise<void> | undefined;
 
 /** Waits until this process has no work pending on the host, such as file I/O or a child process. */
 async function untilIdle(): Promise<void> {
-  await (settling ??= settle());
-}
-
-async function settle(): Promise<void> {
   // Wait at least three turns of the event loop: the first may have polled the sockets before the fabric wrote to them, the
   // second reads the data, and a closed socket is reported only in the third.
   for (let turns = 0; turns < 3 || isBusy(); turns++) await (turns < fastPollTurns ? nextTurn() : pause(1));
-  settling = undefined;
+  idleWait = undefined;
 }
 
 function isBusy(): boolean {
@@ -89,20 +87,16 @@ export function takePart(clockFile: string, fabric: Sleeper): ClockParticipation
   };
   const follow = async (): Promise<void> => {
     while (aheadMs === undefined) {
-      await untilIdle();
+      await (idleWait ??= untilIdle());
       const next = timers.first();
-      if (next?.act === undefined && next !== undefined) {
-        timers.take();
-      } else if (next !== undefined && next.atMs <= nowMs() + resolutionMs) {
+      if (next !== undefined && (next.act === undefined || next.atMs <= nowMs() + resolutionMs)) {
         timers.take();
         next.act?.();
       } else {
         sleepsUntilMs = next?.atMs ?? Infinity;
-        // While a Node.js timer is pending, which runs on the host's clock, virtual time is limited to real speed.
-        await fabric.sleep(
-          sleepsUntilMs,
-          isAtHostPace() || process.getActiveResourcesInfo().includes('Timeout'),
-        );
+        // Node.js timers use the host's clock, so limit virtual time to real speed while one is pending.
+        const isPaced = isAtHostPace() || process.getActiveResourcesInfo().includes('Timeout');
+        await fabric.sleep(sleepsUntilMs, isPaced);
         sleepsUntilMs = undefined;
       }
     }

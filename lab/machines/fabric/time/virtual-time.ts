@@ -6,10 +6,10 @@ import { setLabClock } from '../../../util/lab-clock.ts';
 import { clockFile, type FabricConfig } from '../config.ts';
 import { pressPower } from '../power-switch.ts';
 import { startClockScheduler, type ClockScheduler } from './clock-scheduler.ts';
-import { createGuestLines, type Place } from './guest-lines.ts';
+import { createGuestLines, type GuestPort } from './guest-lines.ts';
 import { createParticipants, type Participants } from './participants.ts';
 
-/** The clock of a lab with emulated machines. It runs only while all `lab` processes wait, as fast as the host can emulate. */
+/** A lab's virtual clock. It runs as fast as the host can emulate the machines, and pauses while any `lab` process is busy. */
 export interface VirtualTime
   extends Pick<Participants, 'join' | 'notify'>, Pick<ClockScheduler, 'attach' | 'end'> {
   readonly clockFile: string;
@@ -21,8 +21,8 @@ export interface VirtualTime
 /** How long a machine runs before its output is passed to the others. */
 const quantumNs = 250_000;
 /**
- * The delay from the end of a quantum until a frame or a command arrives. With 0, a machine whose clock is already at that time would
- * get it a nanosecond later than one that is still running towards it.
+ * The delay from the end of a quantum until a frame or a command arrives. It must not be 0: a machine that has already reached
+ * the end of the quantum would then get the data one nanosecond later than a machine that has not.
  */
 const latencyNs = 1000;
 
@@ -34,7 +34,7 @@ export function startVirtualTime(
   const path = join(directory, clockFile);
   const file = openSync(path, 'w', 0o600);
   const bytes = Buffer.alloc(8);
-  const places = new Map<string, Place>(
+  const places = new Map<string, GuestPort>(
     gates.flatMap(({ node, lines }) =>
       lines.map((socket, port) => [
         socket,

@@ -15,13 +15,13 @@ import { simulationCaveat, replicaNodesOf, nodesToSimulate, cibForSimulation } f
 import { Transition, activationsIn, type Activation } from './transition.ts';
 
 /**
- * One simulation: the cluster starts while only `node` has current data (`start`), and the other nodes catch up. Then `node`
- * fails (`loss`) and returns (`comeback`). Each list has the resources that are started or promoted in that step.
+ * One simulation: the cluster starts while `node` is the only one with current data (`start`). After the other nodes have caught
+ * up, `node` fails (`loss`) and returns (`comeback`). Each list has the resources that are started or promoted in that step.
  */
 export interface Simulation {
   node: string;
   /** True if this node has a replica, or if the data is on a shared disk. */
-  isHolder: boolean;
+  hasData: boolean;
   start: Activation[];
   loss: Activation[];
   isFenced: boolean;
@@ -62,19 +62,20 @@ export async function simulate(configuration: Configuration, cib: Cib, tools: To
       .slice(0, 1)
       .map(({ seconds }) => ({ resource, id: resource.id, intervalMs: 1000 * seconds })),
   );
-  const isHolder = (node: string): boolean =>
+  const hasData = (node: string): boolean =>
     disks.length === 0 || replicas.some((each) => each.includes(node));
-  const firstDataNode = nodes.findIndex(isHolder);
+  const firstDataNodeIndex = nodes.findIndex(hasData);
   /** Builds a simulation in which `node` fails ('' for none). Resource failures are simulated once, on the first data node. */
   const question = (node: string, currentOn: (disk: number) => string | undefined) => {
     const current = new Map(disks.map((disk, n) => [disk, currentOn(n)]));
     const failures =
-      node === nodes[firstDataNode] ? monitored.map(({ id, intervalMs }) => ({ id, intervalMs })) : [];
+      node === nodes[firstDataNodeIndex] ? monitored.map(({ id, intervalMs }) => ({ id, intervalMs })) : [];
     return { node, configuration: cibForSimulation(configuration, cib, nodes, node, current), failures };
   };
   const questions = [
     ...nodes.map((node) => question(node, (n) => (replicas[n]?.includes(node) === true ? node : undefined))),
-    // One start for each bit of a disk's index, so that any two disks are current on different nodes at least once.
+    // Add starts in which the DRBD resources have their current data on different nodes. Each start uses one bit of a resource's
+    // index to pick the node, so any two resources are separated at least once.
     ...Array.from({ length: Math.ceil(Math.log2(Math.max(1, disks.length))) }, (_, bit) =>
       question('', (n) => replicas[n]?.[(n >> bit) & 1]),
     ),
@@ -83,17 +84,17 @@ export async function simulate(configuration: Configuration, cib: Cib, tools: To
   const activations = (transition: Transition): Activation[] => activationsIn(configuration, transition);
   const byNode = answers.slice(0, nodes.length).map(({ start, loss, comeback }, n) => ({
     node: nodes[n] ?? '',
-    isHolder: isHolder(nodes[n] ?? ''),
+    hasData: hasData(nodes[n] ?? ''),
     start: activations(start),
     loss: activations(loss),
     isFenced: loss.some(({ operation }) => operation === 'stonith'),
     comeback: comeback.flatMap(activations),
   }));
-  const restarts = activations(answers[firstDataNode]?.failure ?? []);
+  const restarts = activations(answers[firstDataNodeIndex]?.failure ?? []);
   const failures = monitored.flatMap(({ resource }) => {
     const nodeIn = (among: readonly Activation[] = []): string | undefined =>
       among.find((one) => one.resource === resource)?.node;
-    const from = nodeIn(byNode[firstDataNode]?.start);
+    const from = nodeIn(byNode[firstDataNodeIndex]?.start);
     return from === undefined ? [] : { resource, from, to: nodeIn(restarts) };
   });
   return {

@@ -30,7 +30,7 @@ export function nodesToSimulate(configuration: Configuration): string[] {
   return [...known, ...['server1', 'server2'].slice(known.length)];
 }
 
-/** Returns the nodes with a replica of this DRBD resource. If the DRBD files do not show them, returns the nodes where it is not banned. */
+/** Returns the nodes with a replica of this DRBD resource according to the DRBD files, or else those it is not banned from. */
 export function replicaNodesOf(
   configuration: Configuration,
   disk: Resource,
@@ -84,7 +84,7 @@ export function simulationCaveat(configuration: Configuration, cib: Cib): string
       ({ agent, meta }) => agent === 'ocf:pacemaker:remote' || valueOf(meta, 'remote-node') !== undefined,
     )
   )
-    return 'lab does not simulate bundles, tickets and remote nodes';
+    return 'lab does not simulate bundles, tickets or remote nodes';
   return undefined;
 }
 
@@ -151,7 +151,7 @@ export function cibForSimulation(
   const outermostIdOf = (each: Resource | undefined): string | undefined => each && outermostOf(each).id;
   const firstWithKind = (...kinds: string[]): Resource | undefined =>
     uncloned.find((each) => kinds.includes(kindOf(each)));
-  // The one resource that is pinned to `node`. Undefined if there is a promotable DRBD clone, because its promotion scores already decide where it runs.
+  // The resource to pin to `node`. None is needed with a promotable DRBD clone, because the promotion scores pin that clone.
   const anchor =
     firstWithKind('drbd') ??
     (currentOn.size > 0
@@ -164,7 +164,7 @@ export function cibForSimulation(
     for (const [top, each] of new Map(uncloned.map((one) => [outermostIdOf(one), one])))
       if (top === outermostIdOf(anchor)) addLocation('lab-first', each, node, '100000');
       else addLocation('lab-first', each, nodes.find((other) => other !== node) ?? node, '1');
-  // Translate newer property names and values for this scheduler. If both names are set, the prefix lab- disables the older one.
+  // Translate newer property names and values for this scheduler. If both names are set, rename the older one to disable it.
   for (const pair of descendantsOf(section('crm_config'), 'nvpair')) {
     const { name = '', value } = pair.attributes;
     const isReplaced = cib.properties.some((each) => olderNames.get(each.name) === name);

@@ -39,8 +39,8 @@ export function activationsIn(configuration: Configuration, transition: Transiti
       if (resource === undefined) return [];
       const earlier = new Set(after);
       for (const each of earlier) for (const further of actions.get(each)?.after ?? []) earlier.add(further);
-      const before = new Set([...earlier].flatMap((each) => activated(each) ?? []));
-      return { resource, node, waitsFor: before };
+      const waitsFor = new Set([...earlier].flatMap((each) => activated(each) ?? []));
+      return { resource, node, waitsFor };
     })
     .sort((a, b) => a.waitsFor.size - b.waitsFor.size);
 }

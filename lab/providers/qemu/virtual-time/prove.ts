@@ -18,7 +18,7 @@ const flushMs = 10;
 const lateMs = flushMs + 2;
 const timeoutMs = 60_000;
 /** The libc functions that the plugin must intercept, in the order of their bits in main-loop.h. */
-const wrappers = ['ppoll', 'pthread_cond_wait', 'pthread_cond_timedwait', 'pthread_cond_signal'];
+const interceptedCalls = ['ppoll', 'pthread_cond_wait', 'pthread_cond_timedwait', 'pthread_cond_signal'];
 
 /**
  * Runs a tiny guest in virtual time, and checks that the plugin (the "gate") controls the guest's clock, QEMU's threads and disk flushes.
@@ -105,7 +105,7 @@ async function checkTestGuest(socket: Socket, work: string): Promise<string | un
   // The guest asks for the flush within its first millisecond, or right after it.
   await runUntil(1);
   const [early, late] = [await runUntil(flushMs - 1), await runUntil(lateMs)];
-  const bypassed = wrappers.filter((_, bit) => ((late.wrappers ?? 0) & (1 << bit)) === 0);
+  const bypassed = interceptedCalls.filter((_, bit) => ((late.wrappers ?? 0) & (1 << bit)) === 0);
   if (bypassed.length > 0) return `QEMU bypasses the plugin when it calls ${bypassed.join(', ')}`;
   if (late.nowNs !== lateMs * 1e6)
     return `a test guest stopped at ${late.nowNs / 1e6} ms, not at ${lateMs} ms`;

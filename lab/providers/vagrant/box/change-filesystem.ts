@@ -56,15 +56,14 @@ export function editCommands(changes: BoxChanges, contents: string): string[] {
   const paths = [
     ...changes.removed,
     ...[...changes.folders, ...changes.files, ...changes.links].map((each) => each.path),
+    ...changes.links.map((link) => link.target),
   ];
-  const unsafePath = [...paths, ...changes.links.map((link) => link.target)].find(
-    (path) => !/^[\w./-]+$/.test(path),
-  );
+  const unsafePath = paths.find((path) => !/^[\w./-]+$/.test(path));
   if (unsafePath !== undefined) throw new TypeError(`not a plain path: ${JSON.stringify(unsafePath)}`);
   return commands;
 }
 
-/** debugfs always exits with status 0, so any line on standard error other than its version counts as a failure. */
+/** Runs debugfs. It always exits with status 0, so any line on standard error other than its version counts as a failure. */
 export async function debugfs(
   folder: string,
   options: readonly string[],

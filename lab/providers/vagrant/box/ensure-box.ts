@@ -25,7 +25,7 @@ import { readJson } from '../../../util/strict-schema.ts';
 /** Increase this to force repacking after a change outside `boxChanges` and `boxFormat`, which are hashed. */
 const packerVersion = 1;
 
-/** The disk space for packing a box. It makes two copies of the image's file system and two of the compressed disk, not all at once. */
+/** The space needed to pack a box. Packing writes two copies each of the file system and the compressed disk, but not at once. */
 const boxSpaceMib = 2560;
 
 const BoxJson = z.strictObject({

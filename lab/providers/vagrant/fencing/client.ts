@@ -17,7 +17,7 @@ export async function hasFenceServerIfNeeded(directory: string): Promise<boolean
   return !existsSync(folder) || (await lockPurpose(lock)) !== undefined;
 }
 
-/** Starts the fence server of a cluster, unless it runs or the cluster needs none. */
+/** Starts the fence server of a cluster, unless it is already running or the cluster needs none. */
 export async function startFencing(directory: string, config: FenceConfig): Promise<void> {
   if (await hasFenceServerIfNeeded(directory)) return;
   const files = fencingFiles(directory);
@@ -42,8 +42,8 @@ export async function stopFencing(directory: string): Promise<void> {
 }
 
 /**
- * Waits until a server can reach the fence server. Checks with the fence agent if that is installed, and otherwise only checks that the
- * fence device exists.
+ * Waits until a node can reach the fence server on the host. Tests this with the fence agent or, if the agent is not installed,
+ * by checking that the fence device exists.
  */
 export async function untilFencingWorks(
   directory: string,
@@ -79,7 +79,7 @@ export async function lastFencings(directory: string): Promise<Fencing[]> {
   return [...new Map(results.map((each) => [each.node, each])).values()];
 }
 
-/** Returns whether fencing could explain a server being off: its last fence request is pending, failed, or powered it off. */
+/** Returns whether fencing could explain a server being off: the last request to fence it is pending, failed, or left it off. */
 export async function isFencedOff(directory: string, node: string): Promise<boolean> {
   const events = await readFenceEvents(directory);
   const last = events.findLast(({ sighting: event }) => event.kind === 'fencing' && event.target === node);

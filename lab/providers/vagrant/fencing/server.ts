@@ -14,7 +14,7 @@ type Server = FenceConfig['servers'][number];
  * A shell command that makes the fence device a symlink to this SSH session's terminal, so that the fence agent talks to the
  * host. An old session may end after a new one has begun, so each session removes only its own link.
  */
-export const offerTerminal = [
+export const fenceTerminalCommand = [
   'stty raw -echo',
   'own=$(tty)',
   `trap '[ "$(readlink ${fenceDevice})" != "$own" ] || rm ${fenceDevice}' EXIT`,
@@ -31,7 +31,7 @@ const hasPower = (state: string): boolean => state === 'running' || state === 'p
 export interface FenceServer {
   config: FenceConfig;
   hypervisor: Hypervisor;
-  /** Logs in to a server over SSH, runs `offerTerminal` there, and returns the stream of that terminal. */
+  /** Logs in to a server over SSH, runs `fenceTerminalCommand` there, and returns the stream of that terminal. */
   login: (server: Server) => Promise<Duplex>;
   record: (event: FenceEvent) => void;
   log: (line: string) => void;
@@ -92,7 +92,7 @@ export async function serveFencing(server: FenceServer): Promise<void> {
     terminals.delete(each.node);
     log(`${each.node} is disconnected`);
   };
-  /** When the hypervisor stopped answering. That is tolerated for a while, because it may be restarting while its machines keep running. */
+  /** When the hypervisor stopped answering. It may just be restarting, so its machines count as running for two more minutes. */
   let silentSinceMs: number | undefined;
   const allMachinesStopped = async (): Promise<boolean> => {
     try {

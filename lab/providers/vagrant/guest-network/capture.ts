@@ -39,14 +39,6 @@ export async function startCapture(request: CaptureRequest): Promise<Capture> {
   const reportMissed = (count: number, why: string): void => {
     if (!isStopped()) onMissed(count, `${machine.name} ${nic}: ${why}`);
   };
-  const open = async (): Promise<void> => {
-    try {
-      running = await openStream(request, reportMissed);
-    } catch (error) {
-      if (error instanceof HostError) throw error;
-      reportMissed(1, messageOf(error));
-    }
-  };
   const keepOpen = async (): Promise<void> => {
     while (!isStopped()) {
       if (running === undefined) {
@@ -61,7 +53,12 @@ export async function startCapture(request: CaptureRequest): Promise<Capture> {
     }
   };
 
-  await open();
+  try {
+    running = await openStream(request, reportMissed);
+  } catch (error) {
+    if (error instanceof HostError) throw error;
+    reportMissed(1, messageOf(error));
+  }
   void (async () => {
     while (!isStopped()) await keepOpen().catch(() => undefined);
   })();

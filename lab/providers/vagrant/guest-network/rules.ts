@@ -47,10 +47,11 @@ export async function keepRulesOverReboots(machine: Machine, signal: AbortSignal
 }
 
 /**
- * Implements network rules in the receiving guests (see rules.pl). The sender is not involved, so a rule affects every frame from the
- * sender's MAC addresses, including ARP and broadcasts. A rule with several receivers is installed on each receiver. Virtual machines
- * inside a sender have other MAC addresses, so only a rule without `from` affects them. `rules()` skips nodes that do not answer. Rules
- * survive a reboot, so if a node misses the removal of a rule, the removal is retried until `closed` fires.
+ * Implements network rules inside each receiving guest (see rules.pl).
+ * - A rule matches every frame from the sender's MAC addresses, including ARP and broadcasts.
+ * - A virtual machine inside the sender has its own MAC address, so only a rule without `from` affects it.
+ * - `rules()` skips nodes that do not answer.
+ * - Rules survive a reboot. If a node is down when a rule is removed, the removal is retried until `closed` fires.
  */
 export function guestRules(
   guests: Guests,

@@ -57,7 +57,7 @@ export function hooksOf(plan: Plan, targets: FaultTargets | undefined): Stage[] 
   ];
 }
 
-/** Enables chrony at boot, which a packed box does not do. Otherwise a machine that joins later would wait in vain for its time server. */
+/** Enables chrony at boot, since packed boxes do not. Otherwise a machine that joins later would find no time server. */
 function withClockAtBoot(step: PlanStep): PlanStep[] {
   const installsChrony = step.kind === 'packages' && step.packages.includes('chrony');
   return installsChrony

@@ -28,7 +28,7 @@ export function stagesOf({ sections }: Pick<Plan, 'sections'>): Stage[] {
 }
 
 function beginsStage(step: PlanStep, before: readonly PlanStep[]): boolean {
-  // Separate a wait from the commands before it. If it times out, its stage is rerun, and they may not be safe to repeat.
+  // Put a wait in a new stage: after a timeout the whole stage is rerun, and earlier commands may not be safe to repeat.
   if (step.kind === 'wait') return before.some(({ kind }) => kind === 'run');
   if (step.kind !== 'run') return false;
   const last = before.findLast(({ kind }) => kind === 'run' || kind === 'wait');

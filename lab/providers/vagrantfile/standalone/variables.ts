@@ -9,7 +9,7 @@ export interface Variable {
   value: string;
   /** A regular expression for valid values, without anchors. It must work in both JavaScript and Ruby. */
   pattern: string;
-  /** Completes "it must be ...". */
+  /** Describes the valid values for error messages and comments, e.g. "the name of a box". */
   expected: string;
 }
 

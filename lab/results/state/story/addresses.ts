@@ -10,7 +10,7 @@ import {
   type Pattern,
 } from './find-events.ts';
 import { longWaitMs, type Teller, type Wait } from './happening.ts';
-import { linesWith, managerOf, settingNames, settingOf, settingsOf, joinNotes } from './name-settings.ts';
+import { citeLines, managerOf, settingNames, settingOf, settingsOf, joinNotes } from './name-settings.ts';
 
 /** Events that can make a server give up the service. */
 const releaseCauses: Pattern[] = [
@@ -44,7 +44,7 @@ const addressRemoved: Teller = (event, run) => {
   const hadAddressBefore =
     before(run, atMs - 1000, { kind: 'address-added', subject, node: newHolder }) !== undefined;
   const isCausedByScenario = cause !== undefined && matches(cause, faultOrCommand);
-  // If the cause lies with the old holder, this is a failover. If it lies with the new one, e.g. its return, this is a failback.
+  // Call it a failback only if the cause lies with the new holder (e.g. it has rejoined), and that server had the address before.
   const isFailback =
     newHolder !== node && hadAddressBefore && serverOfCause === newHolder && !isCausedByScenario;
   if (!isFailback)
@@ -56,11 +56,11 @@ const addressRemoved: Teller = (event, run) => {
   const setting =
     managerOf(run) === 'pacemaker'
       ? joinNotes(
-          linesWith(run, new RegExp(`location.*\\b${newHolder}\\b`)),
+          citeLines(run, new RegExp(`location.*\\b${newHolder}\\b`)),
           settingsOf(run, settingNames(run, '*.resource-stickiness')),
         )
       : (settingOf(run, ['autoFailback']) ??
-        joinNotes('priority, without nopreempt', linesWith(run, 'preempt_delay', newHolder)));
+        joinNotes('priority, without nopreempt', citeLines(run, 'preempt_delay', newHolder)));
   const text = `the service moves back to ${newHolder}`;
   return [{ text, weight: 'step', setting, stopsService: true, isFailback }];
 };
@@ -117,7 +117,7 @@ const addressAdded: Teller = ({ node, subject, atMs }, run) => {
   const addressLine = { text: `${node} has the address ${subject}`, weight: 'detail' } as const;
   const setting =
     managerOf(run) === 'keepalived'
-      ? (linesWith(run, /garp_/, node) ?? 'garp_master_refresh, garp_master_delay')
+      ? (citeLines(run, /garp_/, node) ?? 'garp_master_refresh, garp_master_delay')
       : 'the ARP options of the agent';
   return waits.length === 0
     ? [addressLine]

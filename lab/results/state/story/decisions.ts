@@ -8,12 +8,14 @@ import {
   clientsStillWrite,
   lastMs,
   lastTriggerMs,
+  matches,
   nextMs,
   managerActivity,
   isServed,
   hadService,
   stateAt,
   after,
+  type Pattern,
 } from './find-events.ts';
 import { longWaitMs, type Happening, type Run, type Teller } from './happening.ts';
 import {
@@ -21,7 +23,7 @@ import {
   settingsOf,
   settingNames,
   isFenceDevice,
-  linesWith,
+  citeLines,
   possibly,
   joinNotes,
   timerOfWait,
@@ -51,15 +53,13 @@ const reasonsOf = (decision: TimelineEvent, run: Run): Reason[] => [
 function reportRestart(all: readonly TimelineEvent[], run: Run): Happening[] {
   const restarts = all.filter(({ action }) => action === 'restart');
   const [first] = restarts;
-  if (
-    first === undefined ||
-    before(run, first.atMs - sameMs, managerActivity, { text: first.text })?.text === first.text
-  )
-    return [];
+  if (first === undefined) return [];
+  const previous = before(run, first.atMs - sameMs, managerActivity, { text: first.text });
+  if (previous?.text === first.text) return [];
   const isRecovery = all.some(({ action }) => action === 'recover');
   const text = `Pacemaker ${isRecovery ? 'also ' : ''}decides to restart ${listed(resourcesIn(restarts), 5)}`;
   const setting =
-    first.value && linesWith(run, new RegExp(`\\b(?:group|order|clone)\\b.* ${first.value}(?![\\w-])`));
+    first.value && citeLines(run, new RegExp(`\\b(?:group|order|clone)\\b.* ${first.value}(?![\\w-])`));
   return [
     {
       atMs: first.atMs,
@@ -106,17 +106,17 @@ function reportStop(all: readonly TimelineEvent[], run: Run): Happening[] {
   const setting = resource
     ? `Pacemaker regards an error of ${resource} as permanent`
     : joinNotes(possibly(suspectedSettings(run, first, all, stops)), timer);
-  // Pacemaker often plans the start only after a promotion, so "plans no start" is normally a weak explanation (`isRough`). It is
-  // a firm one if the start was planned 5 s or more after the promotion, or if the address went to a different server.
+  // Pacemaker often schedules the start only after a promotion, so a missing start is normally a weak explanation (`isVague`).
+  // Treat it as certain if the start was scheduled 5 s or more after the promotion, or if the address went to a different server.
   const planned = stops.map(({ resource }) => nextMs(run, atMs, { shows, action: 'start', resource }));
   const plannedMs = Math.max(...planned.filter((ms) => ms < nextMs(run, atMs, { kind: 'address-added' })));
   const promotion = after(run, atMs, { kind: 'promoted' });
   const holder = after(run, atMs, { kind: 'address-added' })?.node ?? promotion?.node;
-  const isRough = !promotion || (plannedMs - promotion.atMs < longWaitMs && holder === promotion.node);
-  const span = isRough ? { fromMs: atMs, toMs } : { fromMs, toMs: plannedMs };
+  const isVague = !promotion || (plannedMs - promotion.atMs < longWaitMs && holder === promotion.node);
+  const span = isVague ? { fromMs: atMs, toMs } : { fromMs, toMs: plannedMs };
   // End the wait early if Pacemaker restarts on the node that made the decision.
   span.toMs = Math.min(span.toMs, nextMs(run, atMs, { shows: 'manager-begun', node: first.node }));
-  const waits = [{ ...span, because: text, isRough }];
+  const waits = [{ ...span, because: text, isVague }];
   return [{ atMs, text, weight: 'trouble', setting, quotes: reasonsOf(first, run), waits, resource }];
 }
 
@@ -134,11 +134,9 @@ function suspectedSettings(
   if (hasShutdownLock && others.some(({ action }) => action === 'stop'))
     return settingOf(run, ['property.shutdown-lock']);
   const isUnhealthy = Object.keys(stateAt(run, atMs).servers).map((name) => {
-    const health = before(
-      run,
-      atMs,
-      ({ resource = '', server }) => server === name && resource.startsWith('#health'),
-    );
+    const isHealthEvent: Pattern = ({ resource = '', server }) =>
+      server === name && resource.startsWith('#health');
+    const health = before(run, atMs, isHealthEvent);
     return /^(?:red|yellow|-)/.test(health?.value ?? '');
   });
   const strategy = settingOf(run, ['property.node-health-strategy']);
@@ -146,7 +144,7 @@ function suspectedSettings(
   return joinNotes(
     bansOf(run, resourcesIn(stops)),
     settingsOf(run, ['property.placement-strategy', 'property.symmetric-cluster']),
-    settingOf(run, ['property.placement-strategy']) && linesWith(run, / utilization /),
+    settingOf(run, ['property.placement-strategy']) && citeLines(run, / utilization /),
     isUnhealthy.includes(true) ? strategy : undefined,
     colocationsOf(run, stops, resourcesIn(others)),
   );
@@ -163,7 +161,7 @@ function bansOf(run: Run, resources: readonly string[]): string | undefined {
     const words = /(?<!co)location(.*)(?:-inf|avoids)/i.exec(text)?.[1]?.split(/[ "]/) ?? [];
     return words.some((word) => ids.some((id) => selects(word, id)));
   };
-  return linesWith(run, { test });
+  return citeLines(run, { test });
 }
 
 /** Returns true if a word of a constraint is this id, or a `/pattern/` that matches it. A leading `!` inverts a pattern. */
@@ -176,9 +174,7 @@ function selects(word: string, id: string): boolean {
   }
 }
 
-/**
- * Cites colocations with a clone (other than DRBD) that stops on several servers, and -inf colocations with a `moved` resource.
- */
+/** Cites colocations with a non-DRBD clone that stops on several servers, and -inf colocations with a `moved` resource. */
 function colocationsOf(
   run: Run,
   stops: readonly TimelineEvent[],
@@ -189,7 +185,7 @@ function colocationsOf(
     ...resourcesIn(stops).flatMap((id) => (isClone(id) ? `(?!.*(?:promoted|master)).*${id}` : [])),
     ...moved.map((id) => `(?=.*-inf).*[ "]${id}\\b`),
   ];
-  return patterns[0] && linesWith(run, new RegExp(`colocation(?:${patterns.join('|')})`, 'i'));
+  return patterns[0] && citeLines(run, new RegExp(`colocation(?:${patterns.join('|')})`, 'i'));
 }
 
 /** Reports a changed node attribute (e.g. from a ping resource) if nothing else explains Pacemaker's next action. */
@@ -205,14 +201,14 @@ const attributeChanged: Teller = ({ atMs, resource = '', server = '', value = ''
     ? (settingsOf(run, settingNames(run, '*.dampen')) ?? 'dampen of the attribute')
     : undefined;
   const setting = joinNotes(
-    linesWith(run, resource),
+    citeLines(run, resource),
     delay,
     resource.startsWith('#health') ? settingOf(run, ['property.node-health-strategy']) : undefined,
   );
   const text = `the attribute ${resource} of ${server} becomes ${value}`;
   const stopsService = next.kind === 'resource-stopping' && hadService(run, server, atMs);
   const because = `Pacemaker does not react at once to the attribute ${resource}`;
-  const waits = isDelayed ? [{ fromMs: atMs, toMs: next.atMs, because, isRough: true }] : [];
+  const waits = isDelayed ? [{ fromMs: atMs, toMs: next.atMs, because, isVague: true }] : [];
   return [{ text, weight: stopsService ? 'trouble' : 'step', setting, stopsService, waits }];
 };
 
@@ -222,8 +218,8 @@ const unmanaged: Teller = ({ atMs, shows, resource = '' }, run) => {
   const text = `Pacemaker leaves ${resource} unmanaged`;
   const toMs = nextMs(run, atMs, managerActivity, { shows: 'monitor-failed' });
   const setting = 'maintenance-mode, maintenance or is-managed; others may be unmanaged too';
-  const because = `${text}, and reacts to no failure`;
-  return [{ text, weight: 'step', setting, waits: [{ fromMs: atMs, toMs, because, isRough: true }] }];
+  const because = `${text}, and does not react to failures`;
+  return [{ text, weight: 'step', setting, waits: [{ fromMs: atMs, toMs, because, isVague: true }] }];
 };
 
 /** Reports that Pacemaker keeps a resource off a server, until an operator or failure-timeout clears its failures. */
@@ -241,11 +237,8 @@ const barred: Teller = ({ resource = '', server = '', atMs, shows }, run) => {
       ? settingOf(run, ['property.start-failure-is-fatal'], 'true')
       : metaOf(run, resource, 'migration-threshold');
   // Look for a ban on another server in the same decision. The scheduler logs all current bans each time it runs.
-  const other = before(
-    run,
-    atMs + sameMs,
-    (each) => each.shows === shows && each.resource === resource && each.server !== server,
-  );
+  const banElsewhere: Pattern = (each) => matches(each, { shows, resource }) && each.server !== server;
+  const other = before(run, atMs + sameMs, banElsewhere);
   const also =
     other !== undefined && other.atMs > atMs - sameMs ? ` (it is banned from ${other.server ?? ''} too)` : '';
   const text = `Pacemaker bans ${resource} from ${server} after its failure${also}`;
@@ -257,7 +250,7 @@ const barred: Teller = ({ resource = '', server = '', atMs, shows }, run) => {
 /** Reports a deadlocked transition, in which every remaining action waits for another one. */
 const transitionFailed: Teller = (event, run) => {
   const text = 'Pacemaker cannot carry out its plan';
-  const setting = joinNotes('possibly a loop in the order of resources', linesWith(run, /^(?:group|order) /));
+  const setting = joinNotes('possibly a loop in the order of resources', citeLines(run, /^(?:group|order) /));
   const waits = [{ fromMs: event.atMs, toMs: nextMs(run, event.atMs, managerActivity), because: text }];
   return [{ text, weight: 'trouble', setting, quotes: [reasonOf(event)], waits }];
 };

@@ -3,7 +3,7 @@ import type { TimelineEvent } from '../../timeline.ts';
 import { isActive, serversThat, type ClusterState, type ServerState } from '../cluster-state.ts';
 import { longWaitMs, type Run } from './happening.ts';
 
-/** The values that the fields of an event must have. A list stands for any of its values. */
+/** The values that the fields of an event must have. If a list is given, any of its values matches. */
 type Fields = { [Name in keyof TimelineEvent]?: TimelineEvent[Name] | readonly TimelineEvent[Name][] };
 export type Pattern = Fields | ((event: TimelineEvent) => boolean);
 

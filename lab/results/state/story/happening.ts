@@ -25,7 +25,7 @@ export interface Happening {
   /** A server that was still running is fenced. A report mentions that even if the clients did not notice. */
   endsRunningServer?: boolean;
   isFailback?: boolean;
-  /** The service does not work, and the cluster takes no notice. */
+  /** The service does not work, and the cluster has not noticed. */
   isUnnoticed?: boolean;
   /** Nothing listens on the port of the service. */
   isRefusing?: boolean;
@@ -44,7 +44,7 @@ export interface Wait {
   /** The phase to report for this period of a stall. It overrides the phases of a clean takeover. */
   phase?: PhaseName;
   /** This explanation is vague, so any other wait in the same period takes precedence. */
-  isRough?: boolean;
+  isVague?: boolean;
   /** Only this client waited. */
   client?: string;
 }
@@ -61,7 +61,7 @@ export type Teller = (
   run: Run,
 ) => (Omit<Happening, 'atMs'> & { atMs?: number })[];
 
-/** A shorter wait needs no explanation. */
+/** The story tries to explain waits of at least this length. */
 export const longWaitMs = 5000;
 
 export const isTrouble = ({ weight }: Pick<Happening, 'weight'>): boolean =>

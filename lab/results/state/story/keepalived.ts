@@ -1,3 +1,4 @@
+import { inSeconds } from '../../figures.ts';
 import { hasAddress, isPrimary, serversThat } from '../cluster-state.ts';
 import {
   after,
@@ -9,12 +10,13 @@ import {
   quotesOf,
   serverAt,
   stateAt,
+  type Pattern,
 } from './find-events.ts';
 import { longWaitMs, type Run, type Teller, type Wait } from './happening.ts';
 import {
   inFilesOf,
   joinNotes,
-  linesWith,
+  citeLines,
   settingNames,
   settingOf,
   settingsOf,
@@ -42,14 +44,10 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
     addresses.some((each) => own.includes(each)),
   ).find((name) => name !== node);
   if (otherMaster !== undefined && toMs - atMs > 1000) {
-    const text = `${node} accepts no advertisement of ${otherMaster} and becomes a second master`;
+    const text = `${node} accepts no advertisements from ${otherMaster} and becomes a second master`;
     const quotes = quotesOf(run, undefined, [lastTriggerMs(run, atMs), atMs + 1000]);
-    const untilMs = nextMs(
-      run,
-      atMs + 1000,
-      { kind: 'address-removed' },
-      { kind: 'address-announcer', node: otherMaster },
-    );
+    const otherAnnounces: Pattern = { kind: 'address-announcer', node: otherMaster };
+    const untilMs = nextMs(run, atMs + 1000, { kind: 'address-removed' }, otherAnnounces);
     const waits = [{ fromMs: atMs, toMs: untilMs, because: text }];
     const hint = `check the network, the firewall, virtual_router_id, version, authentication and ${setting ?? 'advert_int'}`;
     return [{ text, weight: 'serious', setting: hint, quotes, waits }];
@@ -63,14 +61,14 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
   const holder = serversThat(later, isPrimary).find((name) => name !== node);
   const text =
     holder === undefined
-      ? `${node} serves no client ${toMs === Infinity ? 'although it is' : `for ${((toMs - atMs) / 1000).toFixed(1)} s after it becomes`} master`
+      ? `${node} serves no client ${toMs === Infinity ? 'although it is' : `for ${inSeconds(toMs - atMs)} after it becomes`} master`
       : `DRBD on ${holder} stays primary, so ${node} cannot promote it`;
   // If DRBD was promoted quickly, quote only what was logged afterwards. With the dummy name `any`, progress messages are quoted too.
   const promotedMs = nextMs(run, atMs, { kind: 'promoted', node });
   const fromMs = promotedMs < atMs + longWaitMs ? promotedMs : atMs - 2 * longWaitMs;
   const quotes = quotesOf(run, holder ?? node, [fromMs, toMs - 100], holder ? {} : { resource: 'any' });
   const weight = toMs - atMs > 3 * longWaitMs || holder !== undefined ? 'trouble' : 'step';
-  const startScript = linesWith(run, /^notify(?:_master)? /, node) ?? 'the script of notify_master';
+  const startScript = citeLines(run, /^notify(?:_master)? /, node) ?? 'the notify_master script';
   const script =
     holder === undefined
       ? (timerOfWait(run, atMs, toMs, node) ?? startScript)
@@ -102,29 +100,24 @@ function stopScriptOf(run: Run, node: string, atMs: number): string {
   );
   const hook = stepDown?.shows === 'fault-state' ? 'notify_fault' : 'notify_backup';
   if (stepDown !== undefined && stepDown.atMs > atMs - longWaitMs)
-    return linesWith(run, new RegExp(`^(?:${hook}|notify) `), node) ?? `a script in ${hook} has to demote it`;
-  const cited = linesWith(run, /^(?:notify_stop|shutdown_script) /, node);
-  return cited ?? 'a keepalived that is stopped runs only notify_stop and shutdown_script';
+    return citeLines(run, new RegExp(`^(?:${hook}|notify) `), node) ?? `a script in ${hook} has to demote it`;
+  const cited = citeLines(run, /^(?:notify_stop|shutdown_script) /, node);
+  return cited ?? 'when keepalived is stopped, it runs only notify_stop and shutdown_script';
 }
 
-/** Reports the FAULT state. keepalived only logs the cause if it is a script, so otherwise the other `track_*` lines are cited. */
+/** Reports the FAULT state. keepalived logs the cause only for a failed script. Otherwise, cites the other `track_*` lines. */
 const faultState: Teller = ({ node, atMs, shows }, run) => {
   const check = before(run, atMs + 1, { shows: 'check-failed', node });
   const script = check !== undefined && check.atMs > atMs - 1000 ? check.resource : undefined;
-  const setting = script === undefined ? linesWith(run, /^track_(?!script)/, node) : undefined;
+  const setting = script === undefined ? citeLines(run, /^track_(?!script)/, node) : undefined;
   const toMs = nextMs(run, atMs, { kind: 'became-backup', node }, { kind: 'became-master' });
-  const peerEvent = before(
-    run,
-    atMs,
-    (each) => each.node !== node && (each.shows === shows || each.kind === 'became-backup'),
-  );
+  const peerChangesState: Pattern = (each) =>
+    each.node !== node && (each.shows === shows || each.kind === 'became-backup');
+  const peerEvent = before(run, atMs, peerChangesState);
   const text = `keepalived on ${node} enters the FAULT state`;
   // If this server is the standby, its FAULT state does not affect the clients until the master drops the address.
-  const releasedMs = nextMs(
-    run,
-    atMs + 1000,
-    (each) => each.kind === 'address-removed' && each.node !== node,
-  );
+  const peerDropsAddress: Pattern = (each) => each.kind === 'address-removed' && each.node !== node;
+  const releasedMs = nextMs(run, atMs + 1000, peerDropsAddress);
   const noTakeover =
     [1000, longWaitMs].every((ms) => serversThat(stateAt(run, atMs + ms), hasAddress).length === 0) &&
     !hadService(run, node, atMs) &&
@@ -156,19 +149,18 @@ const checkFailed: Teller = ({ node, resource = '', atMs, timedOut }, run) => {
   const failure = { text, weight: 'trouble', quotes } as const;
   // Cite the `script` line only if there is a single vrrp_script: the record does not show which block a line belongs to.
   const isOnlyCheck = settingNames(run, '*.interval').join() === `${resource}.interval`;
-  const script = isOnlyCheck ? linesWith(run, /^(?:script|user) /, node) : undefined;
+  const script = isOnlyCheck ? citeLines(run, /^(?:script|user) /, node) : undefined;
   if (!serverAt(run, node, atMs - 1000)?.addresses.length) return [{ ...failure, setting: script }];
   const timers = settingsOf(run, [
     `${resource}.${timedOut === true ? 'timeout' : 'interval'}`,
     `${resource}.fall`,
   ]);
-  // If the server keeps the address, cite weights and priorities: a weighted script may lower the priority too little to fail
-  // over.
+  // If the server keeps the address, cite weights and priorities: the script's weight may be too small to cause a failover.
   const releasedMs = nextMs(run, atMs - 1000, { kind: 'address-removed', node });
   if (releasedMs > atMs + 2 * longWaitMs) {
-    const setting = linesWith(run, /^(?:weight|priority|nopreempt|preempt_delay)/, node) ?? timers;
+    const setting = citeLines(run, /^(?:weight|priority|nopreempt|preempt_delay)/, node) ?? timers;
     const waits = [
-      { fromMs: atMs, toMs: releasedMs, because: `${text}, but ${node} stays master`, isRough: true },
+      { fromMs: atMs, toMs: releasedMs, because: `${text}, but ${node} stays master`, isVague: true },
     ];
     return [{ ...failure, setting, waits }];
   }
@@ -178,14 +170,8 @@ const checkFailed: Teller = ({ node, resource = '', atMs, timedOut }, run) => {
   const waits: Wait[] = clientsStillWrite(run, atMs)
     ? []
     : [{ fromMs, toMs: atMs, because, phase: 'monitor' }];
-  return [
-    {
-      ...failure,
-      setting: joinNotes(timers, script),
-      waits,
-      stopsService: waits.length === 0 && hadService(run, node, atMs),
-    },
-  ];
+  const stopsService = waits.length === 0 && hadService(run, node, atMs);
+  return [{ ...failure, setting: joinNotes(timers, script), waits, stopsService }];
 };
 
 /** The story lines for keepalived's decisions, keyed by an event's `kind` or by its more specific label, `shows`. */

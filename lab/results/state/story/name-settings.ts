@@ -1,3 +1,5 @@
+import { msPerUnit } from '../../event-details.ts';
+import { sum } from '../../figures.ts';
 import { keepsFileValues } from '../../implied-settings.ts';
 import type { RunRecord } from '../../record.ts';
 import type { Statement } from '../../twin-facts.ts';
@@ -11,7 +13,7 @@ type RunSettings = Pick<RunRecord, 'settings' | 'twin'> & {
 const detectionTimers = { pacemaker: 'token', heartbeat: 'deadtime', keepalived: 'advert_int' };
 type Manager = keyof typeof detectionTimers;
 
-/** Infers the cluster manager from its timer among the settings; undefined for a user's stack with another manager. */
+/** Infers the cluster manager from which of `detectionTimers` is set; undefined for a user's stack with another manager. */
 export const managerOf = ({ settings }: RunSettings): Manager | undefined =>
   (Object.keys(detectionTimers) as Manager[]).find((each) => detectionTimers[each] in settings);
 
@@ -19,13 +21,9 @@ export const managerOf = ({ settings }: RunSettings): Manager | undefined =>
 export function detectionMs(settings: RunSettings['settings']): number | undefined {
   // The factors convert each timer to milliseconds. keepalived's is 4000, because it waits for up to four times `advert_int` seconds.
   const factors = { deadtime: 1000, advert_int: 4000, token: 3, consensus: 1, 'qdevice.sync_timeout': 1 };
-  const ms = Object.entries(factors).reduce(
-    (all, [name, factor]) => all + factor * Number(settings[name] ?? 0),
-    0,
-  );
-  return ms > 0 && !Object.keys(factors).some((name) => keepsFileValues(settings, name))
-    ? ms + 2000
-    : undefined;
+  const ms = sum(Object.entries(factors).map(([name, factor]) => factor * Number(settings[name] ?? 0)));
+  const filesDisagree = Object.keys(factors).some((name) => keepsFileValues(settings, name));
+  return ms > 0 && !filesDisagree ? ms + 2000 : undefined;
 }
 
 /**
@@ -41,7 +39,7 @@ export function settingOf(
   if (name === undefined) return twin && defaultValue && `${names.at(-1) ?? ''}=${defaultValue} (default)`;
   const option = name.replace(/.*\./, '');
   if (keepsFileValues(settings, name) || !(name in settings))
-    return joinNotes(`${name} differs in your files`, linesWith({ settings, twin }, option));
+    return joinNotes(`${name} differs in your files`, citeLines({ settings, twin }, option));
   const [value, line] = [settings[name], twin?.lines[name]];
   const isSet = twin?.set?.some((each) => each.startsWith(`${name}=`)) === true;
   // Older records do not list the `--set` options, so a value that is not in the files may not be the default.
@@ -68,7 +66,7 @@ export function settingNames({ settings }: RunSettings, pattern: string): string
 }
 
 /** Cites up to three lines of the user's files that contain `word`. Lines from the files of `server` are preferred. */
-export function linesWith(
+export function citeLines(
   { twin }: RunSettings,
   word: Pick<RegExp, 'test'> | string,
   server = '',
@@ -100,14 +98,12 @@ export const isFenceDevice = (run: RunSettings, id: string): boolean =>
     run.twin?.statements?.some(({ text }) => text.includes(words)),
   );
 
-const unitMs: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
-
 /** Converts the value of a timer to milliseconds; NaN if the value is not a duration. */
 export function msOf(name: string, value: unknown): number {
   const [, amount, unit = ''] = /^([\d.]+) ?(?:(ms|s|m|h)(?:ec|in|r)?)?$/.exec(String(value)) ?? [];
   // DRBD counts these timeouts in tenths of a second.
   const defaultUnitMs = /(?:^drbd\.|disk-|ping-)timeout$/.test(name) ? 100 : 1000;
-  return Number(amount) * (unitMs[unit] ?? defaultUnitMs);
+  return Number(amount) * (msPerUnit[unit] ?? defaultUnitMs);
 }
 
 /** Matches the names of timers that can expire without a log message. */

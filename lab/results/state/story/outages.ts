@@ -1,7 +1,8 @@
 import { isClientPhase, phaseFacts } from '../../phases.ts';
 import type { Phase, RunRecord, Window } from '../../record.ts';
 import type { Stall } from '../../stall.ts';
-import { unnoticedSeconds, gapsOf } from '../../stalls-outside-windows.ts';
+import { toleratedSeconds, gapsOf } from '../../stalls-outside-windows.ts';
+import type { Period } from '../../timeline.ts';
 import { stretchesOf } from '../obstacles.ts';
 import { before, clientsStillWrite, nextMs } from './find-events.ts';
 import { isTrouble, longWaitMs, type Happening, type Run, type Wait } from './happening.ts';
@@ -9,7 +10,7 @@ import { happeningsOf } from './happenings.ts';
 import { silentWait } from './silent-waits.ts';
 import { detectionMs } from './name-settings.ts';
 
-/** A time in which the clients of one service got no write acknowledged, however many windows it touches. */
+/** A time in which the clients of one service got no write acknowledged, possibly spanning several windows. */
 export interface Outage extends Stall {
   /** The client that waited longest. */
   client: string;
@@ -56,18 +57,13 @@ const isScenarioAction = ({ weight }: Happening): boolean => weight === 'trigger
 
 type Gap = Stall & Pick<Outage, 'client' | 'service'>;
 
-const overlapMs = (a: Pick<Stall, 'startMs' | 'endMs'>, fromMs: number, toMs: number): number =>
+const overlapMs = (a: Period, fromMs: number, toMs: number): number =>
   Math.max(0, Math.min(a.endMs, toMs) - Math.max(a.startMs, fromMs));
 
 /** Returns the fraction of a time range for which `test` is true, sampled at 200 points. */
-function shareOf(
-  { startMs, endMs }: Pick<Stall, 'startMs' | 'endMs'>,
-  test: (ms: number) => boolean,
-): number {
-  return (
-    Array.from({ length: 200 }, (_, n) => startMs + ((n + 0.5) / 200) * (endMs - startMs)).filter(test)
-      .length / 200
-  );
+function shareOf({ startMs, endMs }: Period, test: (ms: number) => boolean): number {
+  const points = Array.from({ length: 200 }, (_, n) => startMs + ((n + 0.5) / 200) * (endMs - startMs));
+  return points.filter(test).length / points.length;
 }
 
 /** Returns the stalls that count as outages. If stalls of the same service overlap, only the longest is kept. */
@@ -80,7 +76,7 @@ function stallsOf({ clients, windows }: RunRecord): Gap[] {
     const isMeasured = windows.some(({ stalls }) =>
       stalls.some((each) => each.client === client && Math.abs(each.startMs - startMs) < 1),
     );
-    return !isClientExcluded && (isMeasured || open || seconds > unnoticedSeconds);
+    return !isClientExcluded && (isMeasured || open || seconds > toleratedSeconds);
   };
   const untilMs = Math.max(0, ...windows.map(({ endMs }) => endMs));
   const all = clients
@@ -164,7 +160,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
     const line = silentWait(run, gap, { startMs: from, endMs: to }, to - from);
     return line.waits === undefined ? [] : [{ ...line, weight: 'step' }];
   });
-  const { story, unexplainedMs } = withLongWaits(
+  const { story, unexplainedMs } = withSilentWaits(
     withPhaseEnds([...relevant, ...noReactionLines, end], phases, run),
     gap,
     waits,
@@ -175,7 +171,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   const isInterrupted = actions.some(
     ({ weight, atMs }) => weight === 'trigger' && atMs > startMs + shortestMs && atMs < endMs,
   );
-  // Rule out an action that an earlier stall already followed, and a repair in the last second, which ended this outage.
+  // An action is not the trigger if another stall came in between, or if it is a repair in the outage's last second.
   const isTrigger = ({ atMs, weight }: Happening): boolean =>
     atMs <= startMs + shortestMs &&
     (weight === 'trigger' || atMs < endMs - shortestMs) &&
@@ -198,11 +194,8 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
 
 /** Returns what the clients waited for, most specific first: from the happenings, the cluster's state, and the phases. */
 function waitsIn(gap: Gap, run: Run & { happenings: Happening[] }, phases: readonly Phase[]): Wait[] {
-  const stateWaits = stretchesOf(gap, run.history).flatMap(({ obstacle = '', startMs, endMs }): Wait[] => {
-    const { because } = phaseFacts(obstacle) ?? {};
-    return because === undefined ? [] : [{ fromMs: startMs, toMs: endMs, because }];
-  });
-  const phaseWaits = phases.flatMap(({ name, startMs, endMs }): Wait[] => {
+  const obstacles = stretchesOf(gap, run.history).map((each) => ({ ...each, name: each.obstacle ?? '' }));
+  const phaseWaits = [...obstacles, ...phases].flatMap(({ name, startMs, endMs }): Wait[] => {
     const { because } = phaseFacts(name) ?? {};
     return because === undefined ? [] : [{ fromMs: startMs ?? 0, toMs: endMs ?? 0, because }];
   });
@@ -212,9 +205,9 @@ function waitsIn(gap: Gap, run: Run & { happenings: Happening[] }, phases: reado
     .filter(
       ({ client = gap.client, toMs }) => client === gap.client && (gap.open || toMs <= gap.endMs + lateMs),
     );
-  return [...happeningWaits, ...stateWaits, ...phaseWaits]
+  return [...happeningWaits, ...phaseWaits]
     .filter(({ fromMs, toMs }) => overlapMs(gap, fromMs, toMs) > 0)
-    .sort((a, b) => Number(a.isRough ?? false) - Number(b.isRough ?? false));
+    .sort((a, b) => Number(a.isVague ?? false) - Number(b.isVague ?? false));
 }
 
 /** Returns why the cluster stopped the service (if it did), and the waits that each account for over a quarter of the outage. */
@@ -226,8 +219,7 @@ function causesOf(gap: Gap, relevant: readonly Happening[], waits: readonly Wait
     .map((because) => ({ because, share: shareOf(gap, (ms) => becauseAt(ms) === because) }))
     .filter(({ share }) => share > 0.25)
     .map(({ because }) => because);
-  // Find what stopped the service. Search up to 30 s back; a cause logged during the outage counts if its wait began early
-  // enough.
+  // Find what stopped the service, up to 30 s before the outage. A later line counts if its wait began by the outage's start.
   const lastActionMs = (untilMs: number): number =>
     relevant.findLast((each) => isScenarioAction(each) && each.atMs < untilMs)?.atMs ?? 0;
   const sinceMs = Math.max(lastActionMs(gap.startMs - longWaitMs), lastActionMs(gap.startMs) - longWaitMs);
@@ -264,7 +256,7 @@ function withPhaseEnds(relevant: readonly Happening[], phases: readonly Phase[],
 }
 
 /** Inserts a line into each long, unexplained gap between two story lines, quoting what the servers logged meanwhile. */
-function withLongWaits(
+function withSilentWaits(
   lines: readonly Happening[],
   gap: Gap,
   waits: readonly Wait[],
@@ -283,7 +275,7 @@ function withLongWaits(
     const lengthMs = Math.max(0, time.endMs - time.startMs);
     const restMs =
       lengthMs * shareOf(time, (ms) => !explained.some(({ fromMs, toMs }) => fromMs <= ms && ms <= toMs));
-    // A wait that ends with a cluster timer counts as explained, unless an `unexplained` phase in it exceeds the detection time.
+    // Treat a wait as explained if a cluster timer ended it, unless it has an `unexplained` phase longer than `detectionMs`.
     const exceedsTimers = phases.some(
       (each) =>
         each.name === 'unexplained' &&

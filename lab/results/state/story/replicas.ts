@@ -1,3 +1,4 @@
+import { inSeconds } from '../../figures.ts';
 import type { TimelineEvent } from '../../timeline.ts';
 import { hasUsableDisk, isPrimary, serversThat, type ReplicaState } from '../cluster-state.ts';
 import { promotesOldData } from '../history.ts';
@@ -15,7 +16,7 @@ import {
   matches,
 } from './find-events.ts';
 import { longWaitMs, type Teller } from './happening.ts';
-import { isOff, settingOf, settingsOf, linesWith, settingNames } from './name-settings.ts';
+import { isOff, settingOf, settingsOf, citeLines, settingNames } from './name-settings.ts';
 
 /** DRBD events that are this close together are treated as one incident. */
 const sameMs = 1000;
@@ -49,7 +50,7 @@ const replicationLost: Teller = (event, run) => {
   const because = `DRBD on ${node} waits for its peer, which ${isSlow ? 'does not complete a write' : 'is silent'}`;
   return [
     {
-      text: `DRBD on ${node} gives up its peer`,
+      text: `DRBD on ${node} gives up on its peer`,
       weight: isSlow ? 'trouble' : 'step',
       setting: [names.join(' × '), isSlow ? [] : (settingOf(run, ['drbd.ping-timeout']) ?? [])]
         .flat()
@@ -82,15 +83,8 @@ const diskFailed: Teller = ({ node, subject, atMs }, run) => {
     },
   );
   const setting = settingsOf(run, ['drbd.on-io-error', 'drbd.disk-timeout']);
-  return [
-    {
-      text,
-      weight: 'trouble',
-      setting,
-      quotes: quotesOf(run, node, [atMs - sameMs, atMs + 100], { source: 'kernel' }),
-      waits,
-    },
-  ];
+  const quotes = quotesOf(run, node, [atMs - sameMs, atMs + 100], { source: 'kernel' });
+  return [{ text, weight: 'trouble', setting, quotes, waits }];
 };
 
 /** Reports an outdated standby if its peer is then demoted, and no server is promoted for 5 s or more. */
@@ -101,7 +95,7 @@ const outdated: Teller = ({ node, subject, atMs }, run) => {
   const toMs = nextMs(run, atMs, isNewState, { kind: 'promoted', subject });
   if (demoted === undefined || demoted.node === node || toMs - demoted.atMs < longWaitMs) return [];
   const text = `the disk of ${node} is outdated, so DRBD cannot be promoted there`;
-  return [{ text, weight: 'trouble', waits: [{ fromMs: demoted.atMs, toMs, because: text, isRough: true }] }];
+  return [{ text, weight: 'trouble', waits: [{ fromMs: demoted.atMs, toMs, because: text, isVague: true }] }];
 };
 
 /** Reports a failed or outdated disk, or suspended I/O. They have no event kinds, so they are read from DRBD's state fields. */
@@ -111,11 +105,9 @@ export const drbdChange: Teller = (event, run) => {
   if (drbd['disk'] === 'Outdated') return outdated(event, run);
   const reason = drbd['suspended'] ?? 'no';
   if (reason === 'no') return [];
-  const toMs = nextMs(
-    run,
-    atMs,
-    (each) => each.node === node && each.subject === subject && each.drbd?.['suspended'] === 'no',
-  );
+  const resumesWrites = (each: TimelineEvent): boolean =>
+    matches(each, { node, subject }) && each.drbd?.['suspended'] === 'no';
+  const toMs = nextMs(run, atMs, resumesWrites);
   if (toMs - atMs < longWaitMs) return [];
   const isFencing = reason.includes('fencing');
   const text = `DRBD on ${node} suspends writes ${isFencing ? 'while its peer is not fenced' : `(${reason})`}`;
@@ -138,7 +130,7 @@ const resync: Teller = ({ node, subject, atMs, drbd }, run) => {
   if (end.drbd?.['replication'] !== 'Established')
     return [
       begins,
-      { atMs: end.atMs, text: `the resync breaks off, and leaves ${node} inconsistent`, weight: 'step' },
+      { atMs: end.atMs, text: `the resync is aborted and leaves ${node} inconsistent`, weight: 'step' },
     ];
   const delaysTakeover =
     serversThat(stateAt(run, end.atMs), isPrimary).length === 0 &&
@@ -198,9 +190,9 @@ const handlerCalled: Teller = ({ node, resource = '', atMs }, run) => {
   const endedMs = nextMs(run, atMs - 1, { shows: 'handler-ended', node, resource });
   const toMs = Math.min(endedMs, nextDownMs(run, node, atMs));
   if (Math.min(toMs, run.events.at(-1)?.atMs ?? 0) - atMs < 2 * longWaitMs) return [];
-  const text = `DRBD on ${node} runs its handler ${resource}, which ${toMs < Infinity && toMs === endedMs ? `takes ${((toMs - atMs) / 1000).toFixed(1)} s` : 'does not return'}`;
+  const text = `DRBD on ${node} runs its handler ${resource}, which ${toMs < Infinity && toMs === endedMs ? `takes ${inSeconds(toMs - atMs)}` : 'does not return'}`;
   const quotes = quotesOf(run, node, [atMs, toMs - 1000], { resource });
-  const setting = linesWith(run, resource, node) ?? `${resource} in the handlers of DRBD`;
+  const setting = citeLines(run, resource, node) ?? `${resource} in DRBD's handlers section`;
   return [{ text, weight: 'trouble', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
 };
 
@@ -214,11 +206,11 @@ const constraintPlaced: Teller = ({ node, atMs }, run) => {
   );
   const isStale =
     toMs - fromMs > longWaitMs && nextMs(run, atMs, { kind: 'resync-finished' }) < fromMs - 1000;
-  // End the wait when a resync starts, since the resync explains the rest, unless the constraint was left in place after it.
+  // End the wait when a resync starts, since that explains the rest. A stale constraint (left after a resync) gets all the blame.
   const untilMs = isStale ? toMs : Math.min(toMs, nextMs(run, atMs, { kind: 'resync-started' }));
   const waits = untilMs - fromMs > longWaitMs ? [{ fromMs, toMs: untilMs, because: text }] : [];
   const setting = isStale
-    ? 'no unfence-peer handler lifts this after the resync'
+    ? 'no unfence-peer handler removes the constraint after the resync'
     : settingOf(run, ['drbd.fencing']);
   return [{ text, weight: 'step', setting, waits }];
 };
@@ -255,6 +247,6 @@ export const replicaTellers: Record<string, Teller> = {
     { text: 'DRBD unfences its peer', weight: 'step', setting: 'crm-unfence-peer.sh' },
   ],
   'handler-hung': ({ node }) => [
-    { text: `the kernel of ${node} reports that a handler of DRBD hangs`, weight: 'trouble' },
+    { text: `the kernel of ${node} reports that a DRBD handler is hung`, weight: 'trouble' },
   ],
 };

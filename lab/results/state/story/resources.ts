@@ -1,3 +1,4 @@
+import { inSeconds } from '../../figures.ts';
 import { isAboutResource, reasonOf } from '../../log-lines.ts';
 import type { TimelineEvent } from '../../timeline.ts';
 import { busyMs } from '../history.ts';
@@ -21,7 +22,7 @@ import { longWaitMs, type Happening, type Run, type Teller, type Wait } from './
 import {
   definitionOf,
   isOff,
-  linesWith,
+  citeLines,
   managerOf,
   settingNames,
   settingOf,
@@ -59,8 +60,8 @@ export function restartedMs(subject: string, sinceMs: number, run: Run, action?:
 }
 
 /**
- * Returns until when a failure at `sinceMs` is blamed for the wait. That is `atMs`, when the resource starts again, unless a slow
- * takeover led up to that start. In that case it is the time of the promotion, since the failure did not cause the slowness.
+ * Returns the end of the wait to blame on a failure at `sinceMs`: normally `atMs`, when the resource starts again. If a slow
+ * takeover led up to that start, returns the time of the promotion instead, because the failure did not cause the slowness.
  */
 export function blamedUntilMs(atMs: number, sinceMs: number, run: Run): number {
   const last = before(run, atMs, { kind: 'promoted' }, hasFailed);
@@ -124,7 +125,7 @@ const action: Teller = (begun, run) => {
   const reason = first === undefined ? '' : ` (“${first.text}”)`;
   const start = { text: `${node} begins to ${action} ${subject}`, quotes, setting: placeOf(run, subject) };
   if (!isFailed) {
-    const took = end === undefined ? 'does not end' : `takes ${((endMs - atMs) / 1000).toFixed(1)} s`;
+    const took = end === undefined ? 'does not end' : `takes ${inSeconds(endMs - atMs)}`;
     const waits = [{ fromMs: atMs, toMs: end ? endMs : downMs, because: `${what} ${took}${reason}` }];
     const weight = endMs - atMs >= verySlowMs || end === undefined ? 'trouble' : 'step';
     const setting = timerOfWait(run, atMs, endMs, node);
@@ -158,7 +159,7 @@ const action: Teller = (begun, run) => {
   // For a failed start, cite the resource's group: the resource may be listed before one that it depends on.
   const group = isStop
     ? undefined
-    : linesWith(run, new RegExp(`^group .* ${subject.replace(/\W/g, '.')}(?: |$)`));
+    : citeLines(run, new RegExp(`^group .* ${subject.replace(/\W/g, '.')}(?: |$)`));
   const failure = {
     atMs: endMs,
     text,
@@ -185,13 +186,14 @@ const monitorFailed: Teller = (event, run) => {
   const isLate = result?.shows === 'monitor-result' && decidedMs - result.atMs > longWaitMs;
   const atMs = isLate ? result.atMs : decidedMs;
   const sinceMs = lastTriggerMs(run, atMs);
-  // The interval of the monitor only matters if the clients stopped writing between the last fault or command and now.
+  // Cite the monitor's interval only if the clients stopped writing between the last fault or command and now.
   const wasBlocked = !clientsStillWrite(run, atMs) && (sinceMs === 0 || clientsStillWrite(run, sinceMs));
   const text =
     timedOut === true
       ? `the monitor of ${resource} on ${server} times out`
       : `the resource ${resource} has failed on ${server}`;
-  const because = wasBlocked && timedOut !== true ? `${text}, which only its next monitor finds` : text;
+  const because =
+    wasBlocked && timedOut !== true ? `${text}, which only its next monitor operation detects` : text;
   const intervals = settingNames(run, `${resource}.monitor*.interval`);
   const timer =
     timedOut === true
@@ -230,13 +232,8 @@ function lateReaction(run: Run, fromMs: number, toMs: number): Happening {
   const isBusy = ended !== undefined && toMs - ended.atMs < 1000;
   const text = `Pacemaker does not react ${isBusy ? `while it is busy with ${ended.subject ?? ''}` : 'at once'}`;
   const setting = isBusy ? undefined : timerOfWait(run, fromMs, toMs);
-  return {
-    atMs: fromMs,
-    text,
-    weight: 'trouble',
-    setting,
-    waits: [{ fromMs, toMs, because: text, phase: 'decide' }],
-  };
+  const waits: Wait[] = [{ fromMs, toMs, because: text, phase: 'decide' }];
+  return { atMs: fromMs, text, weight: 'trouble', setting, waits };
 }
 
 /** Reports that haresources differs between the servers: the group taken over has extra or reordered entries. */
@@ -267,8 +264,8 @@ const skippedResources: Teller = ({ node, subject, atMs, value }, run) => {
     .filter((script) => nextMs(run, atMs, { kind: 'resource-starting', node, subject: script }) > end.atMs)
     .map((script) => {
       const why = own.includes(script)
-        ? 'probably since its status action says that it runs'
-        : 'which its haresources lacks';
+        ? 'probably because its status action reports it as running'
+        : 'which is missing from its haresources';
       const text = `heartbeat on ${node} does not start ${script}, ${why}`;
       const isRefusing = isComplete && lastMs(run, toMs, { kind: 'connection-refused', node }) > atMs;
       const waits = isRefusing ? [{ fromMs: end.atMs, toMs, because: text }] : [];

@@ -1,4 +1,5 @@
 import { withoutSecrets } from '../../../util/secrets.ts';
+import { inSeconds } from '../../figures.ts';
 import { hasFault, isActive, serversThat } from '../cluster-state.ts';
 import {
   after,
@@ -16,7 +17,7 @@ import {
 } from './find-events.ts';
 import { longWaitMs, type Run, type Teller } from './happening.ts';
 import {
-  linesWith,
+  citeLines,
   managerOf,
   settingNames,
   settingOf,
@@ -37,10 +38,11 @@ const fault: Teller = ({ kind, node, subject, shows, atMs, text }, run) => {
   const known = Object.hasOwn(faultWords, subject) ? faultWords[subject] : undefined;
   const isInjected = kind === 'fault-injected';
   const words = known?.[isInjected ? 0 : 1];
-  // A flapping link comes back many times. Only the last of these events ends the fault.
+  // Report only the last `fault-lifted` of a series: a flapping link emits one each time it comes back.
   const next = after(run, atMs, { node, subject, kind: ['fault-lifted', 'fault-injected'] });
-  const isPause = !isInjected && next?.kind === 'fault-lifted';
-  if (isPause || shows === 'ended-by-cluster' || (known !== undefined && words === undefined)) return [];
+  const isStillFlapping = !isInjected && next?.kind === 'fault-lifted';
+  if (isStillFlapping || shows === 'ended-by-cluster' || (known !== undefined && words === undefined))
+    return [];
   const other = isInjected
     ? `“${text}” begins`
     : `“${before(run, atMs, { kind: 'fault-injected', node, subject })?.text ?? subject}” ends`;
@@ -62,7 +64,7 @@ const operatorCommand: Teller = (event, run) => {
     (next?.kind === 'resource-starting' || next?.kind === 'takeover-begun') && next.atMs - atMs < longWaitMs;
   const fromMs = before(run, atMs, managerActivity)?.atMs ?? atMs;
   const waits = unblocksCluster
-    ? [{ fromMs, toMs: atMs, because: 'the cluster starts nothing until an operator acts', isRough: true }]
+    ? [{ fromMs, toMs: atMs, because: 'the cluster starts nothing until an operator acts', isVague: true }]
     : [];
   return [{ atMs, text: title, weight: 'trigger', quotes, waits }];
 };
@@ -84,13 +86,13 @@ const peerDead: Teller = ({ node, subject, atMs }, run) => {
   if (!isTimeout || hasLeft) return [{ text: `${subject} has left the cluster`, weight: 'detail' }];
   // Different timers apply to a peer that has not been seen since startup, so no timer is cited in that case.
   const begunMs = lastMs(run, atMs, { shows: 'manager-begun', node }, { kind: 'manager-started', node });
-  const isUnseen =
+  const neverSawPeer =
     serverAt(run, node, atMs)?.joining === 'alone' ||
     serverAt(run, subject, begunMs)?.power === 'down' ||
     (managerOf(run) === 'heartbeat' && lastMs(run, atMs, { kind: 'peer-active', node, subject }) < begunMs);
   const consensus =
     managerOf(run) === 'pacemaker' ? `then ${settingOf(run, ['consensus']) ?? 'consensus'}` : undefined;
-  const setting = isUnseen ? undefined : joinNotes(settingsOf(run, ['deadtime', 'token']), consensus);
+  const setting = neverSawPeer ? undefined : joinNotes(settingsOf(run, ['deadtime', 'token']), consensus);
   const isAlive = peer.power === 'up' && !hasShutDown;
   return [
     {
@@ -112,12 +114,12 @@ const managerBegun: Teller = ({ node, atMs, resource = '' }, run) => {
   const isServiceDown = !isServed(run, atMs + 2 * longWaitMs) && !isServed(run, toMs);
   if (hasBooted || toMs === Infinity || toMs - atMs < 2 * longWaitMs || !isServiceDown) return [];
   if (resource === 'keepalived' && after(run, atMs, { kind: 'became-master' })?.node !== node) return [];
-  const text = `${resource} on ${node} has just started, and takes nothing over for ${((toMs - atMs) / 1000).toFixed(1)} s`;
-  const waits = [{ fromMs: atMs, toMs, because: text, isRough: true }];
+  const text = `${resource} on ${node} has just started, and does not take over for ${inSeconds(toMs - atMs)}`;
+  const waits = [{ fromMs: atMs, toMs, because: text, isVague: true }];
   const setting =
     nextMs(run, atMs, { shows: 'no-dc-found' }) < toMs
       ? (settingOf(run, ['property.dc-deadtime'], '20s') ?? 'dc-deadtime')
-      : (linesWith(run, 'vrrp_startup_delay', node) ?? timerOfWait(run, atMs, toMs, node));
+      : (citeLines(run, 'vrrp_startup_delay', node) ?? timerOfWait(run, atMs, toMs, node));
   return [{ text, weight: 'trouble', setting, waits }];
 };
 
@@ -140,7 +142,7 @@ const fenced: Teller = ({ node, subject, atMs }, run) => {
     !before(run, atMs, { kind: 'order' });
   const decided = before(run, atMs, { shows: 'to-be-fenced', server: subject });
   const fromMs = decided?.atMs ?? atMs;
-  const because = `fencing of ${subject} takes ${((atMs - fromMs) / 1000).toFixed(1)} s`;
+  const because = `fencing of ${subject} takes ${inSeconds(atMs - fromMs)}`;
   return [
     {
       text: `${node} fences ${subject}${isHealthy ? ', which has no fault' : ''}`,
@@ -202,11 +204,8 @@ const withoutQuorum: Teller = ({ node, atMs, shows }, run) => {
   const acquired = { kind: 'quorum-acquired', node } as const;
   const toMs = nextMs(run, atMs, acquired);
   const waitsForAll = shows === 'waits-for-all';
-  if (
-    toMs - atMs < longWaitMs ||
-    (waitsForAll && before(run, atMs, { node, shows }, acquired)?.shows === shows)
-  )
-    return [];
+  const isRepeat = waitsForAll && before(run, atMs, { node, shows }, acquired)?.shows === shows;
+  if (toMs - atMs < longWaitMs || isRepeat) return [];
   // If the peer is serving, ignore a short wait: Pacemaker may just be slow to report quorum.
   if (waitsForAll && toMs - atMs < 6 * longWaitMs && isServed(run, atMs)) return [];
   const isPair =
@@ -214,7 +213,7 @@ const withoutQuorum: Teller = ({ node, atMs, shows }, run) => {
   const implied = settingOf(run, ['two_node']);
   const setting = waitsForAll
     ? (settingOf(run, ['wait_for_all']) ??
-      (implied === undefined ? 'wait_for_all of Corosync' : `${implied} implies wait_for_all`))
+      (implied === undefined ? "Corosync's wait_for_all" : `${implied} implies wait_for_all`))
     : joinNotes(
         settingOf(run, ['auto_tie_breaker']),
         isPair ? settingOf(run, ['two_node'], '0') : undefined,

@@ -14,11 +14,12 @@ import {
   lastTriggerMs,
   managerActivity,
   after,
+  type Pattern,
 } from './find-events.ts';
 import { longWaitMs, type Happening, type Run } from './happening.ts';
 import {
   definitionOf,
-  linesWith,
+  citeLines,
   managerOf,
   possibly,
   timerOfWait,
@@ -85,11 +86,8 @@ const agentPattern = /(?:(?:^primitive|create) \S+ (?:\S+:)?| type=")([^\s"]+)/;
 /** Says why the cluster manager has not noticed an outage; undefined if one of its checks did fail. */
 function blindSpotOf(run: Run, { startMs, endMs }: TimeRange, isHanging: boolean): string | undefined {
   const manager = managerOf(run);
-  if (
-    manager === undefined ||
-    before(run, endMs, { shows: ['monitor-failed', 'monitor-result', 'check-failed'] })
-  )
-    return undefined;
+  const failedCheck = before(run, endMs, { shows: ['monitor-failed', 'monitor-result', 'check-failed'] });
+  if (manager === undefined || failedCheck !== undefined) return undefined;
   if (before(run, endMs - 1000, managerActivity, { shows: 'unmanaged' })?.shows === 'unmanaged')
     return 'possibly maintenance mode, in which no monitor runs';
   // Suspect a monitor whose interval exceeds the outage, but only if the logs mention its agent. A lost address implies IPaddr2.
@@ -104,11 +102,11 @@ function blindSpotOf(run: Run, { startMs, endMs }: TimeRange, isHanging: boolean
   });
   if (rareMonitors.length === 1 && !isHanging)
     return `no monitor fails; possibly ${settingOf(run, rareMonitors) ?? ''}`;
-  const hasUnits = isHanging && linesWith(run, / systemd:/) !== undefined;
+  const hasUnits = isHanging && citeLines(run, / systemd:/) !== undefined;
   return {
-    heartbeat: 'heartbeat monitors no resource',
-    pacemaker: `no monitor fails${hasUnits ? '; that of a systemd unit only checks that it is active' : ''}`,
-    keepalived: ['no vrrp_script fails', linesWith(run, /^script /) ?? []].flat().join(': '),
+    heartbeat: 'heartbeat does not monitor resources',
+    pacemaker: `no monitor fails${hasUnits ? '; a systemd monitor only checks that the unit is active' : ''}`,
+    keepalived: ['no vrrp_script fails', citeLines(run, /^script /) ?? []].flat().join(': '),
   }[manager];
 }
 
@@ -140,7 +138,7 @@ function lastingFault(
   return isCause ? { text: `the fault lasts for ${inSeconds(toMs - atMs)}`, toMs, setting } : undefined;
 }
 
-/** Lists the actions that the cluster manager ran one after the other during a wait; undefined if it was idle for over a fifth of it. */
+/** Lists the actions that Pacemaker ran during a wait; undefined unless they fill over 80% of the wait. */
 function actionsIn(run: Run, { startMs, endMs }: TimeRange): string | undefined {
   const actions = run.events
     .filter(
@@ -156,8 +154,8 @@ function actionsIn(run: Run, { startMs, endMs }: TimeRange): string | undefined 
 }
 
 /**
- * Reports a long wait that no other story line explains, with what the servers logged meanwhile. The result has `waits` only if the
- * manager is busy with short actions, or is idle while the active server rejects the clients or a fault is active.
+ * Reports a long wait that no other story line explains, quoting what the servers logged meanwhile. The result has `waits` only
+ * if a cause was found, e.g. a series of short Pacemaker actions, a missing address, or a server that rejects its clients.
  * @param unexplainedMs the unexplained part of `time`
  */
 export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplainedMs: number): Happening {
@@ -167,7 +165,7 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
   const triggerMs = lastTriggerMs(run, startMs + 1);
   const quoteRange = [triggerMs > startMs - longWaitMs ? triggerMs : startMs, endMs] as const;
   const logged = quotesOf(run, undefined, quoteRange);
-  // If there is nothing to quote, use the logs of the previous operator command (`order`): its damage may only show now.
+  // If there is nothing to quote, use the logs of the previous operator command (`order`): its effect may have been delayed.
   const previous = before(run, triggerMs, { kind: 'order' });
   const quotes =
     logged.length > 0 || previous === undefined || previous.atMs < startMs - 6 * longWaitMs
@@ -183,43 +181,37 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
   if (actions !== undefined)
     return { ...explained(`Pacemaker takes ${length} to ${actions}`), weight: 'step', quotes: [] };
 
+  const state = stateAt(run, endMs - 1000);
   const [server, other] = serversThat(
-    stateAt(run, endMs - 1000),
+    state,
     (each) => isActive(each) || (isPrimary(each) && hasAddress(each)),
   );
   const isPartlyExplained = unexplainedMs < endMs - startMs;
   // When testing whether the manager was idle, ignore the start of the wait, where a takeover may still be finishing.
   const graceMs = unexplainedMs > 2 * longWaitMs ? longWaitMs : Number(isPartlyExplained) * 1000;
-  const isIdle =
-    server !== undefined &&
-    other === undefined &&
-    nextMs(
-      run,
-      endMs - unexplainedMs + graceMs,
-      (each) => matches(each, managerActivity) && !each.kind.startsWith('link-'),
-    ) >
-      endMs - 1000;
+  const managerActs: Pattern = (each) => matches(each, managerActivity) && !each.kind.startsWith('link-');
+  const nextActionMs = nextMs(run, endMs - unexplainedMs + graceMs, managerActs);
+  const isIdle = server !== undefined && other === undefined && nextActionMs > endMs - 1000;
   const clients = run.clients.filter(({ service }) => service === outage.service);
   const servesOthers = clientsStillWrite({ ...run, clients }, endMs - 1000);
   const part = unexplainedMs < endMs - startMs - 100 ? `${inSeconds(unexplainedMs)} of ` : '';
-  const text = `lab cannot explain ${part}the next ${length}${isIdle ? `, in which ${server} ${servesOthers ? `serves other clients than ${outage.client}` : 'keeps the service'}` : ''}`;
+  const text = `lab cannot explain ${part}the next ${length}${isIdle ? `, in which ${server} ${servesOthers ? `serves other clients, but not ${outage.client}` : 'keeps the service'}` : ''}`;
   const suspects = servesOthers
     ? 'check routes, firewalls and ARP entries'
-    : joinNotes(possibly(linesWith(run, 'vrrp_strict', server)), blindSpotOf(run, outage, true));
+    : joinNotes(possibly(citeLines(run, 'vrrp_strict', server)), blindSpotOf(run, outage, true));
   const setting = timerOfWait(run, startMs, endMs) ?? (isIdle ? suspects : undefined);
   const unknown = { ...line, text, setting, isUnnoticed: isIdle };
   // If an operator command ran, the manager was idle and no problem was logged, quote progress messages, e.g. of a backup.
   const isAfterCommand = nextMs(run, startMs - longWaitMs, { kind: 'order' }) <= endMs;
   if (isAfterCommand && quotes.length === 0 && nextMs(run, quoteRange[0], managerActivity) > endMs)
     unknown.quotes = quotesOf(run, undefined, quoteRange, { resource: 'any' });
-  const state = stateAt(run, endMs - 1000);
   const [primary] = serversThat(state, isPrimary);
   const [holder, ...further] = serversThat(state, hasAddress);
   const lacksData = holder && further.length === 0 && !serversThat(state, isPrimary).includes(holder);
   const isQuiet = primary !== undefined && nextMs(run, startMs + 1000, managerActivity) > endMs - 1000;
   if (lacksData && isQuiet) {
     const apart = explained(`${holder} has the service address, but ${primary} has the data`);
-    return { ...apart, setting: possibly(linesWith(run, /^colocation \S+ \d/)), isUnnoticed: true };
+    return { ...apart, setting: possibly(citeLines(run, /^colocation \S+ \d/)), isUnnoticed: true };
   }
   const removed = before(run, endMs - 1000, { kind: ['address-added', 'address-removed'] });
   // If the cluster manager was idle when the address disappeared, another program must have removed it.
@@ -232,15 +224,13 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
   if (!isIdle) return unknown;
 
   const noReaction = 'the cluster neither restarts nor moves the service';
-  const [failure, fault] = [
-    commonestFailure(run, server, outage.client, time),
-    lastingFault(run, outage, time, server),
-  ];
+  const failure = commonestFailure(run, server, outage.client, time);
+  const fault = lastingFault(run, outage, time, server);
   if (failure !== undefined) {
     const blindSpot = servesOthers ? `check the rules for ${outage.client}` : blindSpotOf(run, outage, false);
     const isExportError = /ESTALE|EACCES|EPERM|EROFS/.test(failure) && 'nfs.mountOptions' in run.settings;
     const suspect = isExportError
-      ? `check ${linesWith(run, /^\/\S* \S*\(|[ :]exportfs .*directory=/, server) ?? `the export and its file system on ${server}`}`
+      ? `check ${citeLines(run, /^\/\S* \S*\(|[ :]exportfs .*directory=/, server) ?? `the export and its file system on ${server}`}`
       : blindSpot;
     // Date the line from when the service was up, because the server may still have been starting it when the wait began.
     const servingMs = lastMs(run, startMs + longWaitMs, { kind: ['serving', 'first-reply'], node: server });

@@ -99,6 +99,7 @@ describe('the matrix of a night', () => {
       'heartbeat-sarge+slow/link-flap',
     ]);
     expect(keysOf(text, { stacks: ['heartbeat-sarge'] })).to.have.length(4);
+    expect(keysOf(text, { stacks: ['heartbeat-sarge', 'heartbeat-sarge+slow'] })).to.have.length(4);
     expect(keysOf(text, { stacks: ['pacemaker-centos7'], scenarios: ['hard-halt'] })).to.deep.equal([
       'pacemaker-centos7/hard-halt',
     ]);

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import type { CellHistory } from '../../../../lab/campaigns/nightly/order.ts';
-import { isConspicuous, tasksInOrder } from '../../../../lab/campaigns/nightly/order.ts';
+import { needsAttention, tasksInOrder } from '../../../../lab/campaigns/nightly/order.ts';
 import { exampleSummary } from '../../../fixtures/runs.ts';
 import { exampleCell } from '../../../fixtures/night-plans.ts';
 
@@ -75,9 +75,9 @@ describe('a conspicuous run', () => {
   });
 
   it('failed, could not be judged, lost something, or stalled for longer than predicted', () => {
-    expect(isConspicuous(run)).to.equal(false);
-    expect(isConspicuous({ ...run, stallSeconds: 5 })).to.equal(false);
-    expect(isConspicuous({ ...run, predicted: null, stallSeconds: 99 })).to.equal(false);
+    expect(needsAttention(run)).to.equal(false);
+    expect(needsAttention({ ...run, stallSeconds: 5 })).to.equal(false);
+    expect(needsAttention({ ...run, predicted: null, stallSeconds: 99 })).to.equal(false);
     for (const changes of [
       { verdict: 'fail' as const },
       { verdict: 'unknown' as const },
@@ -85,6 +85,6 @@ describe('a conspicuous run', () => {
       { damaged: 1 },
       { stallSeconds: 31 },
     ])
-      expect(isConspicuous({ ...run, ...changes }), JSON.stringify(changes)).to.equal(true);
+      expect(needsAttention({ ...run, ...changes }), JSON.stringify(changes)).to.equal(true);
   });
 });

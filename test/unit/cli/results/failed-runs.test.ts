@@ -1,9 +1,15 @@
 import { expect } from 'chai';
+import { writeFile } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { join } from 'node:path';
 import { hardHalt } from '../../../../scenarios/hard-halt.ts';
 import { linkFlap } from '../../../../scenarios/link-flap.ts';
-import { failedBatches, newestSeries, repeatCommand } from '../../../../lab/cli/results/failed-runs.ts';
+import {
+  failedBatches,
+  labOf,
+  newestSeries,
+  repeatCommand,
+} from '../../../../lab/cli/results/failed-runs.ts';
 import type { CliContext } from '../../../../lab/cli/program.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import { resolveSettings } from '../../../../lab/stack/settings.ts';
@@ -68,6 +74,17 @@ describe('runs that --failed repeats', () => {
     const ids = newestSeries([elsewhere, ...runs, otherSettings]).map((series) => series.map(({ id }) => id));
     expect(ids).to.deep.equal([['elsewhere'], ['newer'], ['repeat-1', 'repeat-2'], ['other']]);
   });
+
+  it('never take their stack from lab.yaml', () =>
+    inFolder(async (folder) => {
+      await writeFile(join(folder, 'lab.yaml'), 'stack: pacemaker-nfs\n');
+      const recorded = { stack: undefined, edition: 'current', settings: {} } as const;
+      const outcome = await labOf(contextIn(folder).context, options, recorded).then(
+        ({ spec }) => spec.stack.name,
+        String,
+      );
+      expect(outcome).to.match(/no stack/);
+    }));
 
   it('keep their --max-stall, unless a new one is given', () => {
     const budget = { seconds: 5, terms: [{ name: 'max-stall', seconds: 5, from: '' }] };
@@ -181,7 +198,10 @@ describe('lab scenario --failed', () => {
       'lab scenario steps.yaml --failed --keep-failed',
     );
     expect(repeatCommand(['hard-halt', './my own.ts'], { out: 'here', name: 'one' })).to.equal(
-      "lab scenario './my own.ts' --name one --out here --failed --keep-failed",
+      "lab scenario hard-halt './my own.ts' --name one --out here --failed --keep-failed",
+    );
+    expect(repeatCommand(['hard-halt'], { out: 'lab-results', stack: './clusters/prod' })).to.equal(
+      'lab scenario --stack ./clusters/prod --failed --keep-failed',
     );
   });
 

@@ -119,7 +119,9 @@ describe('commands over a serial port', () => {
   });
 
   it('fail while the guest boots', async () => {
-    expect(await failure(open().exec('true'))).to.match(/^nfs01 does not take commands: it has not booted/);
+    expect(await failure(open().exec('true'))).to.match(
+      /^nfs01 is not accepting commands: it has not booted/,
+    );
   });
 
   it('that a halted guest did not read are not run after its next boot', async () => {

@@ -26,7 +26,7 @@ describe('a Ruby literal', () => {
     });
 
   it('of half a character is refused', () => {
-    expect(() => rubyString('a\ud800b')).to.throw(TypeError, 'no Ruby text');
+    expect(() => rubyString('a\ud800b')).to.throw(TypeError, 'no Ruby string');
   });
 
   it('in an array stands between commas', () => {

@@ -52,7 +52,7 @@ describe('lab explain', () => {
     const conditions = (host: RunRecord['host']): string =>
       explain(exampleRecord({ accelerator: 'virtual', host })).conditions.join(' ');
     expect(conditions({ mips: '500', flushMs: '0.05' })).to.include(
-      'the CPU did 500 million instructions per second, and a flush of a disk took 0.05 ms.',
+      'the CPU executed 500 million instructions per second, and a disk flush took 0.05 ms.',
     );
     expect(conditions({})).not.to.include('million');
   });

@@ -57,7 +57,7 @@ describe('the summary of a run', () => {
 
   it('says of an older run on NFS that small losses could not be seen', () => {
     const sentence = verdictSentence(parseRecord(keptRecord('schema-7-hard-halt'), 'here'));
-    expect(sentence).to.contain('could not see small losses (up to 31 writes of each client)');
+    expect(sentence).to.contain('may have missed small losses (up to 31 writes per client)');
     expect(sentence).not.to.contain('No data was lost');
   });
 

@@ -6,6 +6,8 @@ import { withProvenPhases } from '../../../../lab/run/analysis/proven-phases.ts'
 import { withStaleArp } from '../../../../lab/run/analysis/stale-arp.ts';
 import { markersOf } from '../../../../lab/run/analysis/window-markers.ts';
 import { serviceOnExpectedNode } from '../../../../lab/checks/service-on-expected-node.ts';
+import { exampleRecord } from '../../../fixtures/record.ts';
+import { judgedAgain } from '../../../../lab/cli/results/records.ts';
 import { stackNamed } from '../../../../lab/cli/registry.ts';
 import { resultOf } from '../../../../lab/campaigns/nightly/run-prepared.ts';
 import { longestLockWait } from '../../../../lab/results/lock-wait.ts';
@@ -31,6 +33,15 @@ const recordOf = (name: string): RunRecord =>
     ).toString(),
     name,
   );
+
+describe('a stored run that dropped events', () => {
+  it('stays unknown when it is judged again', () => {
+    const record = exampleRecord();
+    const dropped = { name: 'events-kept', verdict: 'unknown', message: '3 events were dropped' } as const;
+    expect(judgedAgain(record).verdict).to.equal('pass');
+    expect(judgedAgain({ ...record, checks: [...record.checks, dropped] }).verdict).to.equal('unknown');
+  });
+});
 
 /** Cuts the first stall of a record from its events alone. */
 function cutAgain(record: RunRecord, cause: 'none' | 'node-lost' = 'none'): Phase[] {

@@ -161,7 +161,7 @@ describe('what went wrong in a run', () => {
     ],
     ['VRRP_Script(web) failed (exited with status 1)', 'the vrrp_script web fails on nfs01'],
     ['(web) Entering FAULT STATE', 'keepalived on nfs01 enters the FAULT state'],
-    ['drbd_khelper+0x1b5/0x2a0 [drbd]', 'the kernel of nfs01 reports that a handler of DRBD hangs'],
+    ['drbd_khelper+0x1b5/0x2a0 [drbd]', 'the kernel of nfs01 reports that a DRBD handler is hung'],
     ['EXT4-fs (drbd0): mounted filesystem with ordered data mode. Opts: errors=remount-ro', undefined],
   ] as const)
     it(`${told === undefined ? 'leaves out' : 'includes'} “${text}”`, () => {
@@ -373,7 +373,7 @@ describe('the cause of an outage', () => {
   it('is a second master of keepalived', () => {
     const second = [event(10, 'nfs02', 'address-added', 'vip'), event(10.1, 'nfs02', 'became-master')];
     expect(outage([...second, event(48, 'nfs02', 'address-removed', 'vip')], {}).causes[0]).to.contain(
-      'nfs02 accepts no advertisement of nfs01',
+      'nfs02 accepts no advertisements from nfs01',
     );
     expect(outage([unplugged, ...second], {}).causes.join()).not.to.contain('still is');
   });

@@ -146,7 +146,7 @@ describe('an application on the clients', function () {
       'a call that hangs',
       '[ $LAB_CALL != 5 ] || { echo waiting >&2; sleep 100; }',
       { 'client.wait': 3, 'client.mayFail': true },
-      'fail: your client did not succeed again on sv01: call 5 did not end: "waiting"; it went at least N without a success (sv01), and none of N failed; its data was not checked (client.verify)',
+      'fail: your client did not recover on sv01: call 5 did not end: "waiting"; it went at least N without a success (sv01), and none of N failed; its data was not checked (client.verify)',
     ],
   ] as const)
     it(`reports ${what}`, async () => {

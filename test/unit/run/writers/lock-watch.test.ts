@@ -78,7 +78,7 @@ describe('a lock that is watched', () => {
     const fake = fakeLab();
     const watch = await begun(fake);
     await watch.conclude({ timeoutMs: 20, signal: never });
-    expect((await watch.stop()).reason).to.equal('sv02 had no answer to its last try');
+    expect((await watch.stop()).reason).to.equal('sv02 got no reply to its last lock request');
     const refused = fakeLab();
     const other = await begun(refused, 'ENOLCK');
     expect(refused.machine('sv02').streams).to.deep.equal([]);
@@ -92,7 +92,7 @@ describe('a lock that is watched', () => {
     fake.machine('sv01').streams[0]?.end(null);
     await new Promise((resolve) => setTimeout(resolve, 5));
     await watch.conclude({ timeoutMs: 20, signal: never });
-    expect((await watch.stop()).reason).to.match(/^the program on sv01 that held it ended at/);
+    expect((await watch.stop()).reason).to.match(/^the program on sv01 that held the lock exited at/);
   });
 
   it('is unknown at once when the one that tries ended, before or while it is asked', async () => {
@@ -106,7 +106,9 @@ describe('a lock that is watched', () => {
         fake.machine('sv02').streams[0]?.end(null);
       }
       await concluding;
-      expect((await watch.stop()).reason).to.match(/^the program on sv02 that tried to get it ended at/);
+      expect((await watch.stop()).reason).to.match(
+        /^the program on sv02 that was requesting the lock exited at/,
+      );
     }
   });
 

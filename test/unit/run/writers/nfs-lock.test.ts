@@ -36,7 +36,7 @@ describe('a lock', () => {
     expect(judged({ tries: [granted(100, 900)], takenMs: 1000 })[0]).to.equal('kept');
     expect(judged({ tries: [granted(20_000, 21_000)], holderEndedMs: 15_000 })).to.deep.equal([
       'unknown',
-      'the program on sv01 that held it ended at 15.0 s',
+      'the program on sv01 that held the lock exited at 15.0 s',
     ]);
   });
 
@@ -58,18 +58,18 @@ describe('a lock', () => {
     [
       'the one that tried is gone',
       { contenderEndedMs: 20_000, lastTry: null, released: null, tryAfterRelease: null },
-      'the program on sv02 that tried to get it ended at 20.0 s',
+      'the program on sv02 that was requesting the lock exited at 20.0 s',
     ],
-    ['the last try had no answer', { lastTry: null }, 'sv02 had no answer to its last try'],
+    ['the last try had no answer', { lastTry: null }, 'sv02 got no reply to its last lock request'],
     [
       'the last try failed',
       { lastTry: { startMs: 1, endMs: 2, result: 'EIO' } },
-      'the last try of sv02 ended with EIO',
+      'the last lock request from sv02 ended with EIO',
     ],
     [
       'the server contradicts itself',
       { lastTry: { startMs: 1, endMs: 2, result: 'disputed' } },
-      'the last try of sv02 ended with disputed',
+      'the last lock request from sv02 ended with disputed',
     ],
     ['the holder is mute', { released: null }, 'sv01 did not answer the request to release it'],
     [

@@ -6,7 +6,7 @@ import {
 } from '../../../../../lab/campaigns/nightly/regressions/judge-night.ts';
 import { Judgement } from '../../../../../lab/results/judgement.ts';
 import type { RunSummary } from '../../../../../lab/results/run-summary.ts';
-import { versionsBehind, versionsDigest } from '../../../../../lab/results/summarise.ts';
+import { versionsOfRun, versionsDigest } from '../../../../../lab/results/summarise.ts';
 import { key, nightWith, runsOf, usualStalls } from './night-of.ts';
 
 /** Two repeats in virtual time. Everything after the detection takes 2 s. */
@@ -62,7 +62,7 @@ describe('a night in virtual time', () => {
 
   it('does not blame the cluster for a longer stall if only lab observes it in another way', () => {
     const versionsOf = (run: string, qemu = '7.2') =>
-      versionsBehind({
+      versionsOfRun({
         accelerator: 'virtual',
         host: run.startsWith('before') ? { qemu: '7.2' } : { qemu, observer: '2' },
         lab: null,
@@ -77,7 +77,7 @@ describe('a night in virtual time', () => {
 
   it('names the version of QEMU if that differs', () => {
     const versionsOf = (qemu: string) =>
-      versionsBehind({ accelerator: 'virtual', host: { qemu }, lab: null, versions: {} });
+      versionsOfRun({ accelerator: 'virtual', host: { qemu }, lab: null, versions: {} });
     const versionsDigestOf = (qemu: string) => ({ versionsDigest: versionsDigest(versionsOf(qemu)) });
     const { sentence, cells } = judged(repeats('tonight', [10.2, 10.7], versionsDigestOf('10.0.2')), {
       history: new Map([[key, repeats('before', [9.9, 10.4], versionsDigestOf('7.2.22'))]]),
@@ -147,7 +147,7 @@ describe('the first night after runs that saw less', () => {
     const { verdict, cells } = judged(repeats('tonight', [29.9, 30.4]), { history });
     expect(verdict).to.equal('unchanged');
     expect(cells[0]?.suspects.join()).to.contain('NFS writer');
-    expect(cells[0]?.findings[0]?.message).to.match(/the reason is the new NFS writer of lab$/);
+    expect(cells[0]?.findings[0]?.message).to.match(/this may be due to the new NFS writer of lab$/);
   });
 
   it('still finds longer stalls if a setting has changed, too', () => {
@@ -156,8 +156,8 @@ describe('the first night after runs that saw less', () => {
   });
 
   for (const [check, small, large, notice] of [
-    ['no-acknowledged-write-lost', { lost: 62 }, { lost: 63 }, 'could not see so small a loss'],
-    ['never-two-active', { overlapMs: 250 }, { overlapMs: 251 }, 'ignored so short an overlap'],
+    ['no-acknowledged-write-lost', { lost: 62 }, { lost: 63 }, 'could not detect such a small loss'],
+    ['never-two-active', { overlapMs: 250 }, { overlapMs: 251 }, 'ignored such short overlaps'],
   ] as const)
     it(`reports a failure of ${check} that they could not see as a notice, and any other as a regression`, () => {
       const { verdict, cells } = judged(failing(check, small), { history });

@@ -93,7 +93,7 @@ describe('the fence server of Vagrant', () => {
     expect(fake.done).to.deep.equal(['off nfs02', 'on nfs02']);
   });
 
-  it('leaves a server off that has lost its power', async () => {
+  it('leaves a server off that has lost power', async () => {
     await switchOff('nfs02');
     expect(await ask('nfs01', 'reboot nfs02')).to.equal('nfs01: id ok off');
     expect(await ask('nfs01', 'on nfs02')).to.equal('nfs01: id error nfs02 was not switched off by fencing');
