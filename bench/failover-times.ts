@@ -33,7 +33,7 @@ const rows: readonly (readonly [string, string, string, string, ...string[]])[] 
 
 /** Writes the first table of docs/results.md. */
 export async function benchFailoverTimes(): Promise<BenchRow[]> {
-  const lines = ['service | clients | timer | detected | stall | new lock | runs', '-|-|-|-|-|-|-'];
+  const lines = ['service | clients | timer | detected | stall | lock wait | runs', '-|-|-|-|-|-|-'];
   for (const [service, clients, stack, scenario, ...set] of rows) {
     const records = await recordsOf({ stack, scenario, set }, { once: !scenario.startsWith('crash') });
     const seconds = (of: (record: SmallRecord) => number | null | undefined): string =>

@@ -6,7 +6,7 @@ import { isKernelCrash } from '../results/log-lines.ts';
 /** A node that sends no frame for this long is considered down. */
 const silentMs = 3000;
 
-/** Returns a function that scans the consoles for panics and halts (e.g. by a DRBD handler) since now. No log shows these. */
+/** Returns a function that scans the consoles for panics and halts (e.g. by a DRBD handler) since now. The logs may miss these. */
 export async function watchConsoles(lab: Lab, journal: Journal): Promise<() => Promise<void>> {
   const fromBytes = new Map<string, number>();
   for (const { name } of lab.machines) fromBytes.set(name, await lab.consoleBytes(name));

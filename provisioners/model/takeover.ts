@@ -38,7 +38,7 @@ export function takeoverBudget(
   return budgetOf([...downtimeTerms, ...service.clients.terms(sum(downtimeTerms), takeover)]);
 }
 
-/** Returns the timers of a takeover in the order of their phases, and what the clients add. */
+/** Returns the timers of a takeover in the order of their phases, and the extra time that clients need to resume. */
 export function takeoverTiming(
   { manager, services: [{ clients }] }: ClusterModel,
   takeover: Takeover,

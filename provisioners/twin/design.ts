@@ -138,7 +138,7 @@ function ensureSupported({ configurations: [configuration], unchecked }: OwnClus
   if (unknown !== undefined && !has('filesystem', 'lun'))
     throw new NoTwinError(
       unknown.at,
-      `twins have no ${unknown.type}`,
+      `twins do not support ${unknown.type}`,
       'they keep data on ext4, XFS or a LUN',
     );
   const { needs9 } = configuration.drbd ?? {};
@@ -158,6 +158,10 @@ function ensureSupported({ configurations: [configuration], unchecked }: OwnClus
   for (const { params, at } of resourcesOf(configuration, 'filesystem')) {
     const type = valueOf(params, 'fstype') ?? '';
     if (clusterFileSystems.includes(type))
-      throw new NoTwinError(at, `twins have no ${type}`, 'they have only one active server');
+      throw new NoTwinError(
+        at,
+        `twins do not support ${type}`,
+        'they mount each file system on one server at a time',
+      );
   }
 }

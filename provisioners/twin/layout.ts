@@ -22,7 +22,7 @@ export interface Layout extends Input, TwinService {
   servers: Servers;
   /** The names of the servers in the lab. */
   nodes: string[];
-  /** All services that have data and that the clients can reach. */
+  /** The main service, and up to three others that have data and that the clients can reach. */
   services: TwinService[];
   networks: Networks;
   storage: Storage;

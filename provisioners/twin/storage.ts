@@ -136,7 +136,7 @@ function mountsOf({ configuration, addCaveat }: Input): Storage['mounts'] {
     const { params, at } = resource;
     const type = valueOf(params, 'fstype') ?? 'ext4';
     if (!['ext2', 'ext3', 'ext4', 'xfs', 'none'].includes(type))
-      throw new NoTwinError(at, `twins have no ${type}`, 'use ext4 or xfs in a copy of the files');
+      throw new NoTwinError(at, `twins do not support ${type}`, 'use ext4 or xfs in a copy of the files');
     if (valueOf(params, 'fstype') === undefined) addCaveat(at, 'fstype is not set, so the twin uses ext4.');
     const word = (name: string): string => plainWord(valueOf(params, name), `the ${name}`, at);
     return { resource, type, device: word('device'), directory: word('directory') };

@@ -139,7 +139,10 @@ export function timelineLines(
   });
 }
 
-/** One way to shorten a story. `weights` lists the kinds of row to keep; `noted` keeps every row that has a note. */
+/**
+ * One way to shorten a story. A row is kept if its `weight` (how important it is) is one of the words in `weights`. If `weights`
+ * contains the word 'noted', every row with a note is kept too.
+ */
 type DetailLevel = [quotesPerRow: number, weights: string, wraps?: boolean];
 
 const essentials: DetailLevel = [2, 'trigger repair serious trouble noted', true];

@@ -3,7 +3,10 @@ import { style } from './html-style.ts';
 import type { RunRecord, Verdict } from '../../lab/results/record.ts';
 import { verdictSigns } from './figures.ts';
 
-/** Renders a self-contained page. Its security policy blocks external resources and, unless `hasScript` is set, all scripts. */
+/**
+ * Renders a self-contained page. Its security policy blocks external resources and, unless `hasScript` is set, all scripts, so that
+ * text from a guest can never run.
+ */
 export function renderPage(title: string, body: Html, { ownStyle = '', hasScript = false } = {}): string {
   const scripts = hasScript ? "script-src 'unsafe-inline'; img-src data:; " : '';
   const policy = `default-src 'none'; style-src 'unsafe-inline'; ${scripts}base-uri 'none'; form-action 'none'`;

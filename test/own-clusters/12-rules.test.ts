@@ -310,6 +310,17 @@ describe('the rules of the audit', () => {
       'primitive other Filesystem params device=/dev/sdc directory=/srv/other fstype=ext4',
       crm('nfsd nfsserver', `$& params nfs_shared_infodir=${folder}/info`, filesOf('lost-locks')),
     );
+  const inNfsGroup = (members: string, definitions: string) =>
+    crm(/group nfs .*/, `${definitions}\ngroup nfs ${members}`, filesOf('lost-locks'));
+  const linking = (link: string) =>
+    inNfsGroup(
+      'files state nfsd share address',
+      `primitive state symlink params link=${link} target=/srv/nfs/state`,
+    );
+  const portblock = (action: string) =>
+    `primitive ${action} portblock params ip=192.0.2.100 portno=2049 protocol=tcp action=${action}`;
+  const blocking = (first: string) =>
+    inNfsGroup(`${first} share unblock`, ['block', 'unblock'].map(portblock).join('\n'));
   const notes: [string, Files, Files][] = [
     ['one-link', edited(heartbeat, 'ha.cf', 'eth0 eth1', 'eth0'), heartbeat],
     ['clients-unwatched', heartbeat, edited(heartbeat, 'ha.cf', /$/, 'ping 203.0.113.1\n')],
@@ -319,6 +330,8 @@ describe('the rules of the audit', () => {
     ['state-stays-behind', withStateIn('/srv/other'), withStateIn('/srv/nfs')],
     ['fence-race', crm('delay=4', 'delay=0'), crm(/fence_ipmilan/g, 'fence_scsi', crm('delay=4', 'delay=0'))],
     ['no-takeover', plus('property maintenance-mode=true', reversed), reversed],
+    ['state-stays-behind', linking('/var/lib/nfs/rmtab'), linking('/var/lib/nfs')],
+    ['address-before-export', blocking('files address nfsd block'), blocking('block files address nfsd')],
     ['racy-unfencing', pacemaker, res('after-resync-target', 'unfence-peer')],
     ['unwatched', heartbeat, edited(heartbeat, 'haresources', 'backup', 'mon')],
   ];

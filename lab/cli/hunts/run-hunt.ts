@@ -88,7 +88,7 @@ export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
     hunt.findings.flatMap((finding, n) => [
       run(`replay finding ${n + 1}`, finding.steps, findingName(n + 1)).then(async (replay) => {
         const first = hunt.runs[keyOf('', finding.steps)];
-        // Compare the replay with the first run. If their record schemas differ, so do the digests: use a fresh run instead.
+        // Compare the replay with the first run. If their record schemas differ, the digests cannot be compared: use a fresh run instead.
         const reference =
           first?.recordSchema === replay.recordSchema
             ? first

@@ -159,7 +159,7 @@ export function repeatCommand(
     name,
     stack,
     maxStall,
-  }: { out: string } & { [key in 'name' | 'stack' | 'maxStall']?: string | undefined },
+  }: { out: string } & Partial<Record<'name' | 'stack' | 'maxStall', string | undefined>>,
 ): string {
   const flags = {
     stack: stack !== undefined && isPath(stack) ? stack : undefined,

@@ -18,7 +18,7 @@ import { forcedPromotion, stopKeepsDisk, weightWithoutPreemption } from './keepa
 import { ignoredFile, unknownNode } from './membership.ts';
 import { addressBeforeExport, serverScope, stateStaysBehind, waitsForLease } from './nfs.ts';
 import { addressElsewhere, notTiedToData, unknownNeeds } from './placement.ts';
-import { clientsUnwatched, ignoresQuorum, oneLink, votes } from './quorum.ts';
+import { clientLinkNotMonitored, ignoresQuorum, oneLink, votes } from './quorum.ts';
 import { rejectedByAgent, rejectedByCorosync, rejectedByPacemaker } from './rejected.ts';
 import {
   handlerOfOtherVersion,
@@ -28,18 +28,18 @@ import {
   hangingHandler,
 } from './replication.ts';
 import { neverPromoted, promotedTwice, runsTwice, twoPrimaries, withoutNotify } from './storage.ts';
-import { failsBack, noTakeover, notRestarted, unwatched } from './takeover.ts';
+import { failsBack, noTakeover, notRestarted, notMonitored } from './takeover.ts';
 import { unknownOption } from './unknown-option.ts';
 
 const rules: readonly Rule[] = [
   ...[noFencing, sameController, skipsFencing, fenceDelayEatsTimeout, fenceRace],
   ...[forcedPromotion, stopKeepsDisk, weightWithoutPreemption],
   ...[watchdogWithoutSbd, sbdWithoutMajority, watchdogBeforeVote],
-  ...[unknownNode, ignoredFile, votes, ignoresQuorum, oneLink, clientsUnwatched],
+  ...[unknownNode, ignoredFile, votes, ignoresQuorum, oneLink, clientLinkNotMonitored],
   ...[twoPrimaries, promotedTwice, staleDataProtection, handlerOfOtherVersion, needsDrbd9, riskyOptions],
   ...[earlyAcknowledgement, notReplicated, hangingHandler],
   ...[neverPromoted, withoutNotify, runsTwice, notTiedToData, addressElsewhere],
-  ...[noTakeover, failsBack, notRestarted, unwatched],
+  ...[noTakeover, failsBack, notRestarted, notMonitored],
   ...[waitsForLease, stateStaysBehind, serverScope, addressBeforeExport],
   ...[unknownOption, rejectedByPacemaker, rejectedByAgent, rejectedByCorosync, missingParts, unknownNeeds],
 ];

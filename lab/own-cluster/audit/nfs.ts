@@ -39,7 +39,7 @@ export const stateStaysBehind: Rule = (configuration) => {
         finding('state-stays-behind', 'warning', server.at, {
           message: isCloned(server)
             ? `${server.id} runs on several servers, and each keeps its own NFS state.`
-            : `These files do not put the NFS state of ${server.id} on a disk that moves with it.`,
+            : `As configured, ${server.id} does not keep its NFS state on a disk that fails over with it.`,
           consequence,
           remedy:
             configuration.cib === undefined
@@ -95,6 +95,10 @@ function settingsThatMoveState(configuration: Configuration, server: Resource): 
   ];
 }
 
+/** The folders in which the NFS server remembers its clients. Other files there, such as rmtab, do not matter for locks. */
+const lockStatePath =
+  /^\/var\/lib\/nfs(?:\/(?:statd(?:\/sm)?|sm|v4recovery|nfsdcld|nfsdcltrack|ganesha))?\/?$/;
+
 function isStateShared(configuration: Configuration, server?: Resource): boolean {
   const fileSystems = resourcesOf(configuration, 'filesystem');
   const mounts = fileSystems
@@ -104,7 +108,7 @@ function isStateShared(configuration: Configuration, server?: Resource): boolean
     valueOf(server?.params, 'nfs_shared_infodir'),
     configuration.sources.find(({ kind }) => kind === 'nfs-state')?.text,
     ...resourcesOf(configuration).flatMap(({ type, params }) =>
-      type === 'symlink' && isBelow(valueOf(params, 'link') ?? '/', '/var/lib/nfs')
+      type === 'symlink' && lockStatePath.test(valueOf(params, 'link') ?? '')
         ? valueOf(params, 'target')
         : [],
     ),
@@ -143,8 +147,12 @@ export const addressBeforeExport: Rule = (configuration, answers) => {
     );
     const exportNotAwaitedBy = (resource: Resource): Resource | undefined =>
       exports.find((each) => prerequisitesOf.get(resource)?.has(each) !== true);
+    // A block protects the clients only if it is in place before the address or the NFS server can answer them.
+    const answering = [...addresses, ...group.filter((each) => kindOf(each) === 'nfs')];
+    const startsInTime = (block: Resource): boolean =>
+      answering.some((each) => prerequisitesOf.get(each)?.has(block));
     const isPortClosedUntilExported =
-      portblocks.some((each) => isNfsPortAction('block', each)) &&
+      portblocks.some((each) => isNfsPortAction('block', each) && startsInTime(each)) &&
       portblocks.some((each) => isNfsPortAction('unblock', each) && exportNotAwaitedBy(each) === undefined);
     if (isPortClosedUntilExported) return [];
     // If one address waits for the exports, NFS clients probably do not use the other addresses.

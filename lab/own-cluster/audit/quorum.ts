@@ -130,7 +130,7 @@ export const oneLink: Rule = (configuration) => {
 };
 
 /** Finds clusters that do not monitor their link to the clients. Just a note, as that link may well be a bond. */
-export const clientsUnwatched: Rule = (configuration) => {
+export const clientLinkNotMonitored: Rule = (configuration) => {
   const [address] = resourcesOf(configuration, 'address');
   const isWatched =
     optionOf(configuration.haCf, 'ping', 'ping_group') !== undefined ||

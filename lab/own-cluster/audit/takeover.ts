@@ -223,7 +223,7 @@ export const notRestarted: Rule = (_, { simulations }) =>
       }),
     );
 
-export const unwatched: Rule = (configuration) => {
+export const notMonitored: Rule = (configuration) => {
   const consequence = 'If it dies on a healthy server, nothing restarts or moves it.';
   const manager = managerOf(configuration);
   const services = servicesOf(configuration).filter(

@@ -159,7 +159,7 @@ async function spawnHeadless(program: string, id: string): Promise<StartingMachi
   };
 }
 
-/** Returns the version (the last line, e.g. `7.0.20r163906`) and any warning before it, e.g. about the kernel module. */
+/** Returns the version (the last line, e.g. `7.0.20r163906`) and any warning that VirtualBox's wrapper script printed on stdout before it. */
 export function parseVersion(stdout: string): { version: string | undefined; warning: string | undefined } {
   const lines = stdout
     .split(/\r?\n/)

@@ -6,7 +6,6 @@ import { eventsDuring, type TimelineEvent } from '../../results/timeline.ts';
 import type { PhaseMarker } from '../../stack.ts';
 import type { ClusterState } from '../../results/state/cluster-state.ts';
 import type { StateChange } from '../../results/state/history.ts';
-import { thousandths } from '../../util/statistics.ts';
 import { asEvidence, cutIntoPhases } from './cut-into-phases.ts';
 import { stretchesOf, type Stretch } from '../../results/state/obstacles.ts';
 
@@ -138,7 +137,7 @@ function mergeAdjacent(phases: readonly Phase[]): Phase[] {
         ...last,
         ...phase,
         startMs: last.startMs,
-        seconds: thousandths(last.seconds + phase.seconds),
+        seconds: Math.round(1000 * (last.seconds + phase.seconds)) / 1000,
       };
   }
   return all;

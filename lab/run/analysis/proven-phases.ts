@@ -140,8 +140,8 @@ function withClientEvidence(phase: Phase, client: string | null, { events, clien
   const lastError = error.findLast(
     (each, n) => each !== null && (ends[n] ?? 0) < endMs && (ends[n] ?? 0) > startMs - 1000,
   );
-  // Blame no setting if the server replied with an error, or if the phase is brief and has no timer. `timeo` is only the default guess.
-  // If packets were captured and that guess is still set, the packets did not confirm it, so blame no setting then either.
+  // Blame no setting if the server replied with an error, or if the phase is brief and has no timer. Also blame none if `timer` is 'timeo'
+  // although packets were captured: 'timeo' is the initial guess, and `withDecidingTimer` found nothing in the packets to confirm it.
   const isUnproven =
     isServerError(lastError) ||
     (timer === undefined && endMs - startMs < 500) ||
@@ -229,8 +229,8 @@ function relabelIfUnconfirmed(
   // If a demotion ended the phase, the takeover was rolled back, and the action that the phase is named after may never have run.
   const isRolledBack = eventSince(endMs - 1, ({ kind }) => kind === 'demoted');
   if (isRolledBack && actionPhases.includes(name)) return [unexplained];
-  // `outage` has two possible explanations. The first, a wait for the fault to end, is ruled out if the phase did not end when the
-  // fault was healed. The second, blocked replication, is ruled out if the service address was removed.
+  // A phase named `outage` means that clients waited for the fault to be healed, or for blocked replication. Neither is plausible if
+  // the service address was removed and the phase did not end when the fault was healed.
   if (
     name === 'outage' &&
     eventSince(startMs - 1000, ({ kind }) => kind === 'address-removed') &&

@@ -1,6 +1,5 @@
 import { holderOf, type HoldingPeriod } from '../../results/record.ts';
 import type { TimelineEvent } from '../../results/timeline.ts';
-import { groupBy } from '../../util/group-by.ts';
 
 /** Gaps in the frames of a holder that are shorter than this do not end its holding period. */
 const mergeMs = 5000;
@@ -82,7 +81,8 @@ function bySubject(events: readonly TimelineEvent[], kinds: readonly string[]): 
   const matching = events.filter(
     (each): each is NodeEvent => each.node !== undefined && kinds.includes(each.kind),
   );
-  return [...groupBy(matching, ({ subject = '' }) => subject).values()];
+  const subjects = new Set(matching.map(({ subject = '' }) => subject));
+  return [...subjects].map((each) => matching.filter(({ subject = '' }) => subject === each));
 }
 
 function observedPeriods(

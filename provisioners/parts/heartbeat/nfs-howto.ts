@@ -36,7 +36,10 @@ const notInArticleNote = ' The article does not set it; the period edition write
 export const heartbeatSettings: readonly Setting[] = [
   ...timeSettings({ keepalive: 2, deadtime: 10 }),
   ...timeSettings({ warntime: 0, initdead: 30 }, notInArticleNote),
-  autoFailbackSetting(true, ' The period edition writes it only if it is off; heartbeat defaults to on.'),
+  autoFailbackSetting(
+    true,
+    ' The period edition writes it only if it is off; heartbeat fails back by default.',
+  ),
 ];
 
 export function nfsServerSection(articleSection: string, settings: Settings, times: NfsTimes): PlanSection {

@@ -54,6 +54,7 @@ export function gracePhases(
   ];
 }
 
+/** Do not reword the events' texts: they are part of a run's digest, so older runs would no longer replay as identical. */
 export function parseGraceLine(line: string): MonitorEvent<EventKind> | undefined {
   const stamped = stampOf(line);
   const state = /^grace (over|runs|none)$/.exec(stamped?.rest ?? '')?.[1];
@@ -63,8 +64,8 @@ export function parseGraceLine(line: string): MonitorEvent<EventKind> | undefine
     kind: state === 'over' ? 'grace-ended' : 'grace-begun',
     text:
       state === 'over'
-        ? `nfsd's v4_end_grace is Y (polled every ${1000 * everySeconds} ms)`
-        : "nfsd's v4_end_grace is N",
+        ? `v4_end_grace of nfsd says Y, looked at every ${1000 * everySeconds} ms`
+        : 'v4_end_grace of nfsd says N',
     guestMs: stamped.guestMs,
   };
 }

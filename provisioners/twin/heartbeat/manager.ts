@@ -46,7 +46,8 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
   return {
     title: 'heartbeat',
     preferred,
-    // Reject only timers that keep heartbeat from starting. The two overrides disable the other checks in `timerProblems`.
+    // Reject only timers that keep heartbeat from starting. It merely warns of the other problems in `timerProblems`,
+    // so the two overrides disable those checks.
     validate: (settings) => [
       ...timerProblems({ ...settings, warntime: 0, initdead: Infinity }),
       ...(numberSetting(settings, 'initdead') < numberSetting(settings, 'deadtime')

@@ -174,7 +174,7 @@ export function startClockScheduler({
     nowNs = untilNs;
     await awaitBatch(runs);
     counts.rounds++;
-    // Poll again to read all data sent in this round: Node may have checked a data socket just before its data arrived.
+    // Poll again, because Node may have read the report that ends this round before data that the guest sent on another socket.
     await pollAgain();
     changesAtQuietRound = (await collect()) ? undefined : seen;
   };
@@ -211,7 +211,7 @@ export function startClockScheduler({
         }
         continue;
       }
-      const isGuestResuming = [...guests.values()].some(({ state }) => state === 'coming');
+      const isGuestResuming = [...guests.values()].some(({ state }) => state === 'resuming');
       if (isGuestResuming) {
         await changeSince(seen);
         continue;

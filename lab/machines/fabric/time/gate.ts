@@ -12,10 +12,10 @@ import { InfrastructureError } from '../../../util/errors.ts';
 const instructions = {
   /** Run until a given time. The instruction carries frames and serial data, each with the time at which it reaches the guest. */
   run: 0,
-  /** Keep the guest stopped, but let QEMU's main loop serve the monitor and SSH until the fabric sends `look`. */
+  /** Keep the guest stopped, but let QEMU's main loop serve the monitor and SSH until the fabric sends `report`. */
   serve: 1,
   /** End `serve` and send a new report, because the main loop may have woken the guest. */
-  look: 2,
+  report: 2,
 } as const;
 export type Instruction = keyof typeof instructions;
 
@@ -24,8 +24,8 @@ export interface Report {
   nowNs: number;
   /** When the guest next needs to run: now if it is busy, otherwise at its next timer (Infinity if it has none). */
   wakeNs: number;
-  /** `at gate`: waiting for an instruction. `coming`: resumed after a pause, and about to send a report without being asked. */
-  state: 'paused' | 'at gate' | 'coming';
+  /** `at gate`: waiting for an instruction. `resuming`: resumed after a pause, and about to send a report without being asked. */
+  state: 'paused' | 'at gate' | 'resuming';
   /** One bit for each libc function whose calls from QEMU the plugin has intercepted (main-loop.c). Only `testClockPlugin` reads it. */
   wrappers?: number | undefined;
 }
@@ -55,7 +55,7 @@ export interface Gate {
   close(): void;
 }
 
-const states = ['paused', 'at gate', 'coming'] as const;
+const states = ['paused', 'at gate', 'resuming'] as const;
 const reportBytes = 24;
 const instructionBytes = 16;
 const deliveryBytes = 16;

@@ -11,7 +11,7 @@ export interface QueuedDelivery extends Delivery {
 export interface GuestClock {
   readonly name: string;
   readonly gate: Gate;
-  /** `paused` includes machines that have exited or not yet reported. `coming`: just resumed. `at gate`: can be scheduled. */
+  /** `paused` includes machines that have exited or not yet reported. `resuming`: just resumed. `at gate`: can be scheduled. */
   state: Report['state'];
   /** True while the fabric is waiting for the plugin to reply. */
   isReplyPending: boolean;
@@ -94,7 +94,7 @@ export async function run(guest: GuestClock, untilNs: number, soloRounds = 0): P
 
 /** Fetches the machine's time and state again after `gate.serve`, during which a monitor command or SSH may have woken it. */
 export async function look(guest: GuestClock): Promise<void> {
-  await ask(guest, 'look');
+  await ask(guest, 'report');
 }
 
 async function ask(guest: GuestClock, ...instruction: Parameters<Gate['ask']>): Promise<void> {

@@ -100,8 +100,8 @@ function isStacked(configuration: Configuration, cib: Cib, disk: Resource): bool
 }
 
 /**
- * Returns the configuration as XML for the scheduler of Pacemaker 2.1.5, with the attributes that the agents would set. At the start,
- * resources that are not tied to the data are made to prefer other nodes, so that a missing constraint cannot go unnoticed by chance.
+ * Returns the configuration as XML for the scheduler of Pacemaker 2.1.5, with the attributes that the agents would set. For the initial placement, the storage is pinned to one node, and other resources get a weak preference for
+ * another. A resource that lacks a colocation then ends up apart from its data.
  * @param node the node on which the service should start; if it is empty, no preferences are added
  * @param currentOn for each DRBD resource, the only node with current data; undefined if all nodes have current data
  */

@@ -36,8 +36,8 @@ __attribute__((constructor)) static void choose_version(void)
     if (version) qemu_plugin_version = atoi(version);
 }
 
-enum { RUN, SERVE, LOOK };
-enum { PAUSED, AT_GATE, COMING /* to its gate, because the machine was resumed */ };
+enum { RUN, SERVE, REPORT };
+enum { PAUSED, AT_GATE, RESUMING /* and not yet at its gate */ };
 
 struct report {
     int64_t now_ns;
@@ -338,7 +338,7 @@ static void on_state_change(void *context, bool runs, int state)
 {
     (void)context, (void)state;
     if (!runs) end_flushes();
-    report(qemu_clock_get_ns(CLOCK_GUEST), 0, runs ? COMING : PAUSED);
+    report(qemu_clock_get_ns(CLOCK_GUEST), 0, runs ? RESUMING : PAUSED);
     answered = 0;
     if (runs) timer_mod_ns(&gate_timer, 0); /* before anything else that the guest does */
 }

@@ -219,7 +219,7 @@ function causesOf(gap: Gap, relevant: readonly Happening[], waits: readonly Wait
     .map((because) => ({ because, share: shareOf(gap, (ms) => becauseAt(ms) === because) }))
     .filter(({ share }) => share > 0.25)
     .map(({ because }) => because);
-  // Find what stopped the service, up to 30 s before the outage. A later line counts if its wait began by the outage's start.
+  // Find what stopped the service, up to 30 s before the outage. A later line counts if its wait began within 1 s of the outage's start, or before it.
   const lastActionMs = (untilMs: number): number =>
     relevant.findLast((each) => isScenarioAction(each) && each.atMs < untilMs)?.atMs ?? 0;
   const sinceMs = Math.max(lastActionMs(gap.startMs - longWaitMs), lastActionMs(gap.startMs) - longWaitMs);

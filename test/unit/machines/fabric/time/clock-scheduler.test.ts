@@ -203,7 +203,7 @@ describe('the clock scheduler of virtual time', () => {
     await clockUsers.until(1e6, scheduler);
     await untilServed(machine);
     await clockUsers.until(2e6, scheduler);
-    expect(machine.orders.slice(machine.orders.indexOf('serve'))).to.include('look');
+    expect(machine.orders.slice(machine.orders.indexOf('serve'))).to.include('report');
   });
 
   it('ends rounds at the same moments while it keeps the pace of the host', async () => {

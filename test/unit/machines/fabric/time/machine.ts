@@ -63,7 +63,7 @@ export function pretendMachine(
     }
     partial = partial.subarray(at);
     got.push(...letters);
-    orders.push(['run', 'serve', 'look'][what] ?? '?');
+    orders.push(['run', 'serve', 'report'][what] ?? '?');
     if (what === 0) {
       nowNs = Math.max(untilNs + soloRounds * (untilNs - nowNs), nowNs + 1);
       stopsNs.push(nowNs);

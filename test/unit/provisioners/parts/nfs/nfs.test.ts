@@ -133,7 +133,10 @@ describe('the watch of the grace period', () => {
       kind: 'grace-ended',
       guestMs: Date.UTC(2026, 10, 21, 15, 4, 5) + 123.456,
     });
-    expect(parseGraceLine(`${stamp} grace runs`)).to.include({ kind: 'grace-begun' });
+    expect(parseGraceLine(`${stamp} grace runs`)).to.include({
+      kind: 'grace-begun',
+      text: 'v4_end_grace of nfsd says N',
+    });
     for (const line of [`${stamp} grace none`, `${stamp} grace`, 'grace over', ''])
       expect(parseGraceLine(line)).to.equal(undefined);
   });
