@@ -16,7 +16,8 @@ function isHealthy(state: ClusterState): boolean {
 /** Returns true if the service is stopping, starting, or down but may still return. A standby starting its replica does not count. */
 export function isMoving({ watch }: WaitContext): boolean {
   const active = serversThat(watch.state, isActive);
-  // Ignore `takeover`, because heartbeat does not always log its end. During a real takeover, no server is active anyway.
+  // `server.busy` may still list 'takeover' after it has finished, because heartbeat does not always log the end. So ignore that entry;
+  // `active.length === 0` detects a takeover in progress.
   const busy = serversThat(
     watch.state,
     (server) => isPrimary(server) && server.busy.length > 0 && !server.busy.includes('takeover'),

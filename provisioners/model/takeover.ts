@@ -29,7 +29,7 @@ export function takeoverBudget(
   service = services[0],
 ): Budget {
   const serviceTerms = service.terms?.(takeover) ?? [];
-  // The manager's allowance covers only the start phases for which the service has no budget term of its own.
+  // If the service already budgets time for a start phase, leave that phase out of the manager's part, or it would count twice.
   const starts = service
     .starts(takeover.to)
     .map(({ name }) => name)
@@ -45,11 +45,11 @@ export function takeoverTiming(
 ): Timing {
   const delays = manager.delays(takeover, []).filter((delay) => 'phase' in delay);
   const timers = Object.keys(phases).flatMap((name) => delays.filter(({ phase }) => phase === name));
-  const mostSeconds = (outageSeconds: number): number => sum(clients.terms(outageSeconds, takeover));
+  const maxResumeSeconds = (outageSeconds: number): number => sum(clients.terms(outageSeconds, takeover));
   return {
     timers: timers.map(({ phase, allowed, ...timer }) => timer),
     settings: manager.timerSettings,
-    clients: { ...clients.timing(takeover), mostSeconds },
+    clients: { ...clients.timing(takeover), mostSeconds: maxResumeSeconds },
   };
 }
 

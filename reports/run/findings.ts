@@ -65,9 +65,9 @@ export function preventionSentence(record: RunRecord): string {
   const advice = preventionAdvice[twin === undefined ? 'builtIn' : (managerOf(record) ?? 'keepalived')];
   if (split !== undefined) return isFenced ? '' : advice.split;
   if (stale === undefined) return '';
-  const isProtected =
+  const policyWouldNotHelp =
     twin !== undefined && (stale.isAlone || (settings['drbd.fencing'] ?? 'dont-care') !== 'dont-care');
-  return isProtected ? '' : advice.stale;
+  return policyWouldNotHelp ? '' : advice.stale;
 }
 
 const preventionAdvice = {

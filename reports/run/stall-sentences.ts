@@ -70,7 +70,7 @@ function whenClause(
   if (isClause && window !== previous?.windows[0])
     return ` when ${[isSameNode ? 'it' : subject, ...rest].join(' ')}`;
   const occasion = trigger ?? (isClean ? story.find(({ isFailback }) => isFailback) : undefined);
-  return occasion === undefined ? ` from ${moment(startMs)} of the run` : ` when ${occasion.text}`;
+  return occasion === undefined ? ` starting ${moment(startMs)} into the run` : ` when ${occasion.text}`;
 }
 
 /** Returns a clause with the causes of an outage or, if none is known, with its longest phase; may be empty. */

@@ -56,7 +56,7 @@ export function storiesOf(record: RunRecord): Story[] {
     const { service, seconds, open, startMs, windows, story } = outage;
     const length = `${open ? 'at least ' : ''}${shortSeconds(seconds)}`;
     return {
-      title: `Outage${service === undefined ? '' : ` of ${service}`}: ${length}, from ${moment(startMs)} of the run`,
+      title: `Outage${service === undefined ? '' : ` of ${service}`}: ${length}, starting ${moment(startMs)} into the run`,
       seconds,
       windows: windows.map(({ name }) => name),
       isMain: outage === main,
@@ -140,8 +140,8 @@ export function timelineLines(
 }
 
 /**
- * One way to shorten a story. A row is kept if its `weight` (how important it is) is one of the words in `weights`. If `weights`
- * contains the word 'noted', every row with a note is kept too.
+ * One way to shorten a story. A row is kept if its `weight` (its category) is one of the words in `weights`. If `weights`
+ * contains the word 'noted', every row with a note is kept too. The last row, and rows with quotes, always stay.
  */
 type DetailLevel = [quotesPerRow: number, weights: string, wraps?: boolean];
 

@@ -15,6 +15,7 @@ export function skippedWhere(
   };
 }
 
+/** Skips only clusters without fault targets, which `skippedWhere` checks itself. */
 export const withoutFaultTargets = skippedWhere(() => undefined);
 
 export const withoutMount = skippedWhere(({ replication }) =>

@@ -65,7 +65,7 @@ function completionCommand(values: Values | null): string {
   }
 }
 
-/** Returns the `compadd` command for these words. If a word ends in "=", no space is appended, because a value follows. */
+/** Returns the `compadd` command for these words. If any ends in "=", a value must follow, so none gets a trailing space. */
 function compadd(words: readonly string[]): string {
   const suffix = words.some((word) => word.endsWith('=')) ? "-S '' " : '';
   return `compadd ${suffix}-- ${words.map((word) => quotedWords([word])).join(' ')}`;

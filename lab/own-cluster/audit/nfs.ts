@@ -58,7 +58,10 @@ export const stateStaysBehind: Rule = (configuration) => {
   ];
 };
 
-/** Finds a missing server scope. Just a note: clients may not use NFSv4.1, or an uncollected systemd drop-in may set it. */
+/**
+ * Finds a missing server scope. The severity is only `note`, because the clients might use a version
+ * before NFSv4.1, or a systemd drop-in that was not collected might set the scope.
+ */
 export const serverScope: Rule = (configuration) =>
   resourcesOf(configuration, 'nfs')
     .filter(

@@ -72,7 +72,8 @@ export function retriesOf(
     kind: 'client-tries',
     text:
       `${client} retried ${listTimes(afterMs)} s into its stall${describePauses(afterMs)}` +
-      // Say when the service was back only if the next retry was the last, and the client had no reply well before it.
+      // Say when the service was back only if that explains the rest of the stall: the client's next retry ended the stall,
+      // and the server had not already answered this client.
       (next !== last || wasAnswered || serviceBackMs === null
         ? ''
         : `; the service was back after ${seconds(serviceBackMs - stall.startMs)} s, and the next retry came ${seconds(next.atMs - serviceBackMs)} s later, ` +

@@ -71,7 +71,7 @@ export function cutIntoPhases(
     addPhase({ name: 'open' }, { boundary: end, evidence });
   } else {
     const rest = { name: markers.length === 0 ? 'write' : 'reconnect' };
-    addPhase(last ?? rest, { boundary: end, evidence: 'first acknowledgement (probe)' });
+    addPhase(last ?? rest, { boundary: end, evidence: 'first acknowledgement (writer)' });
   }
   return phases;
 }

@@ -76,7 +76,7 @@ function splitOffTimerExcess(phase: Phase, { settings, events }: RunRecord, wait
 /**
  * Corrects the setting that a phase cites, in three cases:
  * - The user's files give the setting different values: cites those lines.
- * - The setting is `token`, but `consensus` is over twice as long and fits into the phase: cites both.
+ * - The setting is `token`, but `consensus` is more than twice `token` and the phase lasted longer than `consensus`: cites both.
  * - keepalived has a new master: cites that server's files rather than its peer's.
  */
 function withDecisiveSetting(phase: Phase, { startMs }: Window, record: RunRecord): Phase {
@@ -140,12 +140,11 @@ function withClientEvidence(phase: Phase, client: string | null, { events, clien
   const lastError = error.findLast(
     (each, n) => each !== null && (ends[n] ?? 0) < endMs && (ends[n] ?? 0) > startMs - 1000,
   );
-  // Blame no setting if the server replied with an error, or if the phase is brief and has no timer. Also blame none if `timer` is 'timeo'
-  // although packets were captured: 'timeo' is the initial guess, and `withDecidingTimer` found nothing in the packets to confirm it.
-  const isUnproven =
-    isServerError(lastError) ||
-    (timer === undefined && endMs - startMs < 500) ||
-    (timer === 'timeo' && segments.length > 0);
+  // deciding-timer.ts changes `timer` to 'retry' once packets confirm any timer, including timeo. So 'timeo' here is only a guess.
+  const isUnconfirmedGuess = timer === 'timeo' && segments.length > 0;
+  const isTooBrief = timer === undefined && endMs - startMs < 500;
+  // In these cases, keep the phase, but do not name a setting as its cause.
+  const isUnproven = isServerError(lastError) || isTooBrief || isUnconfirmedGuess;
   return [isUnproven ? { ...bare(phase), includes: phase.includes, ...(timer && { timer }) } : phase];
 }
 
@@ -226,11 +225,11 @@ function relabelIfUnconfirmed(
   if (endMs - startMs < longWaitMs || name === 'open') return [phase];
   // `includes` lists earlier phases whose end was not observed. If one of them is a server-side phase, the time may have been spent there.
   if (includes.some((each) => !isClientPhase(each))) return [unexplained];
-  // If a demotion ended the phase, the takeover was rolled back, and the action that the phase is named after may never have run.
+  // If a demotion ended the phase, the takeover was rolled back, so a phase such as `mount` may contain no mount at all.
   const isRolledBack = eventSince(endMs - 1, ({ kind }) => kind === 'demoted');
   if (isRolledBack && actionPhases.includes(name)) return [unexplained];
-  // A phase named `outage` means that clients waited for the fault to be healed, or for blocked replication. Neither is plausible if
-  // the service address was removed and the phase did not end when the fault was healed.
+  // A phase named `outage` means that clients waited for the fault to be healed, or for blocked replication. A removed service
+  // address rules out blocked replication. If the phase also did not end with the healing, clients were not waiting for that either.
   if (
     name === 'outage' &&
     eventSince(startMs - 1000, ({ kind }) => kind === 'address-removed') &&

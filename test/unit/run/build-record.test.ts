@@ -167,11 +167,11 @@ describe('the record of a run', () => {
     const record = buildRecord({ ...made, journal: { ...made.journal, events: [...events, ...tried] } });
     const text =
       'sv02 retried 18.9 s into its stall; the service was back after 11.9 s, and the next retry came 7.0 s later, 18.9 s after the stall began';
-    expect(record.phases.at(-1)?.evidence).to.equal(`first acknowledgement (probe); ${text} (cluster)`);
+    expect(record.phases.at(-1)?.evidence).to.equal(`first acknowledgement (writer); ${text} (cluster)`);
     const told = record.events.filter((each) => each.kind === 'client-tries');
     expect(told.map((each) => each.node)).to.deep.equal(['sv01', 'sv02']);
     expect(told[1]).to.deep.include({ atMs: 29_000, text });
-    expect(built().phases.at(-1)?.evidence).to.equal('first acknowledgement (probe)');
+    expect(built().phases.at(-1)?.evidence).to.equal('first acknowledgement (writer)');
   });
 
   it('tells when a lock was taken, lost and given back', () => {

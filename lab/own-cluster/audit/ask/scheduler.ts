@@ -11,7 +11,7 @@ import {
   serviceKinds,
 } from '../../resources.ts';
 import type { Tools } from '../../tools/sandbox.ts';
-import { simulationCaveat, replicaNodesOf, nodesToSimulate, cibForSimulation } from './staging.ts';
+import { simulationCaveat, replicaNodesOf, nodesToSimulate, cibForSimulation } from './simulation-input.ts';
 import { Transition, activationsIn, type Activation } from './transition.ts';
 
 /**

@@ -95,7 +95,7 @@ const reconnect: Phase = {
   startMs: 10_000,
   endMs: 30_000,
   includes: [],
-  evidence: 'first acknowledgement (probe)',
+  evidence: 'first acknowledgement (writer)',
   uncertaintyMs: 0,
 };
 

@@ -114,7 +114,7 @@ export function cibForSimulation(
 ): string {
   const copy = structuredClone(cib.configuration);
   const section = (tag: string): Element => childrenOf(copy, tag)[0] ?? element(tag, {});
-  // ask-scheduler.py removes the elements whose id begins with lab-first after the simulated start, so they do not affect the failures.
+  // ask-scheduler.py removes elements with the id prefix `lab-first` before it simulates failures: they only set the initial placement.
   let ids = 0;
   const nvpairs = (prefix: string, score: string, values: Record<string, string>): Element =>
     element(
