@@ -275,7 +275,7 @@ export interface ReadBackResult {
     /** True if the reader is a replica that reports itself as not up to date. */
     cutOff?: boolean;
   }[];
-  /** An error message for each replica that should have the records but could not be read. A loss may then go undetected. */
+  /** An error message for each replica that should have the records but could not be read. The check for lost writes then cannot pass. */
   unread?: string[];
   /** The result of comparing the replicas, or the reason why they were not compared; null if the cluster has no replicas. */
   replicas: FinalState['replicas'] | { notCompared: string };

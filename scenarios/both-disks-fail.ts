@@ -1,6 +1,6 @@
 import { diskError } from '../lab/faults/disk-error.ts';
 import { isPrimary } from '../lab/results/state/cluster-state.ts';
-import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
+import { skipIfNoReplicatedWrites } from './parts/skip-reasons.ts';
 import { repairDisk, writersRecover, moveService } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -12,7 +12,7 @@ export const bothDisksFail = usualScenario({
   name: 'both-disks-fail',
   title: 'The disk of the active server fails, then that of the standby; an operator repairs it',
   question: 'Do clients wait or get errors when no replica is left, and does the service recover?',
-  unsuited: withoutReplicatedWrites,
+  unsuited: skipIfNoReplicatedWrites,
 
   async run(stage) {
     const { replication, moves } = stage.faultTargets();

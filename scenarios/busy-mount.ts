@@ -1,5 +1,5 @@
 import { busyMount } from '../lab/faults/busy-mount.ts';
-import { withoutMount } from './parts/skip-reasons.ts';
+import { skipIfNoMount } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -7,7 +7,7 @@ export const busyMountScenario = usualScenario({
   name: 'busy-mount',
   title: 'An operator moves the service while a program outside the cluster keeps using its file system',
   question: 'What happens to a planned move if the file system cannot be unmounted?',
-  unsuited: withoutMount,
+  unsuited: skipIfNoMount,
 
   async run(stage) {
     const { moves, replication, clearFailures } = stage.faultTargets();

@@ -1,6 +1,6 @@
 import { InfrastructureError } from '../lab/util/errors.ts';
 import { powerOff } from '../lab/faults/power-off.ts';
-import { withoutFaultTargets } from './parts/skip-reasons.ts';
+import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -11,7 +11,7 @@ export const clientReboot = usualScenario({
   title: 'A client loses power while it writes, then boots and continues',
   question: 'Does a dead client block the others, and are its acknowledged writes still there?',
   needs: powerLoss.needs,
-  unsuited: withoutFaultTargets,
+  unsuited: skipIfNoFaultTargets,
 
   async run(stage) {
     const { clientReturns } = stage.faultTargets();

@@ -1,5 +1,5 @@
 import { partition } from '../lab/faults/partition.ts';
-import { withoutFaultTargets } from './parts/skip-reasons.ts';
+import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { othersThan, writersRecover, outlastDetection } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -9,7 +9,7 @@ export const clusterLinkCut = usualScenario({
   title: 'The heartbeat network between the servers is cut, then restored',
   question: 'Does the service stay where it is when the servers lose the link between them?',
   needs: ['network-rules'],
-  unsuited: withoutFaultTargets,
+  unsuited: skipIfNoFaultTargets,
 
   async run(stage) {
     const { networks, replication, fences } = stage.faultTargets();

@@ -1,6 +1,6 @@
 import { powerOff } from '../lab/faults/power-off.ts';
 import { isActive, serversThat } from '../lab/results/state/cluster-state.ts';
-import { withoutFaultTargets } from './parts/skip-reasons.ts';
+import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { loseReplica, writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -12,7 +12,7 @@ export const degradedBoot = usualScenario({
   title: 'The standby is down when the active server loses power and boots alone; later the standby returns',
   question: 'Does a server that boots alone start the service, and how long does it wait for its peer?',
   needs: ['power'],
-  unsuited: withoutFaultTargets,
+  unsuited: skipIfNoFaultTargets,
 
   async run(stage) {
     const { bootAlone, fences } = stage.faultTargets();

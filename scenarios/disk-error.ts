@@ -1,5 +1,5 @@
 import { diskError } from '../lab/faults/disk-error.ts';
-import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
+import { skipIfNoReplicatedWrites } from './parts/skip-reasons.ts';
 import { repairDisk, writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -7,7 +7,7 @@ export const diskErrorScenario = usualScenario({
   name: 'disk-error',
   title: 'The disk under the replica of the active server fails, then works again and is reattached',
   question: 'Does the service survive a disk failure of the active server, and at what cost?',
-  unsuited: withoutReplicatedWrites,
+  unsuited: skipIfNoReplicatedWrites,
 
   async run(stage) {
     const { replication, clusterService } = stage.faultTargets();

@@ -1,5 +1,5 @@
 import { diskStall } from '../lab/faults/disk-stall.ts';
-import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
+import { skipIfNoReplicatedWrites } from './parts/skip-reasons.ts';
 import { measureDuringFault } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -7,7 +7,7 @@ export const diskStallScenario = usualScenario({
   name: 'disk-stall',
   title: 'The disk under the replica of the active server hangs for twice the detection time',
   question: 'Does the cluster notice a server whose disk hangs, or do the clients hang, too?',
-  unsuited: withoutReplicatedWrites,
+  unsuited: skipIfNoReplicatedWrites,
 
   async run(stage) {
     const server = await stage.active();

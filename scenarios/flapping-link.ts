@@ -1,5 +1,5 @@
 import { flap } from '../lab/faults/flap.ts';
-import { withoutFaultTargets } from './parts/skip-reasons.ts';
+import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { measureDuringFault } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -9,7 +9,7 @@ export const flappingLink = usualScenario({
     'A loose cable disconnects the active server again and again, for a quarter of the detection time each',
   question: 'Does a loose cable move the service back and forth?',
   needs: ['link'],
-  unsuited: withoutFaultTargets,
+  unsuited: skipIfNoFaultTargets,
 
   async run(stage) {
     const minOutageMs = stage.detectionMs / 4;

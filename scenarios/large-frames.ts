@@ -1,6 +1,6 @@
 import { largeFrames } from '../lab/faults/large-frames.ts';
 import { named } from '../lab/util/did-you-mean.ts';
-import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
+import { skipIfNoReplicatedWrites } from './parts/skip-reasons.ts';
 import { whileStandbyHangs } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -9,7 +9,7 @@ export const largeFramesScenario = usualScenario({
   title:
     'For 90 s, the standby loses the large frames of the replication, as behind a switch with too small an MTU',
   question: 'How long do clients wait if pings and heartbeats pass, but data does not?',
-  unsuited: withoutReplicatedWrites,
+  unsuited: skipIfNoReplicatedWrites,
 
   async run(stage) {
     const { cidr } = named('network', stage.faultTargets().networks.replication, stage.topology.networks);

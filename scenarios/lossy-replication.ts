@@ -1,5 +1,5 @@
 import { lossy } from '../lab/faults/slow-link.ts';
-import { withoutReplicas } from './parts/skip-reasons.ts';
+import { skipIfNoReplicas } from './parts/skip-reasons.ts';
 import { measureDuringFault } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -10,7 +10,7 @@ export const lossyReplication = usualScenario({
   title: 'One in ten frames between the servers is lost, each way',
   question: 'How much does packet loss between the servers delay writes, and does it cause a failover?',
   needs: ['network-rules'],
-  unsuited: withoutReplicas,
+  unsuited: skipIfNoReplicas,
 
   async run(stage) {
     const server = await stage.active();

@@ -1,5 +1,5 @@
 import { partition } from '../lab/faults/partition.ts';
-import { withoutFaultTargets } from './parts/skip-reasons.ts';
+import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { serverResumes, outlastDetection } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -8,7 +8,7 @@ export const oneWayCut = usualScenario({
   title: 'The standby cannot hear the active server, which still hears the standby',
   question: 'Does a one-way network failure make both servers active?',
   needs: ['network-rules'],
-  unsuited: withoutFaultTargets,
+  unsuited: skipIfNoFaultTargets,
 
   async run(stage) {
     const { networks } = stage.faultTargets();

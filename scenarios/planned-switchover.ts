@@ -1,5 +1,5 @@
 import type { Scenario } from '../lab/scenario.ts';
-import { withoutFaultTargets } from './parts/skip-reasons.ts';
+import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { moveService } from './parts/recovery.ts';
 import { checksWithoutFault } from './parts/usual-checks.ts';
 
@@ -8,7 +8,7 @@ export const plannedSwitchover: Scenario = {
   title: 'An operator moves the service to the other server and back',
   question: 'How long do clients wait during planned maintenance, each way?',
   needs: [],
-  unsuited: withoutFaultTargets,
+  unsuited: skipIfNoFaultTargets,
 
   async run(stage) {
     const { standby, takeover, forget: removeConstraint } = stage.faultTargets().moves;

@@ -1,5 +1,5 @@
 import { stopService } from '../lab/faults/stop-service.ts';
-import { withoutFaultTargets } from './parts/skip-reasons.ts';
+import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -8,7 +8,7 @@ export const rejoin = usualScenario({
   name: 'rejoin',
   title: 'The standby leaves the cluster cleanly, then rejoins it',
   question: 'Do clients notice when the standby leaves and rejoins?',
-  unsuited: withoutFaultTargets,
+  unsuited: skipIfNoFaultTargets,
 
   async run(stage) {
     const stopped = stopService(stage.faultTargets().clusterService);

@@ -1,5 +1,5 @@
 import { portCut } from '../lab/faults/port-cut.ts';
-import { withoutReplicas } from './parts/skip-reasons.ts';
+import { skipIfNoReplicas } from './parts/skip-reasons.ts';
 import { loseReplica, resyncReplica } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -7,7 +7,7 @@ export const replicationCut = usualScenario({
   name: 'replication-cut',
   title: 'Replication between the servers is cut, but their heartbeats still pass',
   question: 'Does the service stay where it is when only replication fails, and how long do clients wait?',
-  unsuited: withoutReplicas,
+  unsuited: skipIfNoReplicas,
 
   async run(stage) {
     const cut = portCut(stage.faultTargets().replication.tcpPort);

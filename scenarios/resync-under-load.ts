@@ -1,5 +1,5 @@
 import { portCut } from '../lab/faults/port-cut.ts';
-import { withoutMount, withoutReplicas } from './parts/skip-reasons.ts';
+import { skipIfNoMount, skipIfNoReplicas } from './parts/skip-reasons.ts';
 import { loseReplica, resyncReplica } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -10,7 +10,7 @@ export const resyncUnderLoad = usualScenario({
   name: 'resync-under-load',
   title: `The standby misses ${missedMib} MiB of writes and resyncs while clients write`,
   question: 'How much does a resync slow the clients down?',
-  unsuited: (cluster) => withoutReplicas(cluster) ?? withoutMount(cluster),
+  unsuited: (cluster) => skipIfNoReplicas(cluster) ?? skipIfNoMount(cluster),
 
   async run(stage) {
     const { tcpPort, mountPoint } = stage.faultTargets().replication;

@@ -1,5 +1,5 @@
 import { slowDisk } from '../lab/faults/slow-disk.ts';
-import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
+import { skipIfNoReplicatedWrites } from './parts/skip-reasons.ts';
 import { measureDuringFault } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -9,14 +9,14 @@ export const slowDiskScenario = usualScenario({
   name: 'slow-disk',
   title: `For ${forMs / 1000} s, each request to the disk of the active server takes ${latencyMs / 1000} s`,
   question: 'Does a slow disk only delay writes, or do monitors time out and move the service?',
-  unsuited: withoutReplicatedWrites,
+  unsuited: skipIfNoReplicatedWrites,
 
   async run(stage) {
     const server = await stage.active();
     await measureDuringFault(stage, server, {
       fault: slowDisk(stage.faultTargets().replication.backingDisk, latencyMs),
       forMs,
-      // Allow 15 times the latency, because one write needs several disk requests: data, journal, DRBD metadata and flushes.
+      // Expect a stall between `minOutageMs` and `outageMs`. One write needs many disk requests: data, journal, metadata and flushes.
       window: {
         name: 'slow',
         title: `the disk of ${server} is slow`,

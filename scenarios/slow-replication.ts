@@ -1,5 +1,5 @@
 import { delayed } from '../lab/faults/slow-link.ts';
-import { withoutReplicas } from './parts/skip-reasons.ts';
+import { skipIfNoReplicas } from './parts/skip-reasons.ts';
 import { measureDuringFault } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -10,7 +10,7 @@ export const slowReplication = usualScenario({
   title: `Frames on the replication network are delayed by ${delayMs} ms each way`,
   question: 'How much does a slow link between the servers delay writes, and does it cause a failover?',
   needs: ['network-rules'],
-  unsuited: withoutReplicas,
+  unsuited: skipIfNoReplicas,
 
   async run(stage) {
     const server = await stage.active();

@@ -4,7 +4,7 @@ import { measurementSound } from '../lab/checks/measurement-sound.ts';
 import { twoActiveSeen } from '../lab/checks/two-active-seen.ts';
 import { partition } from '../lab/faults/partition.ts';
 import type { Scenario } from '../lab/scenario.ts';
-import { skippedWhere, withoutReplicatedWrites } from './parts/skip-reasons.ts';
+import { skippedWhere, skipIfNoReplicatedWrites } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { stallWithinBudget } from '../lab/checks/stall-within-budget.ts';
 import { neverTwoActive } from '../lab/checks/never-two-active.ts';
@@ -24,7 +24,7 @@ export const splitBrain: Scenario = {
       ? 'fencing prevents a split brain: the lost server is powered off before the other one takes over'
       : networks.serialLine === true
         ? 'the servers also hear each other over a serial line, which a network cut does not affect'
-        : withoutReplicatedWrites(cluster),
+        : skipIfNoReplicatedWrites(cluster),
   ),
 
   async run(stage) {

@@ -2,7 +2,7 @@ import { portCut } from '../lab/faults/port-cut.ts';
 import { powerOff } from '../lab/faults/power-off.ts';
 import type { Stage } from '../lab/scenario.ts';
 import { NotRecoveredError } from '../lab/util/errors.ts';
-import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
+import { skipIfNoReplicatedWrites } from './parts/skip-reasons.ts';
 import { loseReplica, writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -20,7 +20,7 @@ export const staleStandby = usualScenario({
   title: 'Replication is cut, the active server writes on, then loses power for a minute',
   question: 'Does a standby with old data stay passive, or does it take over and lose acknowledged writes?',
   needs: ['power'],
-  unsuited: withoutReplicatedWrites,
+  unsuited: skipIfNoReplicatedWrites,
 
   async run(stage) {
     const { replication, bootAlone } = stage.faultTargets();

@@ -1,5 +1,5 @@
 import { diskStall } from '../lab/faults/disk-stall.ts';
-import { withoutReplicatedWrites } from './parts/skip-reasons.ts';
+import { skipIfNoReplicatedWrites } from './parts/skip-reasons.ts';
 import { whileStandbyHangs } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -7,7 +7,7 @@ export const standbyDiskStall = usualScenario({
   name: 'standby-disk-stall',
   title: 'The disk of the standby hangs for a minute',
   question: 'How long does a healthy server wait for a standby that answers, but cannot write?',
-  unsuited: withoutReplicatedWrites,
+  unsuited: skipIfNoReplicatedWrites,
 
   async run(stage) {
     const stall = diskStall(stage.faultTargets().replication.backingDisk);

@@ -1,5 +1,5 @@
 import { powerOff } from '../lab/faults/power-off.ts';
-import { withoutFaultTargets } from './parts/skip-reasons.ts';
+import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { loseReplica, resyncReplica } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
@@ -10,7 +10,7 @@ export const standbyLoss = usualScenario({
   title: 'The standby loses power, then gets it back',
   question: 'Do clients notice when the standby fails?',
   needs: powerCut.needs,
-  unsuited: withoutFaultTargets,
+  unsuited: skipIfNoFaultTargets,
 
   async run(stage) {
     const server = await stage.active();

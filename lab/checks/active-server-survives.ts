@@ -5,7 +5,8 @@ export const activeServerSurvives: Check = {
   name: 'active-server-survives',
   judge({ tenures: periods, events, faults }) {
     const primaries = periods.filter(({ of }) => of === 'replica').sort((a, b) => a.fromMs - b.fromMs);
-    // The active server is the target of the first fault, if it had become primary by then; otherwise the earliest primary.
+    // Both servers may be primary. So the target of the first fault counts as the active server, if it had become primary by then.
+    // Otherwise, the earliest primary counts.
     const active =
       primaries.find(
         ({ node, fromMs }) => node === faults[0]?.node && fromMs <= (faults[0].injectedMs ?? 0),

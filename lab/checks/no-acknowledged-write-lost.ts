@@ -59,6 +59,9 @@ const lossInWords = (readBack: ReadBack): string =>
 function outdatedReplicasNote({ readBacks }: ClientResult): string {
   return readBacks
     .filter(({ cutOff }) => cutOff === true)
-    .map(({ reader, lost, damaged }) => `; ${reader} is not up to date and lacks ${lost + damaged}`)
+    .map(
+      ({ reader, lost, damaged }) =>
+        `; ${reader} is not up to date and lacks ${lost + damaged} of the writes`,
+    )
     .join('');
 }

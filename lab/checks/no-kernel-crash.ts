@@ -9,7 +9,7 @@ export const noKernelCrash: Check = {
     const first = crashes.filter((crash) => crash === crashes.find(({ node }) => node === crash.node));
     if (first.length === 0) return { verdict: 'pass', message: 'no kernel reported an oops or a panic' };
     const message = first
-      .map(({ node = 'a node', text }) => `${text} (nodes/${node}/console.log)`)
+      .map(({ node = '<node>', text }) => `${text} (nodes/${node}/console.log)`)
       .join('; ');
     return { verdict: 'fail', message };
   },

@@ -3,7 +3,7 @@ import { InfrastructureError, TimeoutError } from '../util/errors.ts';
 import type { Machine } from './machine.ts';
 import { guestProgram, perlCommand } from '../util/guest-program.ts';
 
-/** A small program on a node that reports the node's clocks on request. */
+/** A small program on a node that reports its clocks on request. Discard it after a timeout, because the answer may still come. */
 export interface ClockAgent {
   read(): Promise<{ sentMs: number; receivedMs: number; wallMs: number; monotonicMs: number }>;
   end(): void;

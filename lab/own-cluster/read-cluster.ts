@@ -19,7 +19,7 @@ import type { Collected } from './input/collect.ts';
 import { pacemakerKinds, type Kind } from './input/file-kinds.ts';
 import { withoutPlaceholders } from './input/placeholders.ts';
 import { asSentence } from '../util/sentence.ts';
-import { UnreadableError, nameOf, startOf, unreadable, type Line, type Source } from './source.ts';
+import { UnreadableError, nameOf, firstLineOf, unreadable, type Line, type Source } from './source.ts';
 import type { Tools } from './tools/sandbox.ts';
 import { isOlderThan } from './versions.ts';
 import { readKeepalived } from './formats/keepalived.ts';
@@ -108,7 +108,7 @@ async function readConfiguration(
       // If it is unclear which of the two files is in use, report this file as unchecked rather than skipped.
       (isAmbiguous ? report.unchecked : skipped).push({
         text: `${first.file} is read instead of this file`,
-        at: startOf(source.file),
+        at: firstLineOf(source.file),
       });
     }
     return chosen;
@@ -154,7 +154,7 @@ async function readConfiguration(
       if (hasNonstandardName(bad) && !sources.every(hasNonstandardName))
         skipped.push({
           text: 'This file looks like DRBD configuration, but drbdadm cannot read it',
-          at: startOf(bad.file),
+          at: firstLineOf(bad.file),
         });
       else unread.push(error);
       return await readDrbdFiles();

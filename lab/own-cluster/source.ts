@@ -17,7 +17,7 @@ export interface Place {
   line: number;
 }
 
-export const startOf = (file = ''): Place => ({ file, line: 1 });
+export const firstLineOf = (file = ''): Place => ({ file, line: 1 });
 
 /** One setting from any kind of configuration file, with the place where it is set. */
 export interface Option {

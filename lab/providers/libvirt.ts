@@ -21,8 +21,9 @@ export function libvirtProvider({ home, boxFor, packages }: BoxProviderOptions):
       // have it, so go by the CPU flags instead.
       const device = await kvmDevice();
       if (device === 'no permission') return !hasVirtualisation();
-      const isPacked = sourceBox(platform, 'libvirt', thisBoxHost(), boxFor(platform)).use === 'packed';
-      const kernel = isPacked
+      const isFromSystemImage =
+        sourceBox(platform, 'libvirt', thisBoxHost(), boxFor(platform)).use === 'packed';
+      const kernel = isFromSystemImage
         ? (await ensureImage(platform, progress, signal, packages)).kernel
         : kernelOfCachedImage(cacheDirectory());
       if (kernel === undefined) return device === 'absent' || !hasVirtualisation();

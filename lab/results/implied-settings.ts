@@ -33,7 +33,7 @@ function impliedFor(settings: Settings): Settings {
 }
 
 /** Returns true if the user's files disagree on a setting, e.g. a different `deadtime` per server, and it was not overridden. */
-export function keepsFileValues(settings: Settings, name: string): boolean {
+export function differsBetweenFiles(settings: Settings, name: string): boolean {
   return `; ${String(settings['asWritten'])}; `.includes(`; ${name}=${String(settings[name])}; `);
 }
 

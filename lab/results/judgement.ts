@@ -18,7 +18,7 @@ export const Rules = z.strictObject({
   suspicion: z.number().positive().max(1).default(0.05),
   /** The maximum number of these additional runs. */
   confirmRepeats: z.int().nonnegative().default(15),
-  /** Client errors to leave out of the report. */
+  /** Client errors that do not count as a regression. */
   ignoredErrors: z.array(z.string()).default([]),
 });
 export type Rules = z.infer<typeof Rules>;

@@ -15,7 +15,7 @@ export interface LockWait {
   phases: Phase[];
 }
 
-/** A lock request counts as a wait only if it takes longer than this, which allows for slow emulated machines. */
+/** An answer may take this long on a slow emulated machine. A slower answer counts as a wait, and so does any error. */
 const maxNormalReplyMs = 2000;
 /** The longest pause between lock requests: clients retry after 5 s (NFSv3) to 15 s (NFSv4). */
 const nextAttemptMs = 15_000;
@@ -89,12 +89,13 @@ function downtimesIn(windows: readonly Window[]): Downtime[] {
 }
 
 function phasesOf(
-  { startMs, endMs }: WaitPeriod,
+  { startMs, endMs, open }: WaitPeriod,
   downtimes: readonly Downtime[],
   { settings, events }: Pick<RunRecord, 'settings' | 'events'>,
 ): Phase[] {
   const phases: Phase[] = [];
   let fromMs = startMs;
+  const lastEvidence = open ? 'the run ended' : 'a request for the lock was answered';
   const add = (name: PhaseName, untilMs: number, evidence: string, governedBy?: string): void => {
     const toMs = Math.min(untilMs, endMs);
     if (toMs <= fromMs) return;
@@ -130,15 +131,15 @@ function phasesOf(
       add(
         again ? 'lock-grace-again' : nextMs < Math.min(graceEndMs, endMs) ? 'lock-grace-cut' : 'lock-grace',
         Math.min(graceEndMs, nextMs),
-        graceEndMs < nextMs ? calculated : nextMs < endMs ? 'the service stopped again' : answer,
+        graceEndMs < nextMs ? calculated : nextMs < endMs ? 'the service stopped again' : lastEvidence,
         cause,
       );
     }
-    if (nextMs < endMs) add('lock-retry', nextMs, 'the service stopped again');
+    const gap = nextMs - fromMs <= nextAttemptMs ? 'lock-retry' : 'unexplained';
+    if (nextMs < endMs) add(gap, nextMs, 'the service stopped again');
   }
-  if (endMs - fromMs <= nextAttemptMs) add('lock-retry', endMs, answer);
+  if (!open && endMs - fromMs <= nextAttemptMs) add('lock-retry', endMs, lastEvidence);
   return phases;
 }
 
 const calculated = 'calculated from the setting';
-const answer = 'a request for the lock was answered';

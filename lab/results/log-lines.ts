@@ -83,7 +83,7 @@ export function reportsProgress({ source, text }: LogLine): boolean {
 }
 
 /** A log line as reports quote it, to explain a failure or a wait. */
-export interface Reason {
+export interface Quote {
   node: string;
   /** Empty for the kernel. */
   program: string;
@@ -100,7 +100,7 @@ export const withoutNumbers = (text: string): string =>
   text.replace(/(?<![a-z\d])(?:\d[\dxa-f]*|[\da-f]{16,})/g, '0');
 
 /** Returns a line as reports quote it, without its severity and without secrets. */
-export function reasonOf(line: LogLine): Reason {
+export function reasonOf(line: LogLine): Quote {
   const named =
     line.source === 'kernel'
       ? null
@@ -126,10 +126,10 @@ export function reasonOf(line: LogLine): Reason {
 /**
  * Returns the distinct lines that best explain a failure. A cluster manager mostly passes on what an agent, a unit or the kernel has
  * reported, so its lines come last.
- * @param resource if set, the lines of this resource's agent come first; if they show no trouble, its last lines are used
+ * @param resource if set, the lines of its agent come first; its last lines are used if no agent or service reports trouble
  */
-export function reasonsIn(lines: readonly LogLine[], maxCount: number, resource?: string): Reason[] {
-  const found = new Map<string, Reason & { rank: number }>();
+export function reasonsIn(lines: readonly LogLine[], maxCount: number, resource?: string): Quote[] {
+  const found = new Map<string, Quote & { rank: number }>();
   const progress = resource === undefined ? [] : lines.filter(reportsProgress).reverse();
   for (const line of new Set([...lines.filter(reportsTrouble), ...progress])) {
     const reason = reasonOf(line);

@@ -35,7 +35,7 @@ export const TimelineEvent = z.strictObject({
   timedOut: z.boolean().optional(),
   /** The timeout of the action, or how long a peer was silent. */
   ms: z.number().optional(),
-  /** The fields of a line of `drbdsetup events2`, e.g. `connection` and `peer-disk`. `change` and `object` are its first two words. */
+  /** Selected key:value pairs of a `drbdsetup events2` line. Its first two words are stored under the keys `change` and `object`. */
   drbd: z.record(z.string(), z.string()).optional(),
   /** What an operator did, in words. */
   title: z.string().optional(),

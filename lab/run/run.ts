@@ -16,8 +16,8 @@ import { writeFiles } from '../util/files.ts';
 const directoryOf = ({ home: labsFolder, name }: LabSpec): string => labDirectory(labsFolder, name);
 
 /**
- * Returns a healthy lab. `fresh` provisions it again even if it exists. A lab that cannot be provisioned is removed, but its logs are
- * kept until a later `up` succeeds or the lab is purged.
+ * Returns a healthy lab. `fresh` provisions it again even if it exists. A lab that cannot be provisioned is removed, unless Vagrant can
+ * resume it. Its logs are kept until a later `up` succeeds or the lab is purged.
  */
 export async function up(
   spec: LabSpec,
@@ -98,7 +98,7 @@ export async function down(
   if (!existsSync(directory)) await provider.destroy(name, options);
   else
     await withLock(directory, 'taking it down', async () => {
-      // Always purge a lab without lab.json: it never became healthy, so nothing in it can be reused.
+      // Always purge a lab without lab.json: it never became healthy, so it has no snapshot worth keeping.
       const purge = options.purge || !existsSync(join(directory, 'lab.json'));
       await provider.destroy(name, { purge });
     });

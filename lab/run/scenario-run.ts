@@ -225,13 +225,13 @@ async function measure(
  */
 async function runScenario(
   scenario: Scenario,
-  { stage, healAll, noteEnded }: OpenStage,
+  { stage, healAll, noteCleared }: OpenStage,
   journal: Journal,
   progress: Progress,
 ): Promise<boolean> {
   try {
     await scenario.run(stage);
-    await noteEnded();
+    await noteCleared();
     return true;
   } catch (error) {
     if (!(error instanceof NotRecoveredError)) throw error;

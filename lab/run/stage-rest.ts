@@ -16,8 +16,8 @@ function isHealthy(state: ClusterState): boolean {
 /** Returns true if the service is stopping, starting, or down but may still return. A standby starting its replica does not count. */
 export function isMoving({ watch }: WaitContext): boolean {
   const active = serversThat(watch.state, isActive);
-  // `server.busy` may still list 'takeover' after it has finished, because heartbeat does not always log the end. So ignore that entry;
-  // `active.length === 0` detects a takeover in progress.
+  // Skip a server whose `busy` list contains 'takeover': heartbeat does not log the end of its scripts, so that list may be stale.
+  // This misses no real takeover: during one, no server is active, which is tested below.
   const busy = serversThat(
     watch.state,
     (server) => isPrimary(server) && server.busy.length > 0 && !server.busy.includes('takeover'),
@@ -42,7 +42,7 @@ export function placementFingerprint({ servers }: ClusterState): string {
 export async function untilRest(
   { watch, signal }: WaitContext,
   timeoutMs: number,
-  noteEnded: StageFaults['noteEnded'],
+  noteCleared: StageFaults['noteCleared'],
 ): Promise<boolean> {
   const deadlineMs = watch.nowMs() + timeoutMs;
   const seenStates = new Set<string>();
@@ -51,7 +51,7 @@ export async function untilRest(
   for (;;) {
     for (const node of serversThat(watch.state, ({ joining, watched }) => watched && joining === null)) {
       const boots = watch.bootsOf(node);
-      if (boots > (checkedBoots.get(node) ?? 0)) await noteEnded(node);
+      if (boots > (checkedBoots.get(node) ?? 0)) await noteCleared(node);
       checkedBoots.set(node, boots);
     }
     const state = JSON.stringify(watch.state, (key, value: unknown) => (key === 'behindSinceMs' ? 0 : value));

@@ -34,7 +34,7 @@ export interface StageResult {
   expectedActive: string;
 }
 
-export interface OpenStage extends Pick<StageFaults, 'healAll' | 'noteEnded'> {
+export interface OpenStage extends Pick<StageFaults, 'healAll' | 'noteCleared'> {
   stage: Stage;
   result: StageResult;
   waiting: WaitContext;
@@ -79,7 +79,7 @@ export function openStage(parts: StageParts): OpenStage {
           return await act(...args);
         }
       : act;
-  const { results, inject, heal, healAll, noteEnded } = stageFaults(parts, watch, log);
+  const { results, inject, heal, healAll, noteCleared } = stageFaults(parts, watch, log);
   const result: StageResult = {
     windows: [],
     faults: results,
@@ -162,7 +162,7 @@ export function openStage(parts: StageParts): OpenStage {
     rest: () =>
       log.step(
         'wait for the cluster to come to rest',
-        () => untilRest(waiting, timeouts.takeoverMs, noteEnded).then(parts.noteCrashes),
+        () => untilRest(waiting, timeouts.takeoverMs, noteCleared).then(parts.noteCrashes),
         'rest',
       ),
     window,
@@ -173,7 +173,7 @@ export function openStage(parts: StageParts): OpenStage {
   };
   const finishMove = (): Promise<boolean> =>
     log.step('wait until the service has stopped moving', async () => {
-      if (await untilRest(waiting, timeouts.failbackMs, noteEnded)) return true;
+      if (await untilRest(waiting, timeouts.failbackMs, noteCleared)) return true;
       const seconds = Math.round(timeouts.failbackMs / 1000);
       log.note(
         `the cluster was still changing ${seconds} s after the scenario, so its final state was not judged`,
@@ -181,5 +181,5 @@ export function openStage(parts: StageParts): OpenStage {
       );
       return false;
     });
-  return { stage, result, waiting, healAll, noteEnded, finishMove };
+  return { stage, result, waiting, healAll, noteCleared, finishMove };
 }

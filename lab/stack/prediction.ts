@@ -85,7 +85,7 @@ export function predict(
     terms: [
       ...timers.map(({ name, likelySeconds, from }) => ({ name, seconds: thousandths(likelySeconds), from })),
       {
-        name: 'cluster actions',
+        name: 'other downtime',
         seconds: thousandths(medianWork),
         from: `the median outage of earlier runs, minus their timers (${leastWork.toFixed(1)} to ${mostWork.toFixed(1)} s)`,
       },

@@ -1,4 +1,3 @@
-import { keepsFileValues } from '../results/implied-settings.ts';
 import { UsageError, inQuotes } from '../util/errors.ts';
 import type { SettingValue, Edition } from './plans/plan.ts';
 import { allSettingsOf } from './application-settings.ts';
@@ -45,10 +44,15 @@ export function axesOf(stack: Pick<Stack, 'settings'>, texts: readonly string[])
 
 /**
  * Returns every combination of the axes' values. The last axis varies fastest.
- * @param base settings of the stack that are not swept
+ * @param given the user's other settings, without defaults, which would override recommended=on or the values in a twin's files
  * @throws UsageError if nothing varies, or if the stack rejects combinations; the message lists each with the rule that it violates
  */
-export function cellsOf(stack: Stack, edition: Edition, base: Settings, axes: readonly Axis[]): Cell[] {
+export function cellsOf(
+  stack: Stack,
+  edition: Edition,
+  given: Readonly<Record<string, unknown>>,
+  axes: readonly Axis[],
+): Cell[] {
   const count = axes.reduce((product, axis) => product * axis.values.length, 1);
   if (count < 2)
     throw new UsageError('a sweep needs a setting with at least two values', 'e.g. --set deadtime=5,10,30');
@@ -61,13 +65,6 @@ export function cellsOf(stack: Stack, edition: Edition, base: Settings, axes: re
     (all, { name, values }) => all.flatMap((one) => values.map((value) => ({ ...one, [name]: value }))),
     [{}],
   );
-  // Pass on only what the user set. An explicit default would override recommended=on, or the values in a twin's files.
-  // `asWritten` lists the settings for which those files keep their own values.
-  const isGiven = (name: string): boolean =>
-    'asWritten' in base
-      ? name !== 'asWritten' && !keepsFileValues(base, name)
-      : stack.settings.find((setting) => setting.name === name)?.defaults[edition] !== base[name];
-  const given = Object.fromEntries(Object.entries(base).filter(([name]) => isGiven(name)));
   const cells: Cell[] = [];
   const errors: string[] = [];
   for (const combination of combinations)

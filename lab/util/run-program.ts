@@ -11,7 +11,7 @@ export interface ProgramOptions {
   /** Its standard input; empty by default. */
   input?: string;
   signal?: AbortSignal | undefined;
-  /** The signal that stops the program on an interrupt or a timeout. On Linux it is also sent if this process dies, even by kill -9. */
+  /** The signal that stops the program on an interrupt or a timeout. If given, Linux also sends it when this process dies, even by kill -9. */
   endWith?: 'INT' | 'TERM';
   /** The time between that signal and SIGKILL; 5 s by default. */
   graceMs?: number;

@@ -191,7 +191,7 @@ const apacheSection: PlanSection = {
     ),
     wait(
       [second],
-      'the standby to hold nothing',
+      'the standby to be idle',
       `cat /proc/drbd; ! ip -4 -o addr show dev ${nic} | grep -E ' (${serviceAddresses.join('|')})/' && ! grep -q '^${device} ' /proc/mounts`,
     ),
     wait(

@@ -10,7 +10,13 @@ import {
 } from '../parts/cluster/cluster-settings.ts';
 import { bondModes, type BondOptions } from '../parts/guest/bonding.ts';
 import type { MysqlOptions } from '../parts/guest/mysql.ts';
-import { both, flag, mebibytesBetween, millisecondsBetween, oneOf } from '../parts/guest/setting-values.ts';
+import {
+  allEditions,
+  flag,
+  mebibytesBetween,
+  millisecondsBetween,
+  oneOf,
+} from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { addedMediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
 import { heartbeatSettings } from '../parts/heartbeat/nfs-howto.ts';
@@ -37,7 +43,7 @@ export const settings: readonly Setting[] = [
     description:
       'How the bond distributes frames (ip-link(8)). balance-rr uses all cards in turn; active-backup uses one and ' +
       'keeps the others in reserve.',
-    defaults: both('balance-rr'),
+    defaults: allEditions('balance-rr'),
     schema: oneOf(...bondModes),
   },
   milliseconds('bond.miimon', 'Interval at which the link of each card is checked.', 100, 10),
@@ -63,14 +69,14 @@ export const settings: readonly Setting[] = [
     name: 'iscsi.writeCache',
     description:
       'Whether the target confirms writes that are only in its memory. With on, a failover can lose confirmed writes.',
-    defaults: both(false),
+    defaults: allEditions(false),
     schema: flag,
   },
   ...initiatorSettings,
   {
     name: 'mysql.isolation',
     description: 'Default transaction isolation level of MySQL.',
-    defaults: both('READ-COMMITTED'),
+    defaults: allEditions('READ-COMMITTED'),
     schema: oneOf('READ-COMMITTED', 'READ-UNCOMMITTED', 'REPEATABLE-READ', 'SERIALIZABLE'),
   },
   writeIntervalSetting,
@@ -81,7 +87,13 @@ export const settings: readonly Setting[] = [
 ];
 
 function milliseconds(name: string, description: string, ms: number, min: number): Setting {
-  return { name, description, unit: 'ms', defaults: both(ms), schema: millisecondsBetween(min, 60_000) };
+  return {
+    name,
+    description,
+    unit: 'ms',
+    defaults: allEditions(ms),
+    schema: millisecondsBetween(min, 60_000),
+  };
 }
 
 export function validate(values: Settings): string[] {

@@ -182,7 +182,7 @@ function checks(settings: Settings): PlanSection {
   return {
     title: 'Check the cluster',
     articleSection: section.trouble,
-    text: `${first} must run ${vm}, ${second} must hold nothing. If the crossover cable fails, both servers run ${vm} and their disks diverge, as the article warns.`,
+    text: `${first} must run ${vm}, ${second} must be idle. If the crossover cable fails, both servers run ${vm} and their disks diverge, as the article warns.`,
     steps: [
       ...formCluster(),
       ...(flagSetting(settings, 'vm.autostart') ? [] : byHand),
@@ -197,7 +197,7 @@ function checks(settings: Settings): PlanSection {
       ),
       wait(
         [second],
-        'the standby to hold nothing',
+        'the standby to be idle',
         `cat /proc/drbd; ! ${script} status && ! grep -q '^${device} ' /proc/mounts`,
       ),
     ],

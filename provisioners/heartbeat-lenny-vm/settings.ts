@@ -7,7 +7,7 @@ import {
   resyncRateSetting,
   sizeSetting,
 } from '../parts/cluster/cluster-settings.ts';
-import { both, flag, mebibytesBetween, wholeSeconds } from '../parts/guest/setting-values.ts';
+import { allEditions, flag, mebibytesBetween, wholeSeconds } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { addedMediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
 import { safeguardSettings } from '../parts/heartbeat/safeguards.ts';
@@ -39,13 +39,13 @@ export const settings: readonly Setting[] = [
     name: 'vm.memory',
     description: 'Memory of the virtual machine.',
     unit: 'MiB',
-    defaults: both(64),
+    defaults: allEditions(64),
     schema: mebibytesBetween(40, 192),
   },
   {
     name: 'vm.stopSeconds',
     description: 'How long the virtual machine may take to shut down before it is killed.',
-    ...wholeSeconds(both(30), { min: 1, max: 600 }),
+    ...wholeSeconds(allEditions(30), { min: 1, max: 600 }),
   },
   protocolSetting,
   sizeSetting(20_480, 'The period edition ignores it and replicates /dev/sdb.'),
@@ -60,7 +60,7 @@ export const settings: readonly Setting[] = [
   {
     ...writeIntervalSetting,
     description: `${writeIntervalSetting.description} The nested virtual machine cannot keep up with a much shorter interval.`,
-    defaults: both(250),
+    defaults: allEditions(250),
   },
   systemSetting,
   addedMediaSetting,

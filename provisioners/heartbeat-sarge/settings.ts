@@ -1,7 +1,7 @@
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import { writeIntervalSetting, recommendedSetting, drbdSettings } from '../parts/cluster/cluster-settings.ts';
-import { both, zeroOrMillisecondsBetween } from '../parts/guest/setting-values.ts';
+import { allEditions, zeroOrMillisecondsBetween } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { mediaSetting } from '../parts/heartbeat/heartbeat-media.ts';
 import { heartbeatSettings } from '../parts/heartbeat/nfs-howto.ts';
@@ -40,7 +40,7 @@ export const settings: readonly Setting[] = [
     description:
       `${writeIntervalSetting.description} 0 means 200 ms with NFSv3 and 250 ms with NFSv4, which a client without hardware ` +
       'virtualisation can keep up with.',
-    defaults: both(0),
+    defaults: allEditions(0),
     schema: zeroOrMillisecondsBetween(10, 60_000),
   },
   systemSetting,

@@ -19,18 +19,24 @@ export async function readBack(
   signal: AbortSignal,
 ): Promise<ReadBackResult> {
   const all: ReadBackResult[] = [];
+  const compared: ReadBackResult['replicas'][] = [];
   for (const service of services) {
     // Volumes that no service uses are compared together with the volumes of the first service.
     const serviceVolumes = volumes.filter(
       ({ minor }) => (services.find(({ minors }) => minors.includes(minor)) ?? services[0]) === service,
     );
     const serviceWriters = writers.filter(({ client }) => service.clientNames?.includes(client) ?? true);
-    all.push(
-      await readService(service, serviceVolumes, withOnlyClientsOf(service, lab), serviceWriters, signal),
+    const result = await readService(
+      service,
+      serviceVolumes,
+      withOnlyClientsOf(service, lab),
+      serviceWriters,
+      signal,
     );
+    all.push(result);
+    if (serviceVolumes.length > 0) compared.push(result.replicas);
   }
   const unread = all.flatMap((each) => each.unread ?? []);
-  const compared = all.map(({ replicas }) => replicas);
   // Report the worst comparison: a mismatch ranks above "not compared", which ranks above a match.
   const [worst = compared[0] ?? null] = [
     ...compared.filter((each) => each !== null && 'identical' in each && !each.identical),

@@ -59,7 +59,7 @@ function sectionOf(text: string, name: string): string {
   return section?.slice(header.length).trim() ?? '';
 }
 
-/** Returns whether a server runs all of a service (`active`) or none of it (`idle`). `idle` ignores the DRBD role. */
+/** A server is `active` with all parts, and `idle` with only `shared` ones. It may be idle and Primary, as DRBD can allow two primaries. */
 export function serviceStateOf(
   { parts, minors }: ServiceModel,
   output: Output,

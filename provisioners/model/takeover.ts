@@ -29,7 +29,8 @@ export function takeoverBudget(
   service = services[0],
 ): Budget {
   const serviceTerms = service.terms?.(takeover) ?? [];
-  // If the service already budgets time for a start phase, leave that phase out of the manager's part, or it would count twice.
+  // A budget is a sum of allowances ("terms"), each of which lists the phases that it covers. If a term of the service
+  // covers a phase, do not list that phase in the manager's term too.
   const starts = service
     .starts(takeover.to)
     .map(({ name }) => name)
@@ -70,7 +71,7 @@ export function timeLimits(model: ClusterModel): Timeouts {
 }
 
 /**
- * Returns the manager's reaction times. `quietMs` is how long nothing must happen before the cluster counts as at rest. It is
+ * Returns the cluster manager's timers, which tell lab how long to wait before concluding that it will do nothing more. `quietMs` is how long nothing must happen before the cluster counts as at rest. It is
  * raised to at least the time that DRBD needs to drop a silent peer and try to reconnect (connect-int, 10 s).
  */
 export function waitsOf({ manager: { waits }, volumes }: ClusterModel): Waits {

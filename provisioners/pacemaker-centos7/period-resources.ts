@@ -76,7 +76,7 @@ export function fenceCommands(servers: readonly string[]): string[] {
   ]);
 }
 
-/** Returns the commands of the article's last section, which runs the NFS server on both nodes; none with nfsserver=agent. */
+/** Returns the commands of the article's last section, which runs the NFS server on both nodes; none if the setting `nfsserver` is `agent`. */
 export function clonedCommands(settings: Settings): string[] {
   const mode = textSetting(settings, 'nfsserver');
   if (mode === 'agent') return [];

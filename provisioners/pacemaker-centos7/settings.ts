@@ -9,7 +9,7 @@ import {
 } from '../parts/cluster/cluster-settings.ts';
 import { fencingPolicies } from '../parts/cluster/drbd.ts';
 import {
-  both,
+  allEditions,
   flag,
   mebibytesBetween,
   onOffSetting,
@@ -49,7 +49,7 @@ export const settings: readonly Setting[] = [
     description:
       'How NFS runs. agent: Pacemaker starts it on the active server. cloned: it runs on both servers, which both ' +
       'export the mount point. cloned-subdir: it runs on both servers, and the export moves with the service.',
-    defaults: both('agent'),
+    defaults: allEditions('agent'),
     schema: oneOf('agent', 'cloned', 'cloned-subdir'),
   },
   {
@@ -57,7 +57,7 @@ export const settings: readonly Setting[] = [
     description:
       'When the service address is started. article: before the export, so that early clients are refused. ' +
       'export-before-address: after the export.',
-    defaults: both('article'),
+    defaults: allEditions('article'),
     schema: oneOf('article', 'export-before-address'),
   },
   {
@@ -65,7 +65,7 @@ export const settings: readonly Setting[] = [
     description:
       'What happens to a lost server. none: nothing, as in the article. host: the host switches it off and on before ' +
       'the other server takes over, and no-quorum-policy is stop.',
-    defaults: both('none'),
+    defaults: allEditions('none'),
     schema: oneOf('none', 'host'),
   },
   {
@@ -74,7 +74,7 @@ export const settings: readonly Setting[] = [
       'What DRBD does when it loses its peer. dont-care: nothing, as in the article. resource-only: Pacemaker must not ' +
       'promote the peer until it has been resynchronised. resource-and-stonith: DRBD also blocks writes until the peer is ' +
       'fenced; this needs fencing=host. With the other two values, fencing can lose confirmed writes.',
-    defaults: both('dont-care'),
+    defaults: allEditions('dont-care'),
     schema: oneOf(...fencingPolicies),
   },
   {
@@ -88,7 +88,7 @@ export const settings: readonly Setting[] = [
   {
     name: 'migrationThreshold',
     description: 'How many times a resource may fail on a server before it moves to the other server.',
-    defaults: both(5),
+    defaults: allEditions(5),
     schema: wholeNumberBetween(1, 1_000_000),
   },
   {
@@ -96,35 +96,35 @@ export const settings: readonly Setting[] = [
     description:
       'Score for keeping a resource where it runs: INFINITY or a whole number above 0. With any value the service stays ' +
       'where a failover put it.',
-    defaults: both('INFINITY'),
+    defaults: allEditions('INFINITY'),
     schema: scoreAbove0,
   },
   {
     name: 'failureTimeout',
     description: 'Time after which failures of a resource are forgotten.',
-    ...wholeSeconds(both(3600), { min: 1, max: 86_400 }),
+    ...wholeSeconds(allEditions(3600), { min: 1, max: 86_400 }),
   },
   {
     name: 'drbd.monitorInterval',
     description: 'Interval of the monitor action of DRBD. As in the article, only the standby is monitored.',
-    ...wholeSeconds(both(20), { min: 1, max: 3600 }),
+    ...wholeSeconds(allEditions(20), { min: 1, max: 3600 }),
   },
   {
     name: 'drbd.monitorDelay',
     description:
       'Delay of the first monitor action of DRBD after a start. Until it has run, Pacemaker does not react to anything ' +
       'else.',
-    ...wholeSeconds(both(60), { min: 0, max: 299 }),
+    ...wholeSeconds(allEditions(60), { min: 0, max: 299 }),
   },
   {
     name: 'monitorInterval',
     description: 'Interval of the monitor actions of file system, address, NFS server and export.',
-    ...wholeSeconds(both(10), { min: 1, max: 3600 }),
+    ...wholeSeconds(allEditions(10), { min: 1, max: 3600 }),
   },
   {
     name: 'nfsserver.monitorDelay',
     description: 'Delay of the first monitor action of the NFS server after a start.',
-    ...wholeSeconds(both(20), { min: 0, max: 299 }),
+    ...wholeSeconds(allEditions(20), { min: 0, max: 299 }),
   },
   {
     name: 'nfsserver.startTimeout',

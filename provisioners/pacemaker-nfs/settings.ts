@@ -2,7 +2,7 @@ import type { Setting, Settings } from '../../lab/stack.ts';
 import { textSetting } from '../../lab/stack/settings.ts';
 import { writeIntervalSetting, drbdSettings } from '../parts/cluster/cluster-settings.ts';
 import { fencingPolicies } from '../parts/cluster/drbd.ts';
-import { both, oneOf } from '../parts/guest/setting-values.ts';
+import { allEditions, oneOf } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
 import { mountOptionProblems } from '../parts/nfs/nfs-options.ts';
 import { nfsTimerProblems, nfsTimeSettings, mountOptionsSetting } from '../parts/nfs/nfs-settings.ts';
@@ -17,7 +17,7 @@ export const settings: readonly Setting[] = [
     description:
       'What happens to a lost server. host: the host switches it off and on before the other server takes over. none: ' +
       'nothing; both servers are then active after a failure of the network.',
-    defaults: both('host'),
+    defaults: allEditions('host'),
     schema: oneOf('host', 'none'),
   },
   fencingDelaySetting(3),
@@ -28,7 +28,7 @@ export const settings: readonly Setting[] = [
       'What DRBD does when it loses its peer. resource-and-stonith: it blocks writes until the peer is fenced, or a ' +
       'constraint forbids its promotion; this needs fencing=host. resource-only: it keeps writing meanwhile. dont-care: ' +
       'nothing, so that the standby can later serve old data.',
-    defaults: both('resource-and-stonith'),
+    defaults: allEditions('resource-and-stonith'),
     schema: oneOf(...fencingPolicies),
   },
   ...drbdSettings({ periodMib: 64, resyncMib: 10 }),
@@ -37,7 +37,7 @@ export const settings: readonly Setting[] = [
     'hard',
   ),
   ...nfsTimeSettings(),
-  { ...writeIntervalSetting, defaults: both(250) },
+  { ...writeIntervalSetting, defaults: allEditions(250) },
   systemSetting,
 ];
 

@@ -3,7 +3,7 @@ import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
 import { withoutSecrets } from '../../lab/util/secrets.ts';
 import { isPromotable, kindOf } from '../../lab/own-cluster/resources.ts';
 import { optionOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
-import { keepsFileValues } from '../../lab/results/implied-settings.ts';
+import { differsBetweenFiles } from '../../lab/results/implied-settings.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { operationName, untunableOptions, tunablesOf, withDefault, plainValueSchema } from './tunables.ts';
 
@@ -89,7 +89,7 @@ function unsetOptionsOf(configuration: Configuration): Setting[] {
 /** Returns the name and value of each option that the settings add to the user's files. */
 export function addedOptions(configuration: Configuration, settings: Settings): [string, string][] {
   return additionsOf(configuration).flatMap(({ name }) =>
-    name in settings && !keepsFileValues(settings, name) ? [[name, String(settings[name])]] : [],
+    name in settings && !differsBetweenFiles(settings, name) ? [[name, String(settings[name])]] : [],
   );
 }
 

@@ -1,7 +1,7 @@
 import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
-import { both, oneOf } from '../parts/guest/setting-values.ts';
+import { allEditions, oneOf } from '../parts/guest/setting-values.ts';
 import { run } from '../parts/guest/steps.ts';
 import { fencePeerStep } from '../parts/pacemaker/pacemaker-steps.ts';
 import { portblockStep } from '../parts/pacemaker/portblock-agent.ts';
@@ -11,7 +11,7 @@ export const agentsSetting: Setting = {
   name: 'agents',
   description:
     "Which agents and units the twin runs. corrected: Debian's, with fixes for known bugs that other systems do not have. packaged: Debian's, unchanged.",
-  defaults: both('corrected'),
+  defaults: allEditions('corrected'),
   schema: oneOf('corrected', 'packaged'),
 };
 
@@ -20,7 +20,7 @@ export function correctsAgents(settings: Settings): boolean {
 }
 
 export function correctionSteps(
-  { configuration, nodes, system, start, addCaveat }: Layout,
+  { configuration, nodes, system, mainFile, addCaveat }: Layout,
   settings: Settings,
 ): PlanStep[] {
   const firstOfType = (type: string) =>
@@ -35,7 +35,7 @@ export function correctionSteps(
   if (!correctsAgents(settings)) return [];
   const hint = `If you run Debian ${system.release}, use --set agents=packaged.`;
   if (managerOf(configuration) === 'heartbeat')
-    addCaveat(start, `heartbeat's unit and scripts are corrected, so that it can restart itself. ${hint}`);
+    addCaveat(mainFile, `heartbeat's unit and scripts are corrected, so that it can restart itself. ${hint}`);
   return [
     ...(system.release === 12 ? [] : firstOfType('drbd')).map(({ at }) => {
       addCaveat(

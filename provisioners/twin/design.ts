@@ -11,7 +11,7 @@ import {
   resourcesOf,
   type ResourceKind,
 } from '../../lab/own-cluster/resources.ts';
-import { linesOf, valueOf, startOf } from '../../lab/own-cluster/source.ts';
+import { linesOf, valueOf, firstLineOf } from '../../lab/own-cluster/source.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import { versionsOf } from '../../lab/own-cluster/versions.ts';
 import { isUnknownStorage, selfReplicating } from '../../lab/own-cluster/audit/needs.ts';
@@ -37,29 +37,31 @@ export interface Design extends Layout {
 
 /** Derives a twin from the user's files. @throws NoTwinError if they lack something, or use an unsupported feature */
 export function designOf(given: OwnCluster, options: TwinOptions, addCaveat: Input['addCaveat']): Design {
+  // Refuse files with an unfilled template value, or with an error that keeps the cluster from starting.
   const obstacle = audit(given).find((each) => each.id === 'placeholder' || keepsFromStarting(each));
   if (obstacle !== undefined)
     throw new NoTwinError(obstacle, obstacle.message.replace(/\.$/, ''), obstacle.remedy);
-  const [unread] = given.unread;
-  if (unread !== undefined) throw new NoTwinError(unread.at, unread.reason, unread.hint ?? '');
+  const [parseError] = given.unread;
+  if (parseError !== undefined)
+    throw new NoTwinError(parseError.at, parseError.reason, parseError.hint ?? '');
   for (const { text, at } of given.unchecked)
     addCaveat(at, `${text}, so the twin may differ from your cluster.`);
   const cluster = withAddressAndExport(given, options, addCaveat);
   const [configuration] = cluster.configurations;
   const { cib, haresources, keepalived, sources } = configuration;
-  const start = startOf(
+  const mainFile = firstLineOf(
     cib?.source.file ?? haresources?.[0]?.at.file ?? keepalived?.source.file ?? sources[0]?.file,
   );
   ensureSupported(cluster);
   const kind = managerOf(configuration);
   if (kind === undefined)
     throw new NoTwinError(
-      start,
-      `the resources are missing (haresources, keepalived.conf, or the configuration of Pacemaker); found ${sources.map(({ file }) => file).join(', ')}`,
+      mainFile,
+      `the resources are missing (haresources, keepalived.conf, or the configuration of Pacemaker); lab found only these files: ${sources.map(({ file }) => file).join(', ')}`,
       collectHint,
     );
   const system = systemFor(configuration, options, addCaveat);
-  const input = { configuration, options, system, start, addCaveat };
+  const input = { configuration, options, system, mainFile, addCaveat };
   addSystemCaveats(input);
   const layout = layoutOf(cluster, input);
   const testedServices = usedServices(layout);
@@ -78,20 +80,21 @@ function systemFor(
   addCaveat: Input['addCaveat'],
 ): System {
   // Look for a resource whose parameters Debian 12's agent rejects, but a later version (`since`) accepts.
-  const newer = configuration.cib?.refusals.find(({ since }) => since !== undefined);
-  const [resource] = membersOf(configuration, newer?.id ?? '');
-  if (newer !== undefined && resource !== undefined) {
-    const need = `${newer.id} needs ${resource.type} of resource-agents ${newer.since ?? ''} or later`;
+  const refusal = configuration.cib?.refusals.find(({ since }) => since !== undefined);
+  const [resource] = membersOf(configuration, refusal?.id ?? '');
+  if (refusal !== undefined && resource !== undefined) {
+    const need = `${refusal.id} needs ${resource.type} of resource-agents ${refusal.since ?? ''} or later`;
     if (options.system === 'debian-12')
       throw new NoTwinError(
         resource.at,
-        `${need}; the older agent in Debian 12 rejects its configuration with '${newer.said}'`,
-        'add the parameter, or remove twin.system from lab.yaml',
+        `${need}; the older agent in Debian 12 rejects its configuration with '${refusal.said}'`,
+        'add the parameter that the agent asks for, or remove twin.system from lab.yaml to use Debian 13',
       );
     addCaveat(resource.at, `${need}, so the twin runs Debian 13.`);
   }
-  const isNewer = newer !== undefined || parseInt(valueOf(versionsOf(configuration), 'Pacemaker') ?? '') >= 3;
-  return systems[options.system ?? (isNewer ? 'debian-13' : 'debian-12')];
+  const needsDebian13 =
+    refusal !== undefined || parseInt(valueOf(versionsOf(configuration), 'Pacemaker') ?? '') >= 3;
+  return systems[options.system ?? (needsDebian13 ? 'debian-13' : 'debian-12')];
 }
 
 const softwareOf = {
@@ -100,13 +103,13 @@ const softwareOf = {
   keepalived: ['keepalived'],
 } as const;
 
-function addSystemCaveats({ configuration, options, system, start, addCaveat }: Input): void {
+function addSystemCaveats({ configuration, options, system, mainFile, addCaveat }: Input): void {
   const { release, versions } = system;
   const names = ['DRBD', ...softwareOf[managerOf(configuration) ?? 'pacemaker']] as const;
   const caveat =
     options.debs === undefined && options.apt === undefined ? '' : ', unless your own packages replace them';
   addCaveat(
-    start,
+    mainFile,
     `The twin runs Debian ${release} with ${names.map((name) => `${name} ${versions[name]}`).join(', ')}${caveat}.`,
   );
   for (const { name, value, at } of versionsOf(configuration))
@@ -145,7 +148,7 @@ function ensureSupported({ configurations: [configuration], unchecked }: OwnClus
   if (needs9 !== undefined)
     throw new NoTwinError(
       needs9.at,
-      'only DRBD 9 supports this line, and twins run DRBD 8.4',
+      'this option needs DRBD 9, but twins run DRBD 8.4',
       'to test the cluster without this line, remove it from a copy of the files',
     );
   const [selfReplicator] = selfReplicating(configuration).filter(isPromotable);

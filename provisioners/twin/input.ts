@@ -10,7 +10,7 @@ export interface Input {
   options: TwinOptions;
   system: System;
   /** The file and line to cite in messages that concern no particular line. */
-  start: Place;
+  mainFile: Place;
   /** Reports a stand-in: a place where the twin differs from the user's cluster. */
   addCaveat: (at: Place, text: string) => void;
 }

@@ -17,7 +17,7 @@ export interface TwinService {
   serviceType: ServiceType;
 }
 
-/** The servers, networks and disks of a twin, and one of its services. */
+/** A twin's servers, networks, disks and services. `address` and `group` belong to the main service, unless `layoutFor` chose another. */
 export interface Layout extends Input, TwinService {
   servers: Servers;
   /** The names of the servers in the lab. */
@@ -78,7 +78,7 @@ function hasData(group: readonly Resource[]): boolean {
   return group.some((each) => ['drbd', 'filesystem', 'lun'].includes(kindOf(each)));
 }
 
-function serviceAddress({ configuration, options, start }: Input): Resource {
+function serviceAddress({ configuration, options, mainFile }: Input): Resource {
   // Prefer IPaddr and IPaddr2, because a cloud agent often only routes an address that IPaddr2 configures.
   const ipaddrRank = ({ type }: Resource): number => Number(type.startsWith('IPaddr'));
   const all = resourcesOf(configuration, 'address').toSorted((a, b) => ipaddrRank(b) - ipaddrRank(a));
@@ -89,8 +89,8 @@ function serviceAddress({ configuration, options, start }: Input): Resource {
   if (chosen !== undefined) return chosen;
   const found = resourcesOf(configuration).map(({ id }) => id);
   throw new NoTwinError(
-    start,
-    `the service address ${options.address === undefined ? '' : `${options.address} `}is missing; found ${found.join(', ') || 'no resource'}`,
+    mainFile,
+    `the service address ${options.address === undefined ? '' : `${options.address} `}is missing; the resources are: ${found.join(', ') || 'none'}`,
     all.length === 0
       ? 'provide the complete configuration, or set twin.address in lab.yaml'
       : `set twin.address to ${all.map(ipOf).join(' or ')}`,

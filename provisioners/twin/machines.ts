@@ -43,7 +43,7 @@ function hostsOf({
 }
 
 export function topologyOf(layout: Layout, clients: readonly Client[]): Topology {
-  const { configuration, start, servers, networks } = layout;
+  const { configuration, mainFile, servers, networks } = layout;
   const [{ prefix }] = networks.all;
   const hasSerialLine =
     configuration.cib === undefined && configuration.haCf?.some(({ name }) => name === 'serial') === true;
@@ -84,7 +84,7 @@ export function topologyOf(layout: Layout, clients: readonly Client[]): Topology
   });
   if (!parsed.success)
     throw new NoTwinError(
-      start,
+      mainFile,
       schemaProblems(parsed.error).join('; '),
       'check the names and addresses of the servers',
     );

@@ -86,7 +86,7 @@ export function networkHints(input: Input, servers: Servers, service: Resource):
   return hints;
 }
 
-function corosyncHints({ configuration: { corosync, cib }, start }: Input, servers: Servers): Hint[] {
+function corosyncHints({ configuration: { corosync, cib }, mainFile }: Input, servers: Servers): Hint[] {
   const interfaces = sectionsOf(corosync, 'totem.interface');
   const members = sectionsOf(corosync, 'totem.interface.member').map(({ options }) =>
     valueOf(options, 'memberaddr'),
@@ -105,7 +105,7 @@ function corosyncHints({ configuration: { corosync, cib }, start }: Input, serve
         use: 'heartbeat',
         ofServers,
         address: isIPv4(ofServers[0] ?? '') ? undefined : address,
-        at: corosync?.sections[0]?.at ?? start,
+        at: corosync?.sections[0]?.at ?? mainFile,
       },
     ];
   });

@@ -57,20 +57,21 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
   ]);
   if (taken.has(managementAddress))
     throw new NoTwinError(
-      input.start,
+      input.mainFile,
       `lab needs ${managementAddress} for itself`,
       'replace this address in a copy of the files',
     );
   taken.add(managementAddress);
   const groups = groupByNetwork(hints, addressesIn, input);
-  if (hasStorageHelper(input.configuration)) groups.push([{ use: 'storage', nic: 'san0', at: input.start }]);
+  if (hasStorageHelper(input.configuration))
+    groups.push([{ use: 'storage', nic: 'san0', at: input.mainFile }]);
   const nics = groups.map((group) => group.find(({ nic }) => nic !== undefined)?.nic);
   const hosts = new Map<string, string>();
   const take = (base: string, prefix: number): string => {
     const address = takeAddress(base, prefix, taken);
     if (address === undefined)
       throw new NoTwinError(
-        input.start,
+        input.mainFile,
         `${base}/${prefix} has no room for the clients`,
         'use a larger network in a copy of the files',
       );
@@ -101,7 +102,7 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
     const uses = [...new Set(group.map(({ use }) => use))];
     const carried = uses.map((use) => (use === 'other' ? 'other addresses' : use)).join(', ');
     input.addCaveat(
-      group[0]?.at ?? input.start,
+      group[0]?.at ?? input.mainFile,
       `A virtual switch carries ${carried}: ${nic}, ${servers.map(({ node }, s) => `${node} ${addresses[s] ?? ''}/${prefix}`).join(', ')}.`,
     );
     return {
@@ -115,7 +116,7 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
   });
   const [first, ...further] = all;
   if (first === undefined || all.length > 9)
-    throw new NoTwinError(input.start, `the files name ${all.length} networks`, 'twins support at most 9');
+    throw new NoTwinError(input.mainFile, `the files name ${all.length} networks`, 'twins support at most 9');
   const helpers = helpersOf(input, servers, all, hosts, take);
   const takeClientNetworkAddress = (): string => take(first.addresses[0] ?? '', first.prefix);
   for (const [s, { host, member, node }] of servers.entries())
@@ -168,7 +169,7 @@ function pingTargets({ configuration }: Input): Option[] {
 function groupByNetwork(
   hints: readonly Hint[],
   addressesIn: (hints: readonly Hint[]) => string[],
-  { start, configuration }: Input,
+  { mainFile, configuration }: Input,
 ): Hint[][] {
   const isSameNetwork = (a: Hint, b: Hint): boolean =>
     (a.nic !== undefined && a.nic === b.nic) ||
@@ -210,5 +211,5 @@ function groupByNetwork(
       !has(hints, use) &&
       !(use === 'replication' && (hasSharedData(configuration) || keepsNoData(configuration))),
   );
-  return [[...(known[0] ?? []), ...usesWithoutHint.map((use) => ({ use, at: start }))], ...known.slice(1)];
+  return [[...(known[0] ?? []), ...usesWithoutHint.map((use) => ({ use, at: mainFile }))], ...known.slice(1)];
 }

@@ -48,7 +48,7 @@ export function serversOf({ configurations }: OwnCluster, input: Input): Servers
     return {
       node: `${names[n] ?? ''}${new Set(names).size < names.length ? `-${n + 1}` : ''}`,
       host,
-      member: plainWord(member, 'the node name', input.start),
+      member: plainWord(member, 'the node name', input.mainFile),
       entry,
       configuration: own ?? configurations[n] ?? configuration,
     };
@@ -62,7 +62,7 @@ export function entryName(entry: readonly Option[]): string | undefined {
   );
 }
 
-function hostNames({ configuration, start, addCaveat }: Input): string[] {
+function hostNames({ configuration, mainFile, addCaveat }: Input): string[] {
   const lists = nodeLists(configuration);
   const entries = sectionsOf(configuration.corosync, 'nodelist.node');
   const [limit, rule] =
@@ -89,14 +89,14 @@ function hostNames({ configuration, start, addCaveat }: Input): string[] {
     [...new Set(configuration.haresources?.map(({ node }) => node))],
   ].filter((list) => list.length > 0);
   const count = Math.max(2, first.length, entries.length, ...lists.map(({ length }) => length));
-  if (count > limit) throw new NoTwinError(start, `this cluster has ${count} nodes`, rule);
+  if (count > limit) throw new NoTwinError(mainFile, `this cluster has ${count} nodes`, rule);
   const longest = others.find(({ length }) => length === count) ?? [];
   const known = [...first, ...longest.filter((name) => !first.some((each) => isSameNode(each, name)))];
   const names = [...new Set([...known, ...Array.from({ length: count }, (_, n) => `server${n + 1}`)])]
     .slice(0, count)
-    .map((name) => plainWord(name, 'the host name', start));
+    .map((name) => plainWord(name, 'the host name', mainFile));
   if (known.length < count)
-    addCaveat(start, `The files do not name all servers; the twin calls them ${names.join(' and ')}.`);
+    addCaveat(mainFile, `The files do not name all servers; the twin calls them ${names.join(' and ')}.`);
   return names;
 }
 

@@ -31,7 +31,7 @@ export function sharedDisks(
   layout: Layout,
   settings: Settings,
 ): { steps: PlanStep[]; attach: (node: string) => string[] } {
-  const { networks, storage, configuration, start, addCaveat } = layout;
+  const { networks, storage, configuration, mainFile, addCaveat } = layout;
   const helper = networks.helpers.find(({ job }) => job === 'storage');
   if (helper === undefined) return { steps: [], attach: () => [] };
   const data = storage.resources.length === 0 ? storage.devices : [];
@@ -44,7 +44,7 @@ export function sharedDisks(
   ];
   const paths = [...data, ...sbdDisks(layout)].map(({ path }) => path);
   addCaveat(
-    data[0]?.user.at ?? sbdOf(configuration)?.at ?? start,
+    data[0]?.user.at ?? sbdOf(configuration)?.at ?? mainFile,
     `All servers get ${paths.join(', ')} from the machine ${helper.name}, over a single iSCSI path on a dedicated network.`,
   );
   const portal = { iqn, address: helper.addresses.at(-1) ?? '' };

@@ -7,7 +7,7 @@ import { placeText } from '../../lab/own-cluster/source.ts';
 import type { Tools } from '../../lab/own-cluster/tools/sandbox.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import type { OwnPackages } from '../../lab/machines/platforms/platform.ts';
-import { keepsFileValues } from '../../lab/results/implied-settings.ts';
+import { differsBetweenFiles } from '../../lab/results/implied-settings.ts';
 import { standInText, type StandIn, type TwinFacts } from '../../lab/results/twin-facts.ts';
 import type { PhaseMarker, Setting, Settings, Stack } from '../../lab/stack.ts';
 import { stackOf } from '../model/stack-of.ts';
@@ -151,8 +151,8 @@ function auditFacts(
   const exists = (setting: string): boolean => all.some(({ name }) => setting.startsWith(`${name}=`));
   const inFiles = Object.fromEntries(all.map(({ name, defaults }) => [name, defaults.current]));
   const changed = all
-    .filter(({ name }) => name in values && name !== 'asWritten' && !keepsFileValues(values, name))
-    .filter(({ name }) => values[name] !== inFiles[name] || keepsFileValues(inFiles, name));
+    .filter(({ name }) => name in values && name !== 'asWritten' && !differsBetweenFiles(values, name))
+    .filter(({ name }) => values[name] !== inFiles[name] || differsBetweenFiles(inFiles, name));
   const changedLines = design.servers
     .flatMap((each) => changedTunables(each.configuration, values))
     .flatMap(({ written }) => written.map(({ at }) => placeText(at)));

@@ -70,7 +70,7 @@ export function storageOf(
   networks: Networks,
   group: readonly Resource[],
 ): Storage {
-  const { configuration, start } = input;
+  const { configuration, mainFile } = input;
   const refusedBy84 = configuration.drbd?.refusedBy84;
   if (refusedBy84 !== undefined)
     input.addCaveat(
@@ -106,7 +106,7 @@ export function storageOf(
   const [first] = drbdResourcesFor({ resources: all, devices }, group);
   if (first === undefined)
     throw new NoTwinError(
-      start,
+      mainFile,
       'the service has no data on DRBD or on a shared disk',
       configuration.keepalived === undefined
         ? 'add the resource that mounts its file system, and tie it to the address'
@@ -201,7 +201,7 @@ function devicesOf({ configuration }: Input, used: readonly Pick<Device, 'path' 
 
 /** Returns DRBD resources for devices that the files do not define. Configurations from forums often lack drbd.conf. */
 function addedResources(
-  { configuration, start, addCaveat }: Input,
+  { configuration, mainFile, addCaveat }: Input,
   servers: readonly Server[],
   networks: Networks,
   devices: readonly Device[],
@@ -226,7 +226,7 @@ function addedResources(
     minors.set(name, [...own, { number: volume?.number ?? own.length, minor }]);
   }
   return [...minors].map(([name, own], n) => {
-    const at = stray?.at ?? start;
+    const at = stray?.at ?? mainFile;
     addCaveat(
       at,
       `The files do not define the DRBD resource ${plainWord(name, 'the name', at)}; the twin adds it, with no resource-specific options.`,

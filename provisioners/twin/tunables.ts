@@ -5,11 +5,11 @@ import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { isOn, optionOf, secondsOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
 import { isOlderThan } from '../../lab/own-cluster/versions.ts';
 import type { SettingValue } from '../../lab/stack/plans/plan.ts';
-import { keepsFileValues } from '../../lab/results/implied-settings.ts';
+import { differsBetweenFiles } from '../../lab/results/implied-settings.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
 import { secretStandIn } from '../../lab/util/secrets.ts';
 import {
-  both,
+  allEditions,
   millisecondsBetween,
   oneOf,
   secondsBetween,
@@ -70,7 +70,7 @@ export function serverSettings(configuration: Configuration, settings: Settings)
   const fromOwnFiles = tunablesOf(configuration).map(
     ({ setting }) => [setting.name, setting.defaults.current] as const,
   );
-  const shared = Object.entries(settings).filter(([name]) => !keepsFileValues(settings, name));
+  const shared = Object.entries(settings).filter(([name]) => !differsBetweenFiles(settings, name));
   return Object.fromEntries([...fromOwnFiles, ...shared]);
 }
 
@@ -78,7 +78,7 @@ export const hasSeveralValues = (one?: Tunable): boolean =>
   new Set(one?.written.map(({ value }) => value)).size > 1;
 
 export function withDefault(setting: Omit<Setting, 'defaults'>, value: SettingValue): Setting {
-  return { ...setting, defaults: both(value) };
+  return { ...setting, defaults: allEditions(value) };
 }
 
 function tunable(setting: Setting, option?: Option): Tunable {
@@ -192,7 +192,7 @@ function fencingTunables(configuration: Configuration): Tunable[] {
     tunable({
       name: 'fence.failing',
       description: 'A fence device that always fails.',
-      defaults: both('none'),
+      defaults: allEditions('none'),
       schema: oneOf('none', 'all', ...switches.map(({ id }) => id)),
     }),
   ];

@@ -8,7 +8,7 @@ import {
   type Option,
   type Source,
 } from '../../lab/own-cluster/source.ts';
-import { keepsFileValues } from '../../lab/results/implied-settings.ts';
+import { differsBetweenFiles } from '../../lab/results/implied-settings.ts';
 import type { SettingLine, Statement } from '../../lab/results/twin-facts.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { addedOptions, corosyncSections, drbdSections, sectionOf } from './additions.ts';
@@ -22,7 +22,7 @@ export function changedTunables(
   return tunablesOf(configuration).flatMap((each) => {
     const value = settings[each.setting.name];
     // If the files disagree on an option and --set does not override it, each keeps its own value.
-    if (value === undefined || keepsFileValues(settings, each.setting.name)) return [];
+    if (value === undefined || differsBetweenFiles(settings, each.setting.name)) return [];
     const valueInFiles = each.setting.defaults.current;
     // Nothing changes if every file already has this value.
     if (value === valueInFiles && !hasSeveralValues(each)) return [];
@@ -74,7 +74,7 @@ function addedToDrbd(
   const turnsFencingOn =
     !inFiles('fencing').some(fences) &&
     fences(settings['drbd.fencing']) &&
-    !keepsFileValues(settings, 'drbd.fencing');
+    !differsBetweenFiles(settings, 'drbd.fencing');
   // If --set turns fencing on, add Pacemaker's fence handlers too. Without them, DRBD would block every takeover.
   if (cib && turnsFencingOn && inFiles('fence-peer').includes(undefined))
     for (const name of drbdSections.handlers.filter((each) => !added.has(`drbd.${each}`)))

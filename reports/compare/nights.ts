@@ -101,10 +101,11 @@ function compareCell(
 ): CellComparison {
   const comparable = a.night.hostClass === b.night.hostClass;
   const [runsA, runsB] = [runsOf(key, a), runsOf(key, b)];
-  const stall = pairOf(medianOf(runsA), medianOf(runsB), comparable);
+  const [judgedA, judgedB] = [runsA.filter(isJudged), runsB.filter(isJudged)];
+  const stall = pairOf(medianOf(judgedA), medianOf(judgedB), comparable);
   const [lastA, lastB] = [runsA.at(-1), runsB.at(-1)];
   const [versionsA, versionsB] = [lastA, lastB].map((run) => run && versions.get(run.versionsDigest));
-  const phases = phaseChanges(phaseMedians(runsA), phaseMedians(runsB), comparable);
+  const phases = phaseChanges(phaseMedians(judgedA), phaseMedians(judgedB), comparable);
   const size = ({ differenceSeconds }: PhaseChange): number => Math.abs(differenceSeconds ?? 0);
   const [largest] = phases.toSorted((one, other) => size(other) - size(one));
   return {
@@ -141,6 +142,9 @@ function countsOf(key: string, { cells, attempts }: Night, measured: readonly Ru
     isLossKnown: measured.length > 0 && measured.every(({ lost }) => lost !== null),
   };
 }
+
+/** The times of a run without a verdict are unreliable, e.g. because the host was too busy. */
+const isJudged = ({ verdict }: RunSummary): boolean => verdict !== 'unknown';
 
 function medianOf(runs: readonly RunSummary[]): number | null {
   return distributionOf(runs.flatMap(({ stallSeconds }) => stallSeconds ?? []))?.median ?? null;

@@ -12,7 +12,7 @@ export interface FirstDifference {
 
 /**
  * Compares what happened in two runs of the same experiment, to the microsecond.
- * @returns `identical`, or the first difference; null if the runs are not comparable, or a run was not in virtual time
+ * @returns `identical`, or the first difference; null if the stacks or scenarios differ, or a run was not in virtual time
  */
 export function firstDifferenceOf(
   a: RunRecord | null,

@@ -16,7 +16,7 @@ export function excerptLines(record: RunRecord, scripts: Script[], height: numbe
   const { story = happeningsOf(record).happenings, startMs = Infinity } = mainOutage(record) ?? {};
   const resources = story.flatMap(({ resource }) => resource ?? []);
   const definitions = [...new Set(resources.flatMap((each) => definitionOf(record, each) ?? []))];
-  // Ignore commands run after the outage began: they are usually repairs, not causes.
+  // Find the faults and operator's commands (category `trigger`) that led to the outage. Later commands are usually repairs.
   const commands = story.filter(({ weight, atMs }) => weight === 'trigger' && atMs < startMs + 1000);
   const names = [
     ...story.flatMap(({ setting = '' }) => namesIn({ text: setting })),
@@ -43,7 +43,7 @@ const namesIn = ({ text }: { text: string }): string[] =>
   (text.match(/(?<=[/:])[\w.-]+(?![\w./-])/g) ?? []).map((name) => basename(name, '.service'));
 
 /**
- * Renders as much of a script as fits, centred on the first line that is cited in the story or that printed a quoted message.
+ * Renders as much of a script as fits, centred on the first line that is cited in the story or that resembles a quoted message.
  * If there is no such line, shows the start of the script, or nothing if less than half of it fits.
  */
 function renderExcerpt(code: Script, story: readonly Happening[], height: number, width: number): string[] {
@@ -68,7 +68,7 @@ function renderExcerpt(code: Script, story: readonly Happening[], height: number
   return [];
 }
 
-/** Puts as many statements on each line of the screen as fit. */
+/** Joins several numbered source lines into one line of the screen where they fit. */
 function packed(statements: readonly string[], width: number): string[] {
   const lines: string[] = [];
   for (const part of statements.flatMap((each) => wrap(each, width))) {

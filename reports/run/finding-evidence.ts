@@ -43,8 +43,12 @@ export function factsOf(record: RunRecord) {
   return {
     ...{ record, history, all, held, split, isLost, moves, sole, during, crashed },
     isFenced: all('fence-asked', 'fence-failed', 'fenced', 'fence-confirmed').length > 0,
-    /** Set if a server took over with old data, and writes were lost. `isAlone` is true if it had not seen its peer since booting. */
-    stale: stale && { node: promoted, server: stale.before.servers[promoted], isAlone: joining === 'alone' },
+    /** Set if a server took over with old data, and writes were lost. `bootedWithoutPeer` is true if it had not seen its peer since booting. */
+    stale: stale && {
+      node: promoted,
+      server: stale.before.servers[promoted],
+      bootedWithoutPeer: joining === 'alone',
+    },
     /** True if the only fault took the active server down, and no other server took over its address. */
     isStranded:
       addresses.some((each) => each.node === crashed && each.fromMs < fromMs) &&
@@ -78,9 +82,9 @@ export const lostByCrash = (
   faults.every(({ name }) => [...crashes, ...otherFaults].includes(name));
 
 const tookOverStale: Evidence = ({ stale }) =>
-  stale?.isAlone === false && `${stale.node} took over with old data`;
+  stale?.bootedWithoutPeer === false && `${stale.node} took over with old data`;
 const bootedAlone: Evidence = ({ stale }) =>
-  stale?.isAlone && `${stale.node} booted alone and served old data`;
+  stale?.bootedWithoutPeer && `${stale.node} booted alone and served old data`;
 
 const survivorReset: Evidence = ({ crashed, during }) => {
   const [first] = crashed === undefined ? [] : during('reset-itself', 'resource-failed');

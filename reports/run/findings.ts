@@ -20,7 +20,7 @@ export interface ConfirmedFinding {
 }
 
 export function confirmedFindings(record: RunRecord): ConfirmedFinding[] {
-  const { twin, scenario } = record;
+  const { twin, scenario, blow: faultDelay } = record;
   if (twin?.findings === undefined) return [];
   const facts = factsOf(record);
   const confirmed = twin.findings.flatMap((each) => {
@@ -29,12 +29,19 @@ export function confirmedFindings(record: RunRecord): ConfirmedFinding[] {
   });
   const settings = new Set([twin, ...confirmed].flatMap(({ set = [] }) => set));
   const limit = maxStallIn(record);
+  const { seed, of: runCount = 1 } = faultDelay ?? {};
+  // `split-brain` does not run on a cluster with fencing, so try that remedy with an ordinary partition.
+  const preventsSplit =
+    scenario === 'split-brain' && confirmed.some(({ id, set = [] }) => id === 'no-fencing' && set.length > 0);
   const args = [
-    twin.scenarioFile ?? scenario,
+    twin.scenarioFile ?? (preventsSplit ? 'cluster-link-cut' : scenario),
     '--stack',
     twin.path,
     ...(limit === undefined ? [] : ['--max-stall', String(limit)]),
     ...[...settings].flatMap((each) => ['--set', each]),
+    // Keep the timing of the fault, so that a pass is due to the remedy and not to luck.
+    ...(seed === undefined ? [] : ['--seed', String(seed)]),
+    ...(runCount === 1 ? [] : ['--repeat', String(runCount)]),
   ];
   const lastWithSetting = confirmed.findLastIndex(({ set = [] }) => set.length > 0);
   return confirmed.map(({ id, file, line, harm, message, remedy }, n) => ({
@@ -66,7 +73,8 @@ export function preventionSentence(record: RunRecord): string {
   if (split !== undefined) return isFenced ? '' : advice.split;
   if (stale === undefined) return '';
   const policyWouldNotHelp =
-    twin !== undefined && (stale.isAlone || (settings['drbd.fencing'] ?? 'dont-care') !== 'dont-care');
+    twin !== undefined &&
+    (stale.bootedWithoutPeer || (settings['drbd.fencing'] ?? 'dont-care') !== 'dont-care');
   return policyWouldNotHelp ? '' : advice.stale;
 }
 

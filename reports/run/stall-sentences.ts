@@ -1,4 +1,4 @@
-import { sum } from '../../lab/results/figures.ts';
+import { highest, sum } from '../../lab/results/figures.ts';
 import { isClientPhase, phaseLabel } from '../../lab/results/phases.ts';
 import { worstOf, type RunRecord, type Window } from '../../lab/results/record.ts';
 import { toleratedSeconds } from '../../lab/results/stalls-outside-windows.ts';
@@ -39,17 +39,19 @@ export function stallSentences(record: RunRecord): string[] {
   const length = ({ open, seconds }: Outage): string => `${open ? 'at least ' : ''}${shortSeconds(seconds)}`;
   const clauses = (toList: readonly Outage[]): string =>
     listed(toList.slice(0, 3).map((each, n) => length(each) + whenClause(each, toList[n - 1], record))) +
-    (toList.length > 3 ? `, and ${counted(toList.length - 3, 'more time')}` : '');
+    (toList.length > 3
+      ? `, and ${counted(toList.length - 3, 'more time')} (the longest: ${length(highest(toList.slice(3), ({ seconds }) => seconds) ?? main)})`
+      : '');
   if (outages.every(({ isClean }) => isClean) && !failedStallCheck(record))
     return [`Writes stall for ${outages[0]?.open === true ? '' : 'up to '}${clauses(outages)}.`];
   const others = outages.filter((each) => each !== main);
   const services = [...new Set(others.flatMap(({ service }) => service ?? []))];
-  const toOthers = services.length === 0 ? '' : ` to ${listed(services)}`;
+  const toOthers = services.length === 0 ? '' : ` to ${services.join(' or ')}`;
   const sameCause =
     main.causes.length > 0 && others.every(({ causes }) => causes.join() === main.causes.join());
   return [
     `Writes${main.service === undefined ? '' : ` to ${main.service}`} stall for ${clauses([main])}${becauseClause(main)}.`,
-    ...(main.open ? ['They have not resumed when the run ends.'] : []),
+    ...(main.open ? ['They are still stalled at the end of the run.'] : []),
     ...(others.length === 0
       ? []
       : [`Writes${toOthers} also stall for ${clauses(others)}${sameCause ? ', for the same reason' : ''}.`]),
@@ -64,10 +66,10 @@ function whenClause(
 ): string {
   const [subject = '', ...rest] = window?.title.split(' ') ?? [];
   const machines = ['both', ...Object.keys(record.versions), ...record.faults.map(({ node }) => node)];
-  const isClause =
+  const titleNamesMachine =
     rest.length > 0 && [subject, ...rest].some((word) => machines.includes(word) || /[a-z]\d+$/.test(word));
   const isSameNode = /\d$/.test(subject) && previous?.windows[0]?.title.startsWith(`${subject} `) === true;
-  if (isClause && window !== previous?.windows[0])
+  if (titleNamesMachine && window !== previous?.windows[0])
     return ` when ${[isSameNode ? 'it' : subject, ...rest].join(' ')}`;
   const occasion = trigger ?? (isClean ? story.find(({ isFailback }) => isFailback) : undefined);
   return occasion === undefined ? ` starting ${moment(startMs)} into the run` : ` when ${occasion.text}`;
@@ -77,7 +79,7 @@ function whenClause(
 function becauseClause({ causes, unexplainedSeconds, windows, seconds }: Outage): string {
   const unknown =
     unexplainedSeconds > 0
-      ? `; lab cannot explain ${unexplainedSeconds <= seconds - 1 ? `${shortSeconds(unexplainedSeconds)} of it` : causes.length > 0 ? 'its length' : 'it'}`
+      ? `; lab cannot explain ${unexplainedSeconds <= seconds - 1 ? `${shortSeconds(unexplainedSeconds)} of it` : causes.length > 0 ? 'why it lasted so long' : 'it'}`
       : '';
   const phases = windows.at(-1)?.phases ?? [];
   const lastNonClient = phases.findLastIndex((each) => !isClientPhase(each.name) && (each.seconds ?? 0) > 0);
@@ -107,7 +109,8 @@ export function limitSentence(record: RunRecord): string {
     return `The limit for a stall is ${shortSeconds(budget.seconds)} (--max-stall)${hasBudgetCheck ? '' : ', not counting time when no server could safely run the service'}.`;
   if (!hasBudgetCheck)
     return `This scenario has no limit for a stall${hasStallCheck ? '; --max-stall sets one' : '; to set one, add the check stallWithinBudget'}.`;
-  if (budget === undefined) return 'Outside the windows of the scenario, the limit for a stall is 5 s.';
+  if (budget === undefined)
+    return `The scenario expects no stall at that time, so the limit is ${toleratedSeconds} s.`;
   const source =
     budget.terms[0]?.name === 'no takeover'
       ? 'because the scenario expects no takeover'

@@ -1,4 +1,4 @@
-import { withoutNumbers, type Reason } from '../../lab/results/log-lines.ts';
+import { withoutNumbers, type Quote } from '../../lab/results/log-lines.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 import { isSame, isTrouble, longWaitMs, type Happening } from '../../lab/results/state/story/happening.ts';
 import { happeningsOf } from '../../lab/results/state/story/happenings.ts';
@@ -21,13 +21,14 @@ export interface Story {
 }
 
 export interface StoryRow {
-  /** Seconds since the last acknowledged write; negative for earlier events. */
+  /** Seconds since the outage began (negative for earlier events), or since the run began if it had no outage. */
   at: number;
   event: string;
   /** The timer or setting behind the event; may be empty. */
   note: string;
   /** What the software logged, or the operator's command. */
   quotes?: string[];
+  /** The row's category, which decides whether it is kept when space is short. `trigger` is a fault or an operator's command. */
   weight?: Happening['weight'];
 }
 
@@ -71,9 +72,9 @@ export function storiesOf(record: RunRecord): Story[] {
  */
 export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] {
   const seen = new Set<string>();
-  const isNew = (text: string): boolean => seen.size < seen.add(withoutNumbers(text)).size;
+  const isNew = (text: string): boolean => seen.size < seen.add(text).size;
   const at = (ms: number): number => Math.round(ms - zeroMs) / 1000;
-  const quoted = ({ node, program, text, times, atMs }: Reason, row: Happening): string => {
+  const quoted = ({ node, program, text, times, atMs }: Quote, row: Happening): string => {
     const source = [row.text.includes(node) ? '' : node, program].filter(Boolean).join(' ');
     const isApart = atMs !== undefined && Math.abs(atMs - row.atMs) >= longWaitMs;
     const note = times > 1 ? ` (${times}+ times)` : isApart ? ` (at ${at(atMs).toFixed(1)} s)` : '';
@@ -86,14 +87,14 @@ export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] 
     const count =
       same.length > 2 ? ` (${same.length} times, until ${at(same.at(-1)?.atMs ?? 0).toFixed(1)} s)` : '';
     const lines = topTwoByTime(quotes)
-      .filter((each) => weight === 'trigger' || isNew(each.text))
+      .filter((each) => weight === 'trigger' || isNew(withoutNumbers(each.text)))
       .map((each) => quoted(each, happening));
     return { at: at(atMs), event: text + count, note: isNew(setting) ? setting : '', quotes: lines, weight };
   });
 }
 
-/** Quotes arrive ranked by importance. Puts the top two in time order if they have the same `program` and `isTrouble` values. */
-function topTwoByTime(quotes: readonly Reason[]): readonly Reason[] {
+/** Quotes arrive ranked by importance. If the top two are equally important and from one program, shows the earlier one first. */
+function topTwoByTime(quotes: readonly Quote[]): readonly Quote[] {
   const [first, second, ...rest] = quotes;
   const isAlike = first && second?.program === first.program && second.isTrouble === first.isTrouble;
   return isAlike && (second.atMs ?? Infinity) < (first.atMs ?? 0) ? [second, first, ...rest] : quotes;
@@ -139,38 +140,40 @@ export function timelineLines(
   });
 }
 
-/**
- * One way to shorten a story. A row is kept if its `weight` (its category) is one of the words in `weights`. If `weights`
- * contains the word 'noted', every row with a note is kept too. The last row, and rows with quotes, always stay.
- */
-type DetailLevel = [quotesPerRow: number, weights: string, wraps?: boolean];
+/** One way to shorten a story. The last row, and rows with quotes, are kept whatever their category. */
+interface DetailLevel {
+  omits: StoryRow['weight'][];
+  keepsRowsWithNotes?: boolean;
+  maxQuotes?: number;
+  wraps?: boolean;
+}
 
-const essentials: DetailLevel = [2, 'trigger repair serious trouble noted', true];
+const essentials: DetailLevel = { omits: ['detail', 'step'], keepsRowsWithNotes: true, wraps: true };
 /** From the most detailed to the least. The first level whose lines fit is used. */
 const detailLevels: DetailLevel[] = [
-  [2, 'trigger repair serious trouble step detail', true],
-  [2, 'trigger repair serious trouble step', true],
+  { omits: [], wraps: true },
+  { omits: ['detail'], wraps: true },
   essentials,
-  [2, 'trigger repair serious trouble step'],
-  [2, 'trigger repair serious trouble noted'],
-  [1, 'trigger repair serious trouble noted'],
-  [1, 'trigger serious trouble'],
+  { omits: ['detail'] },
+  { omits: ['detail', 'step'], keepsRowsWithNotes: true },
+  { omits: ['detail', 'step'], keepsRowsWithNotes: true, maxQuotes: 1 },
+  { omits: ['detail', 'step', 'repair'], maxQuotes: 1 },
 ];
 
 function linesAt(
   rows: StoryRow[],
-  [maxQuotes, weights, wraps = false]: DetailLevel,
+  { omits, keepsRowsWithNotes = false, maxQuotes = 2, wraps = false }: DetailLevel,
   width: number,
   paint: Paint,
 ): string[] {
   const kept = rows
     .map((row) => ({ ...row, quotes: row.quotes?.slice(0, maxQuotes) ?? [] }))
     .filter(
-      ({ quotes, weight = '', note }, n) =>
+      ({ quotes, weight, note }, n) =>
         n === rows.length - 1 ||
         quotes.length > 0 ||
-        weights.includes(weight) ||
-        (note !== '' && weights.includes('noted')),
+        !omits.includes(weight) ||
+        (note !== '' && keepsRowsWithNotes),
     );
   return timelineLines(kept, width, paint, wraps);
 }

@@ -176,7 +176,7 @@ function harmSentences(record: RunRecord): string[] {
     seconds > 0 ? split : staleNode === undefined ? asyncCause : `${staleNode} took over with old data`;
   const why =
     cause === undefined ? (findings.length > 0 ? '' : `; ${lossHint(record)}`) : `, because ${cause}`;
-  // `harm` is the consequence of an audit finding that this run showed. Skip findings about fencing, which has its own sentence.
+  // `harm` is the consequence of an audit finding that this run showed. Skip a failed fencing, which has its own sentence.
   const predicted = findings.flatMap(({ id, harm }) => (/^(?:no-fencing|fence-delay)/.test(id) ? [] : harm));
   return [
     ...(loss === '' ? (seconds > 0 ? [split] : []) : [loss + why]),

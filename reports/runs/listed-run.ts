@@ -1,4 +1,4 @@
-import { worstOf, type RunRecord, type Verdict } from '../../lab/results/record.ts';
+import { worstOf, type RunRecord, type Verdict, type Window } from '../../lab/results/record.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { shortSeconds } from '../shared/figures.ts';
 import { countVerdicts, isStallUnfinished } from '../run/verdict.ts';
@@ -19,10 +19,15 @@ export function worstVerdict(runs: readonly ListedRun[]): Verdict {
 export function runsSentence(runs: readonly ListedRun[]): string {
   const counts = Object.entries(countVerdicts(runs.map(({ record }) => record)));
   const tally = counts.flatMap(([verdict, number]) => (number === 0 ? [] : `${number} ${verdict}`));
+  // A stall that never ended is worse than any that did.
+  const stuck = runs.filter(({ record }) => record.windows.some(isStallUnfinished));
   const worst = worstOf(
-    runs.map(({ record }) => ({ record, stallSeconds: worstOf(record.windows)?.stallSeconds ?? null })),
+    (stuck.length > 0 ? stuck : runs).map(({ record }) => ({
+      record,
+      stallSeconds: worstWindow(record)?.stallSeconds ?? null,
+    })),
   );
-  const bound = runs.some(({ record }) => record.windows.some(isStallUnfinished)) ? 'at least' : 'up to';
+  const bound = stuck.length > 0 ? 'at least' : 'up to';
   const stall =
     worst === undefined || (worst.stallSeconds ?? 0) < 1
       ? ''
@@ -30,11 +35,16 @@ export function runsSentence(runs: readonly ListedRun[]): string {
   return `${counted(runs.length, 'run')}: ${tally.join(', ')}.${stall}`;
 }
 
-/** The longest stall in words, with its window. */
+const worstWindow = ({ windows }: RunRecord): Window | undefined =>
+  worstOf(windows.filter(isStallUnfinished)) ?? worstOf(windows);
+
+/** The longest stall in words, with its window. Also names another window whose stall never ended. */
 export function stallText({ windows }: RunRecord): string {
-  const worst = worstOf(windows);
-  const bound = windows.some(isStallUnfinished) ? 'at least ' : '';
-  return worst === undefined ? '–' : `${bound}${shortSeconds(worst.stallSeconds ?? 0)} in ${worst.name}`;
+  const [worst, stuck] = [worstOf(windows), windows.find(isStallUnfinished)];
+  if (worst === undefined) return '–';
+  const text = `${shortSeconds(worst.stallSeconds ?? 0)} in ${worst.name}`;
+  if (isStallUnfinished(worst)) return `at least ${text}`;
+  return stuck === undefined ? text : `${text}; the stall in ${stuck.name} never ended`;
 }
 
 /** Why a run did not pass, a line for each reason. */

@@ -4,8 +4,8 @@ import type { RunRecord, Verdict } from '../../lab/results/record.ts';
 import { verdictSigns } from './figures.ts';
 
 /**
- * Renders a self-contained page. Its security policy blocks external resources and, unless `hasScript` is set, all scripts, so that
- * text from a guest can never run.
+ * Renders a self-contained page. Its security policy blocks external resources and, unless `hasScript` is set, all scripts.
+ * With `hasScript`, every inline script is allowed, so only escaping keeps text from a guest from running.
  */
 export function renderPage(title: string, body: Html, { ownStyle = '', hasScript = false } = {}): string {
   const scripts = hasScript ? "script-src 'unsafe-inline'; img-src data:; " : '';

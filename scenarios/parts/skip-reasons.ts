@@ -15,15 +15,15 @@ export function skippedWhere(
   };
 }
 
-/** Skips only clusters without fault targets, which `skippedWhere` checks itself. */
-export const withoutFaultTargets = skippedWhere(() => undefined);
+/** Skips only clusters that define nothing for faults to act on. */
+export const skipIfNoFaultTargets = skippedWhere(() => undefined);
 
-export const withoutMount = skippedWhere(({ replication }) =>
+export const skipIfNoMount = skippedWhere(({ replication }) =>
   replication.mountPoint.startsWith('/') ? undefined : 'its servers mount no file system',
 );
 
 /** Skips clusters with a shared disk or no disk. For scenarios that test replication. */
-export const withoutReplicas = skippedWhere((targets) =>
+export const skipIfNoReplicas = skippedWhere((targets) =>
   hasReplicas(targets)
     ? undefined
     : targets.sharedDisk === undefined
@@ -32,9 +32,9 @@ export const withoutReplicas = skippedWhere((targets) =>
 );
 
 /** Skips clusters without replicas, and those whose clients write nothing. For scenarios that test the data or a disk. */
-export function withoutReplicatedWrites(cluster: Cluster): string | undefined {
+export function skipIfNoReplicatedWrites(cluster: Cluster): string | undefined {
   const onlyConnects = (): boolean => cluster.stack.workload(cluster.settings).kind === 'connect';
-  return withoutReplicas(cluster) ?? (onlyConnects() ? 'its clients write nothing' : undefined);
+  return skipIfNoReplicas(cluster) ?? (onlyConnects() ? 'its clients write nothing' : undefined);
 }
 
 export function serverCount({ stack, edition, settings }: Cluster): number {

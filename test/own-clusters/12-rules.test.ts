@@ -129,6 +129,7 @@ const cases: Record<string, [Files, ...string[]]> = {
     exported('/var/lib/mysql -rw,async a -sync b'),
     'async-export! exports:1',
   ],
+  'async as a default, without a client': [exported('/var/lib/mysql -rw,async'), 'async-export! exports:1'],
   'async that is overridden, or only for readers': [exported('/var/lib/mysql -async a(rw,sync) b(ro)')],
   'an NFS server without its exports': [
     crm(/primitive share.*\n.*| share(?= address)/g, '', filesOf('quorum-device')),
@@ -321,6 +322,18 @@ describe('the rules of the audit', () => {
     `primitive ${action} portblock params ip=192.0.2.100 portno=2049 protocol=tcp action=${action}`;
   const blocking = (first: string) =>
     inNfsGroup(`${first} share unblock`, ['block', 'unblock'].map(portblock).join('\n'));
+  const blockingFor = (ip: string) =>
+    crm(/(portblock params ip=)\S+/g, `$1${ip}`, blocking('block files address nfsd'));
+  const withNfsLineOf = (node: string) => ({
+    ...edited(filesOf('heartbeat-nfs'), 'haresources', ' nfs-kernel-server', `\n${node}$&`),
+    'var/lib/nfs': '/srv/home/nfs\n',
+  });
+  const pingRule =
+    'primitive ping ocf:pacemaker:ping params host_list=10.0.2.1\nclone pings ping\nlocation reachable service rule -inf: not_defined pingd or pingd lte 0';
+  const withEmptyInclude = {
+    ...edited(vrrp(''), 'etc/keepalived/keepalived.conf', /$/, 'include more.d/*.cfg\n'),
+    'etc/hostname': 'web1\n',
+  };
   const notes: [string, Files, Files][] = [
     ['one-link', edited(heartbeat, 'ha.cf', 'eth0 eth1', 'eth0'), heartbeat],
     ['clients-unwatched', heartbeat, edited(heartbeat, 'ha.cf', /$/, 'ping 203.0.113.1\n')],
@@ -332,6 +345,26 @@ describe('the rules of the audit', () => {
     ['no-takeover', plus('property maintenance-mode=true', reversed), reversed],
     ['state-stays-behind', linking('/var/lib/nfs/rmtab'), linking('/var/lib/nfs')],
     ['address-before-export', blocking('files address nfsd block'), blocking('block files address nfsd')],
+    [
+      'state-stays-behind',
+      linking('/var/lib/nfs/sm'),
+      { ...linking('/var/lib/nfs/sm'), 'nfs.conf': '[nfsd]\nvers4=n\n' },
+    ],
+    ['state-stays-behind', linking('/var/lib/nfs/ganesha'), linking('/var/lib/nfs/')],
+    ['address-before-export', blockingFor('192.0.2.99'), blockingFor('192.0.2.0/24')],
+    ['state-stays-behind', withNfsLineOf('south'), withNfsLineOf('north')],
+    ['no-takeover', plus('location ban service -inf: DB_2.example.com', reversed), plus(pingRule, reversed)],
+    ['fence-race', crm('delay=4', 'delay=0'), crm('fence_ipmilan', 'fence_scsi', crm('delay=4', 'delay=0'))],
+    [
+      'not-checked',
+      withEmptyInclude,
+      { ...withEmptyInclude, 'packages.txt': 'ii  keepalived  1:2.2.7-1+b2\n' },
+    ],
+    [
+      'address-before-export',
+      crm(/(?<=unblock portblock params ip=)\S+/, '192.0.2.99', blockingFor('0.0.0.0/0')),
+      blockingFor('0.0.0.0/0'),
+    ],
     ['racy-unfencing', pacemaker, res('after-resync-target', 'unfence-peer')],
     ['unwatched', heartbeat, edited(heartbeat, 'haresources', 'backup', 'mon')],
   ];

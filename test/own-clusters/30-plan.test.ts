@@ -134,8 +134,7 @@ describe('the plan of a twin', () => {
       path,
       options: {},
     });
-    const base = resolveSettings(stack, 'current', { keepalive: 1 });
-    const cells = cellsOf(stack, 'current', base, [{ name: 'deadtime', values: ['10', '20'] }]);
+    const cells = cellsOf(stack, 'current', { keepalive: 1 }, [{ name: 'deadtime', values: ['10', '20'] }]);
     expect(cells.map(({ settings }) => settings['asWritten'])).to.deep.equal(['initdead=60', 'initdead=60']);
   });
 
@@ -438,7 +437,7 @@ describe('the plan of a twin', () => {
       /twins do not support drbd-reactor/,
     ],
     [edited(nfs, 'haresources', /ext\d.*/, 'gfs2'), /twins do not support gfs2/],
-    [{ 'ha.cf': 'node a b' }, /the resources are missing.*found ha.cf/],
+    [{ 'ha.cf': 'node a b' }, /the resources are missing.*only these files: ha.cf/],
     [edited(nfs, 'ha.cf', 'south', 'south west'), /has 3 nodes/],
     [edited(nfs, 'ha.cf', '192.0.2.12', '<peer>'), /ha.cf:5.*placeholder/],
     [edited(nfs, 'haresources', 'drbd1', 'drbd2'), /do not define \/dev\/drbd2/],
@@ -465,9 +464,9 @@ describe('the plan of a twin', () => {
     [edited(nfs, 'exports', 'rw', 'ro'), /writable export/],
     [
       edited(nfs, 'drbd.d/home.res', 'device', 'options { quorum majority; } device'),
-      /home.res:\d+.*only DRBD 9/,
+      /home.res:\d+.*needs DRBD 9/,
     ],
-    [edited(inNewerSpelling(), 'orders.res', 'timeout 60', 'transport rdma'), /orders.res:5.*only DRBD 9/],
+    [edited(inNewerSpelling(), 'orders.res', 'timeout 60', 'transport rdma'), /orders.res:5.*needs DRBD 9/],
     [
       edited(
         edited(inNewerSpelling(), 'crm.txt', /primitive disk[^]*?(?=primitive)/, ''),

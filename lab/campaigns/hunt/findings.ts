@@ -53,7 +53,8 @@ export async function minimiseFinding(
       (harm.causeId === finding.harm.causeId || finding.harm.causeId === undefined);
     return isSame ? { ...finding, harm, steps, timeline } : undefined;
   };
-  // Try to remove each step except the last: the search has already run the sequence without it and found no violation.
+  // Try to remove each step except the last. The search only extends tries without a violation, so the last step is needed.
+  // For a predefined sequence (an opening), this is assumed but not tested.
   for (let n = best.steps.length - 2; n >= 0; n--) {
     const [first, ...rest] = best.steps.toSpliced(n, 1);
     if (first === undefined || first.do === 'heal') continue;

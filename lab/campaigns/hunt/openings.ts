@@ -5,7 +5,7 @@ import type { Step } from '../../results/hunt-steps.ts';
 /** An opening is a predefined sequence of steps. A hunt runs its openings first, before it searches for sequences of its own. */
 interface Opening {
   steps: Step[];
-  /** The situation that the cluster is in when the last step runs. Default: `whole`, i.e. the first server is active and has a standby. */
+  /** The situation that the cluster is in when the last step runs. By default, the first server is active and has a standby. */
   situation?: Situation;
 }
 
@@ -15,7 +15,7 @@ const move: Step = { do: 'move', on: 'active' };
 /** Delays a step until 5 s after replication was lost, so that only one replica has the latest writes. */
 const afterReplicationLost = { after: 'replication-lost', wait: 5 };
 
-/** An audit finding can name a scenario that demonstrates it. This table translates such scenarios into the steps of a hunt. */
+/** An audit finding can name a scenario that demonstrates it. For each such scenario, this table has steps that test the same weakness. */
 const openingsByScenario: Readonly<Record<string, Opening>> = {
   'split-brain': partition,
   'cluster-link-cut': partition,
@@ -30,6 +30,7 @@ const openingsByScenario: Readonly<Record<string, Opening>> = {
     ],
     situation: 'old-data',
   },
+  // Unlike the scenario, this boots the server with the old data, which is the dangerous case.
   'degraded-boot': {
     steps: [
       { do: 'power-off', on: 'standby' },

@@ -9,6 +9,7 @@ const maxSteps = 4;
 const randomEvery = 5;
 
 type Planned = Omit<Try, 'outcome'>;
+/** The options of a search, as stored in hunt.json. `lag` is the maximum number of tries that run at once. */
 export type Setup = Pick<Hunt, 'seed' | 'actions' | 'lag' | 'shard' | 'isRandom' | 'suspects'>;
 
 interface SearchWork {
@@ -30,13 +31,14 @@ export async function search(
   const planned: Planned[] = [];
   const running: Promise<unknown>[] = [];
   const failures: unknown[] = [];
-  // Up to `lag` tries run at once. The next one is chosen from the results of the first `known` tries, which have ended.
-  for (let known = 0; ;) {
-    known = Math.max(known, planned.length - setup.lag + 1);
-    await Promise.all(running.slice(0, known));
-    const next = nextTry(setup, tries.slice(0, known), planned);
-    if (next === undefined && known < planned.length) {
-      known += 1; // There is no candidate yet, but the next result may offer one.
+  const maxRunning = setup.lag;
+  // To be repeatable, choose the next try only from the results of the first `awaitedCount` tries, even if later ones have ended too.
+  for (let awaitedCount = 0; ;) {
+    awaitedCount = Math.max(awaitedCount, planned.length - maxRunning + 1);
+    await Promise.all(running.slice(0, awaitedCount));
+    const next = nextTry(setup, tries.slice(0, awaitedCount), planned);
+    if (next === undefined && awaitedCount < planned.length) {
+      awaitedCount += 1; // There is no candidate yet, but the next result may offer one.
       continue;
     }
     if (next === undefined || !(await shouldContinue(next.steps, planned.length + 1)) || failures.length > 0)
@@ -55,7 +57,7 @@ export async function search(
 
 function nextTry(
   { seed, actions: allowed, shard, isRandom, suspects = [] }: Setup,
-  known: readonly (Try | undefined)[],
+  finished: readonly (Try | undefined)[],
   planned: readonly Planned[],
 ): Planned | undefined {
   const isInThisShard = (n: number): boolean => n % shard.of === shard.index - 1;
@@ -63,8 +65,7 @@ function nextTry(
   const openings = isRandom === true ? [] : openingsFor(suspects, allowed);
   const opening = openings.filter((_, n) => isInThisShard(n))[planned.length];
   if (opening !== undefined) {
-    // These tries start from the healthy state. Record the situation in which the last step runs, e.g. both servers down,
-    // so that the report counts it as tested.
+    // The report lists which situations were tested, e.g. "both servers down". Record the one that this opening tests.
     const situations = opening.situation ? [opening.situation] : healthyStart.servers.situations;
     return {
       steps: opening.steps,
@@ -72,8 +73,8 @@ function nextTry(
       servers: { ...healthyStart.servers, situations },
     };
   }
-  // Identifies a try by the cluster's state and the last step, to avoid duplicates. A cluster that looks healthy may have a hidden fault,
-  // such as a broken fence device, so in that state the key includes the previous step, too.
+  // Identifies a try by the cluster's state and the last step, to avoid duplicates. If the cluster looks healthy, use the last two
+  // steps, because the earlier one may have left a hidden fault, such as a broken fence device.
   const keyOf = (state: string, steps: readonly Step[]): string =>
     JSON.stringify([
       state,
@@ -87,7 +88,7 @@ function nextTry(
   // A new step is appended to a finished try at one of its `moments`: just before or after a change of state, or at rest.
   const starts = [
     { steps: [], moments: [healthyStart] },
-    ...known.flatMap((each) =>
+    ...finished.flatMap((each) =>
       each === undefined || each.steps.length >= maxSteps
         ? []
         : { steps: each.steps, moments: each.outcome.moments },

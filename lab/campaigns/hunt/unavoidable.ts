@@ -6,6 +6,9 @@ import { periodsOf, type StateChange } from '../../results/state/history.ts';
 
 type Span = [fromMs: number, toMs: number];
 
+/** A server may report a failure slightly after its clients got the error. */
+const eventLagMs = 250;
+
 /** Excuses failed writes or a lost lock: returns true if each outage behind them included a time when no server could serve. */
 export function wasUnavoidable(
   kind: Violation['kind'],
@@ -21,7 +24,7 @@ export function wasUnavoidable(
   return spans.length > 0 && spans.every(lackedServer);
 }
 
-/** Returns the gaps between two acknowledged writes in which a client got an error that it should not have got. */
+/** Returns each period from a client's last acknowledged write to its first harmful error. Nothing later can excuse that error. */
 function outagesWithErrors({ clients }: RunRecord): Span[] {
   return clients.flatMap(({ workload, samples: { endMs, error } }) => {
     const gaps = new Map<number, number>();
@@ -32,7 +35,7 @@ function outagesWithErrors({ clients }: RunRecord): Span[] {
         !gaps.has(lastAckMs) &&
         name in harmfulErrors({ [name]: 1 }, { workload, lock: null, diskWasFull: false })
       )
-        gaps.set(lastAckMs, endMs[error.indexOf(null, n)] ?? Infinity);
+        gaps.set(lastAckMs, (endMs[n] ?? Infinity) + eventLagMs);
     return [...gaps];
   });
 }

@@ -32,7 +32,7 @@ export function needsAttention(
 /**
  * Sorts all repeats of all cells, the most important first:
  *
- * 1. first repeats of cells whose last run was conspicuous (see `isConspicuous`), then of cells that never ran,
+ * 1. first repeats of cells whose last run was conspicuous (see `needsAttention`), then of cells that never ran,
  * 2. first repeats of the other cells, the least recently run first,
  * 3. second repeats of all cells, and so on.
  *

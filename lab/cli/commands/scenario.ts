@@ -113,7 +113,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         if (records.length === 0) print(context, isIncomplete ? 'nothing was repeated' : allPassed);
         if (batches.flatMap(({ runs }) => runs).length > 1) print(context, tally(records));
         if (records.some(({ verdict }) => verdict !== 'pass'))
-          print(context, `Repeat:  ${repeatCommand(names, options)}`);
+          print(context, `Repeat:  ${repeatCommand(names, { ...options, stack })}`);
       }
       // Count a run that --failed could not repeat as unknown, because it might still fail.
       context.exitWith(exitCodeOf(isIncomplete ? [...records, { verdict: 'unknown' }] : records));

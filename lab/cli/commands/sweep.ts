@@ -73,8 +73,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const stack = oneStack(stackArg, stackFlag) ?? options.stack;
       const repeat = repeatOf(options.repeat);
       const seed = seedOf(options.seed, repeat) ?? randomInt(2 ** 32);
-      const spec = await sweepSpec(context, options, { ...options, stack });
-      const cells = cellsOf(spec.stack, spec.edition, spec.settings, axesOf(spec.stack, options.set ?? []));
+      const { spec, givenSettings } = await sweepLab(context, options, { ...options, stack });
+      const cells = cellsOf(spec.stack, spec.edition, givenSettings, axesOf(spec.stack, options.set ?? []));
       for (const { settings } of cells) ensureSuited(scenario, { ...spec, settings });
       for (const { settings } of cells) ensureProviderSupports(spec.provider, spec.stack, settings);
       await ensureNameIsFree(spec);
@@ -161,11 +161,11 @@ function estimateTotal(
 }
 
 /** Returns the spec of the sweep's lab. It uses lab.yaml, but has its own name so that the user's other labs are not touched. */
-async function sweepSpec(
+async function sweepLab(
   context: CliContext,
   options: GlobalOptions & { maxStall?: string | undefined },
   asked: Asked,
-): Promise<LabSpec> {
+): ReturnType<typeof labRequest> {
   const { edition, client, load } = asked;
   const known =
     asked.stack === undefined
@@ -173,7 +173,7 @@ async function sweepSpec(
       : await stackFrom(asked.stack, context);
   const stack = known.ownStack?.file ?? known.stack.name;
   const name = options.name ?? `sweep-${known.stack.name}`.slice(0, 31);
-  return (await labRequest(context, { ...options, name }, { stack, edition, client, load })).spec;
+  return await labRequest(context, { ...options, name }, { stack, edition, client, load });
 }
 
 /** @throws HostError if there is a lab with this name, which the sweep would remove */

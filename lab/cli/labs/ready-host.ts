@@ -47,7 +47,7 @@ function ensureSupported(spec: LabSpec): void {
   const cards = Math.max(...stack.topology(edition, settings).nodes.map(({ nics }) => nics.length));
   if (provider.name === 'virtualbox' && cards > 7)
     throw new HostError(
-      `${stack.name} needs ${cards} network cards in a machine, but VirtualBox supports only 7`,
+      `${stack.name} needs ${cards} network cards in a machine, but VirtualBox has room for only 7 besides Vagrant's own`,
       'use another provider, or fewer networks',
     );
   if (provider.name !== 'qemu') ensureRunsOnArch(process.arch, spec);

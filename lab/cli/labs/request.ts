@@ -37,6 +37,11 @@ export interface PlanRequest extends ChosenStack {
   settings: Settings;
 }
 
+interface Given {
+  /** Only the settings that the user gave, without defaults. */
+  givenSettings: Readonly<Record<string, unknown>>;
+}
+
 export interface RequestedLab {
   spec: LabSpec;
   provider: ProviderChoice;
@@ -60,7 +65,7 @@ export async function labRequest(
   context: CliContext,
   options: GlobalOptions & { maxStall?: string | undefined },
   asked: Asked,
-): Promise<RequestedLab> {
+): Promise<RequestedLab & Given> {
   const config = await readConfig(context.cwd);
   ensureFilesTrusted(join(context.cwd, configFile), config.settings);
   const maxStallSeconds = maxStallOf(options.maxStall) ?? config.maxStall;
@@ -89,7 +94,11 @@ export async function labRequest(
   const { edition, settings: clusterSettings } = keepsSettings ? existing.description : resolved;
   const perRunSettings = Object.entries(resolved.settings).filter(([setting]) => isPerRun(setting));
   const settings = { ...clusterSettings, ...Object.fromEntries(perRunSettings) };
-  return { spec: { home, name, provider, maxStallSeconds, ...chosen, edition, settings }, provider: choice };
+  return {
+    spec: { home, name, provider, maxStallSeconds, ...chosen, edition, settings },
+    provider: choice,
+    givenSettings: resolved.givenSettings,
+  };
 }
 
 /**
@@ -183,7 +192,7 @@ function appliesTo(config: LabConfig, { stack, ownStack }: ChosenStack): boolean
   return config.stack === undefined || config.stack === stack.name || config.stack === ownStack?.file;
 }
 
-function resolveRequest(chosen: ChosenStack, asked: Asked, config: LabConfig): PlanRequest {
+function resolveRequest(chosen: ChosenStack, asked: Asked, config: LabConfig): PlanRequest & Given {
   const { stack } = chosen;
   const stackConfig = appliesTo(config, chosen) ? config : undefined;
   const edition = checkedEdition(stack, asked.edition ?? stackConfig?.edition ?? 'current');
@@ -194,16 +203,13 @@ function resolveRequest(chosen: ChosenStack, asked: Asked, config: LabConfig): P
   const recorded = Object.entries(asked.recorded ?? {}).filter(([name]) =>
     allSettingsOf(stack).some((each) => each.name === name),
   );
-  return {
-    ...chosen,
-    edition,
-    settings: resolveSettings(stack, edition, {
-      ...configured,
-      ...Object.fromEntries(recorded),
-      ...assignments(asked.set ?? []),
-      ...clientAndLoadSettings(asked),
-    }),
+  const givenSettings = {
+    ...configured,
+    ...Object.fromEntries(recorded),
+    ...assignments(asked.set ?? []),
+    ...clientAndLoadSettings(asked),
   };
+  return { ...chosen, edition, givenSettings, settings: resolveSettings(stack, edition, givenSettings) };
 }
 
 function checkedEdition(stack: Stack, text: string): Edition {

@@ -14,7 +14,7 @@ export function ensureTrusted(namedIn: string, path: string, hint: string): void
   const isWorldWritable = (mode & 0o002) !== 0;
   if (!isWorldWritable && (uid === 0 || uid === process.geteuid?.())) return;
   const why = isWorldWritable ? 'can be changed by every user' : `belongs to user ${uid}`;
-  throw new UsageError(`${path} is not loaded, because ${namedIn}, which names it, ${why}`, hint);
+  throw new UsageError(`${namedIn} ${why}, so lab refuses to load ${path}`, hint);
 }
 
 /**
@@ -22,7 +22,7 @@ export function ensureTrusted(namedIn: string, path: string, hint: string): void
  * @param settings the raw `settings` value of the YAML file
  */
 export function ensureFilesTrusted(namedIn: string, settings: unknown): void {
-  const hint = 'if you trust it, take ownership of the file and run chmod o-w on it';
+  const hint = `if you trust ${namedIn}, take ownership of it and run chmod o-w on it`;
   if (flattenSettings(settings).some(({ path }) => path.join('.') === 'client.files'))
-    ensureTrusted(namedIn, 'client.files', hint);
+    ensureTrusted(namedIn, 'the files that it lists in client.files', hint);
 }

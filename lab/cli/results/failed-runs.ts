@@ -83,7 +83,7 @@ export async function failedBatches(
   const planned: { of: RunSummary; maxStall: string | undefined; batch: Batch }[] = [];
   let isIncomplete = false;
   for (const series of wanted) {
-    const run = series.find(({ verdict }) => verdict !== 'pass');
+    const run = series.findLast(({ verdict }) => verdict !== 'pass');
     if (run === undefined) continue;
     try {
       const repeats = await failedTimings(store, series);

@@ -38,7 +38,8 @@ export function momentOf(record: RunRecord, text: string): number {
     atMs = event.atMs;
   }
   atMs += Number(parts['amount'] ?? 0) * (parts['unit'] === 'ms' ? 1 : 1000);
-  if (atMs > 0 && atMs < durationMs) return atMs;
+  if (atMs <= 0) throw invalidMomentError(record, `${inQuotes(text)} is not after the start of the run`);
+  if (atMs < durationMs) return atMs;
   throw invalidMomentError(
     record,
     `${inQuotes(text)} is at ${moment(atMs)}, but the run lasted ${moment(durationMs)}`,

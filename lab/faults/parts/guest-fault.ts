@@ -18,7 +18,7 @@ export interface GuestFault {
   heal: string;
   /** Passes once the fault has taken effect. */
   proven: OutputCheck;
-  /** Returns the proof, given the output that `proven` accepted. */
+  /** Turns the output of that check into a sentence for the report, e.g. "only 82 MiB of memory are available". */
   proof: (output: string) => string;
   healed: OutputCheck;
   /** The fault is stored on a disk and survives a reboot. Other faults end when their node reboots. */
@@ -28,7 +28,7 @@ export interface GuestFault {
 const readBootId = 'read -r boot </proc/sys/kernel/random/boot_id';
 const rebooted = 'rebooted';
 
-/** Makes a fault from its commands. It heals itself after its time to live, even if `lab` was killed. */
+/** Makes a fault from its commands. A timer on the node heals it after `ttlMs`, even if `lab` was killed. A reboot cancels the timer. */
 export function guestFault(
   { name, title, id, mustRun, inject, heal, proven, proof, healed, outlastsBoot }: GuestFault,
   { ttlMs = defaultTtlMs, provenWithinMs = proven.withinMs }: FaultTimeLimits = {},
@@ -79,9 +79,7 @@ export function guestFault(
         .machine(node)
         .exec(command, { timeoutMs: 20_000, signal, allowFailure: true });
       if (stdout.trim() === rebooted) return `${title} ended when ${node} rebooted`;
-      return accepts(stdout.trim())
-        ? `${title} on ${node} cleared by itself before it was healed`
-        : undefined;
+      return accepts(stdout.trim()) ? `${title} on ${node} was already gone before lab healed it` : undefined;
     },
 
     healed: async (context) => {

@@ -1,23 +1,23 @@
 import { basename } from 'node:path/posix';
 import type { OwnCluster } from '../cluster.ts';
 import type { Answers } from './ask/answers.ts';
-import { missingParts, notRead, serversDiffer, unreadParts } from './coverage.ts';
+import { missingParts, skippedFiles, serversDiffer, unparsedParts } from './coverage.ts';
 import { earlyAcknowledgement, notReplicated } from './durability.ts';
 import {
-  fenceDelayEatsTimeout,
+  fenceDelayTooLong,
   fenceRace,
   noFencing,
   sameController,
   sbdWithoutMajority,
   skipsFencing,
-  watchdogBeforeVote,
+  watchdogShorterThanQdeviceTimeout,
   watchdogWithoutSbd,
 } from './fencing.ts';
 import { severities, type AuditFinding, type Rule } from './finding.ts';
 import { forcedPromotion, stopKeepsDisk, weightWithoutPreemption } from './keepalived.ts';
 import { ignoredFile, unknownNode } from './membership.ts';
 import { addressBeforeExport, serverScope, stateStaysBehind, waitsForLease } from './nfs.ts';
-import { addressElsewhere, notTiedToData, unknownNeeds } from './placement.ts';
+import { addressElsewhere, notTiedToData, unknownDataLocation } from './placement.ts';
 import { clientLinkNotMonitored, ignoresQuorum, oneLink, votes } from './quorum.ts';
 import { rejectedByAgent, rejectedByCorosync, rejectedByPacemaker } from './rejected.ts';
 import {
@@ -32,16 +32,23 @@ import { failsBack, noTakeover, notRestarted, notMonitored } from './takeover.ts
 import { unknownOption } from './unknown-option.ts';
 
 const rules: readonly Rule[] = [
-  ...[noFencing, sameController, skipsFencing, fenceDelayEatsTimeout, fenceRace],
+  ...[noFencing, sameController, skipsFencing, fenceDelayTooLong, fenceRace],
   ...[forcedPromotion, stopKeepsDisk, weightWithoutPreemption],
-  ...[watchdogWithoutSbd, sbdWithoutMajority, watchdogBeforeVote],
+  ...[watchdogWithoutSbd, sbdWithoutMajority, watchdogShorterThanQdeviceTimeout],
   ...[unknownNode, ignoredFile, votes, ignoresQuorum, oneLink, clientLinkNotMonitored],
   ...[twoPrimaries, promotedTwice, staleDataProtection, handlerOfOtherVersion, needsDrbd9, riskyOptions],
   ...[earlyAcknowledgement, notReplicated, hangingHandler],
   ...[neverPromoted, withoutNotify, runsTwice, notTiedToData, addressElsewhere],
   ...[noTakeover, failsBack, notRestarted, notMonitored],
   ...[waitsForLease, stateStaysBehind, serverScope, addressBeforeExport],
-  ...[unknownOption, rejectedByPacemaker, rejectedByAgent, rejectedByCorosync, missingParts, unknownNeeds],
+  ...[
+    unknownOption,
+    rejectedByPacemaker,
+    rejectedByAgent,
+    rejectedByCorosync,
+    missingParts,
+    unknownDataLocation,
+  ],
 ];
 
 /**
@@ -57,12 +64,12 @@ export function audit(cluster: OwnCluster, answers: readonly Answers[] = []): Au
     return !similar.some((other) => other.file !== each.file || other.message === each.message);
   };
   return [
-    ...unreadParts(cluster),
+    ...unparsedParts(cluster),
     ...cluster.configurations.flatMap((configuration, n) =>
       rules.flatMap((rule) => rule(configuration, answers[n] ?? {})),
     ),
     ...serversDiffer(cluster),
-    ...notRead(cluster),
+    ...skippedFiles(cluster),
   ]
     .filter(isNew)
     .sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));

@@ -3,7 +3,7 @@ import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
 import { include } from '../formats/keepalived-includes.ts';
 import { collectHint, othersInWords } from '../input/collect.ts';
 import { exportsOf, kindOf, managerOf, resourcesOf } from '../resources.ts';
-import { startOf, statementsOf, valueOf, type Line, type Source } from '../source.ts';
+import { firstLineOf, statementsOf, valueOf, type Line, type Source } from '../source.ts';
 import { counted, listed } from '../../util/counted.ts';
 import { asSentence } from '../../util/sentence.ts';
 import type { Answers } from './ask/answers.ts';
@@ -23,7 +23,7 @@ function notChecked({ text, at }: Line, remedy = addFilesRemedy): AuditFinding {
   });
 }
 
-export function unreadParts({ unread, unchecked, placeholders }: OwnCluster): AuditFinding[] {
+export function unparsedParts({ unread, unchecked, placeholders }: OwnCluster): AuditFinding[] {
   return [
     ...unread.map(({ at, reason, hint }) => notChecked({ text: reason, at }, asSentence(hint ?? ''))),
     ...unchecked.map((each) => notChecked(each, `Audit the live configuration; ${collectHint}.`)),
@@ -43,7 +43,7 @@ export function missingParts(configuration: Configuration, { simulations }: Answ
   const { haCf, corosync, cib, drbd, keepalived, sources } = configuration;
   const manager = managerOf(configuration);
   const resources = resourcesOf(configuration).filter((each) => kindOf(each) !== 'fence');
-  const at = startOf(cib?.source.file ?? resources[0]?.at.file ?? sources[0]?.file ?? '.');
+  const at = firstLineOf(cib?.source.file ?? resources[0]?.at.file ?? sources[0]?.file ?? '.');
   const managerFiles =
     corosync !== undefined || startsPacemaker(haCf)
       ? 'the configuration of Pacemaker'
@@ -69,9 +69,11 @@ export function missingParts(configuration: Configuration, { simulations }: Answ
       : (drbd?.resources ?? []);
   const isSetUpByPcs = cib?.source.kind === 'pcs' && cib.nodes.length > 0;
   const [nfsWithoutExports] = exportsOf(configuration).length === 0 ? resourcesOf(configuration, 'nfs') : [];
-  // If there is a hostname file, `lab collect` made this copy and followed all wildcard includes without braces. If such an
-  // include matches nothing here, it matched nothing on the server either, so do not report a missing file.
-  const isCollected = sources.some(({ kind }) => kind === 'hostname');
+  // A copy made by `lab collect` has both etc/hostname and packages.txt.
+  // `lab collect` follows all wildcard includes without braces, so one that matches nothing is not reported as a missing file.
+  const isCollected =
+    sources.some(({ kind }) => kind === 'hostname') &&
+    sources.some(({ file }) => file.endsWith('packages.txt'));
   const lines: (Line | false)[] = [
     manager === undefined && { text: `The cluster resources are unknown: ${managerFiles} is missing`, at },
     manager !== undefined &&
@@ -131,7 +133,7 @@ export function missingParts(configuration: Configuration, { simulations }: Answ
   ];
 }
 
-export function notRead(cluster: OwnCluster): AuditFinding[] {
+export function skippedFiles(cluster: OwnCluster): AuditFinding[] {
   const { skipped, others } = cluster;
   const text = `lab did not use ${counted(others.length, 'file')}: ${listed(othersInWords(cluster), 8)}`;
   return [...skipped, ...others.slice(0, 1).map(({ file }) => ({ text, at: { file, line: 1 } }))].map(

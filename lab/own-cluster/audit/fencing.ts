@@ -168,7 +168,14 @@ export const fenceRace: Rule = (configuration) => {
   // Devices that use disk reservations are left out: only one server can win, so there is no race.
   const real = devices.filter(({ type }) => !isUnreliableFenceAgent(type) && !/scsi|mpath/.test(type));
   // A race takes two devices, or a single one that can fence both servers.
-  const deviceToDelay = real[1] ?? (unfenceable(configuration).length === 0 ? real[0] : undefined);
+  const nodes = clusterMembersOf(configuration).map(({ name }) => name);
+  const deviceToDelay =
+    real[1] ??
+    real.find((device) =>
+      nodes.every(
+        (node) => hasPlaceholder(node) || devicesThatCanFence(configuration, node, nodes).includes(device),
+      ),
+    );
   const isTwoNode = isOn(valueOf(configuration.corosync?.options, 'quorum.two_node'));
   const hasDelay = [...devices.flatMap(({ params }) => params), ...(cib?.properties ?? [])].some(
     ({ name, value }) =>
@@ -185,7 +192,7 @@ export const fenceRace: Rule = (configuration) => {
   });
 };
 
-export const fenceDelayEatsTimeout: Rule = (configuration) => {
+export const fenceDelayTooLong: Rule = (configuration) => {
   const properties = configuration.cib?.properties ?? [];
   if (!usesFencing(configuration)) return [];
   const isVersionKnown = valueOf(versionsOf(configuration), 'Pacemaker') !== undefined;
@@ -255,7 +262,7 @@ export const sbdWithoutMajority: Rule = (configuration) => {
   });
 };
 
-export const watchdogBeforeVote: Rule = (configuration) => {
+export const watchdogShorterThanQdeviceTimeout: Rule = (configuration) => {
   const [sbd, device] = [sbdOf(configuration), quorumDeviceOf(configuration)];
   const seconds = Number(sbd?.watchdog?.value ?? defaultWatchdogSeconds);
   if (sbd === undefined || device === undefined || 1000 * seconds >= device.syncMs) return [];

@@ -39,7 +39,7 @@ export const stopKeepsDisk: Rule = (configuration) => {
   const [disk] = managerOf(configuration) === 'keepalived' ? resourcesOf(configuration, 'drbd') : [];
   const shutdownLine = keepalived?.lines.find(({ text }) => /^[^#!]*\bshutdown_script\s/.test(text));
   const script = keepalived?.scripts.find(({ text: path }) => shutdownLine?.text.includes(path))?.source;
-  // Assume that the script demotes DRBD if it is missing, mentions DRBD, or seems to call another script.
+  // Assume that a shutdown_script demotes DRBD if its file was not collected, mentions DRBD, or seems to call another script.
   const mayDemote =
     script === undefined || /^[^#\n]*(?:drbd|\.sh\b|\/(?:etc|usr\/local)\/)/m.test(script.text);
   if (disk === undefined || (shutdownLine !== undefined && mayDemote)) return [];

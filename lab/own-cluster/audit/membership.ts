@@ -1,7 +1,7 @@
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
 import { hasPlaceholder } from '../input/placeholders.ts';
 import { corosyncNodes, isAmong, isSameNode, clusterMembersOf, shortName } from '../nodes.ts';
-import { optionOf, placeText, startOf } from '../source.ts';
+import { optionOf, placeText, firstLineOf } from '../source.ts';
 import { possibleDrbdVersions } from '../versions.ts';
 import { finding, seriousIf, type Rule } from './finding.ts';
 
@@ -74,7 +74,7 @@ export const unknownNode: Rule = (configuration) => {
       // Report a host name that almost matches, e.g. one that differs only in its domain or case.
       .filter(({ names, name }) => !names.includes(name) && names.some((each) => isSameNode(each, name)))
       .map(({ program, names, isSure }) =>
-        finding('unknown-node', seriousIf(isSure), startOf(hostNameFile?.file), {
+        finding('unknown-node', seriousIf(isSure), firstLineOf(hostNameFile?.file), {
           message: `The host name is ${hostName}, but ${program} knows only ${[...new Set(names)].join(' and ')}.`,
           consequence: `${isSure ? '' : 'Unless you run version 9, '}${program} does not find this server in its file, and does not start.`,
           remedy,
@@ -98,7 +98,7 @@ export const ignoredFile: Rule = ({ haCf, haresources, cib, drbd, sources }) => 
     ...sources
       .filter((source) => source.kind === 'drbd' && !included.includes(source))
       .map(({ file }) =>
-        finding('ignored-file', 'warning', startOf(file), {
+        finding('ignored-file', 'warning', firstLineOf(file), {
           message: 'drbd.conf does not include this file.',
           consequence: 'Its options have no effect.',
           remedy: 'Include it or delete it.',

@@ -1,3 +1,4 @@
+import { isIPv4 } from 'node:net';
 import type { Configuration, Resource } from '../cluster.ts';
 import { isBelow, isCloned, kindOf, movingWith, resourcesOf } from '../resources.ts';
 import { isOn, optionOf, valueOf } from '../source.ts';
@@ -22,9 +23,9 @@ export const waitsForLease: Rule = (configuration) => {
       message: `${id} waits for the NFSv4 lease when it stops.`,
       consequence: `A planned move takes ${leaseSeconds} s longer for each such export${total}. If the stop timeout is shorter than that, the stop fails.`,
       remedy:
-        'Let nfsserver fail over too, with nfs_shared_infodir on the data disk, and remove wait_for_leasetime_on_stop.',
+        'Run nfsserver in the same group as the export, with nfs_shared_infodir on the data disk, and remove wait_for_leasetime_on_stop.',
       about: [id], // The report of a run cites this finding only if this resource was slow to stop.
-      set: [`${id}.wait_for_leasetime_on_stop=false`], // The remedy, as arguments of --set.
+      set: [`${id}.wait_for_leasetime_on_stop=false`], // The part of the remedy that --set can apply.
     }),
   );
 };
@@ -50,9 +51,10 @@ export const stateStaysBehind: Rule = (configuration) => {
       ),
     ...(isStateShared(configuration) ? [] : ganesha).map(({ id, at }) =>
       finding('state-stays-behind', 'warning', at, {
-        message: `These files do not share the recovery state of NFS-Ganesha (${id}); lab does not read ganesha.conf.`,
+        message: `Nothing in these files puts the recovery state of NFS-Ganesha (${id}) on shared storage; lab does not read ganesha.conf.`,
         consequence,
         remedy: 'Keep /var/lib/nfs/ganesha on shared storage, or use a shared RecoveryBackend.',
+        isNotReproducedByTwin: true,
       }),
     ),
   ];
@@ -71,8 +73,7 @@ export const serverScope: Rule = (configuration) =>
           ({ file, text }) => file.includes('nfs-server.service.d/') && /unshare|--scope/.test(text),
         ) &&
         isStateShared(configuration, server) &&
-        (valueOf(server.params, 'nfs_server_scope') ?? valueOf(configuration.nfsConf, 'nfsd.scope')) ===
-          undefined &&
+        scopeOf(configuration, server) === undefined &&
         isOn(valueOf(configuration.nfsConf, 'nfsd.vers4') ?? 'y'),
     )
     .map(({ id, agent, at }) =>
@@ -86,6 +87,10 @@ export const serverScope: Rule = (configuration) =>
       }),
     );
 
+function scopeOf({ nfsConf }: Configuration, { params }: Resource): string | undefined {
+  return valueOf(params, 'nfs_server_scope') ?? valueOf(nfsConf, 'nfsd.scope');
+}
+
 /** Returns the settings that put an NFS server's state on its file system. Only for an uncloned OCF resource without nfs_shared_infodir. */
 function settingsThatMoveState(configuration: Configuration, server: Resource): string[] {
   const { id, agent, params } = server;
@@ -94,47 +99,69 @@ function settingsThatMoveState(configuration: Configuration, server: Resource): 
     return [];
   return [
     `${id}.nfs_shared_infodir=${valueOf(mount.params, 'directory') ?? ''}/nfsinfo`,
-    `${id}.nfs_server_scope=nfs`,
+    ...(scopeOf(configuration, server) === undefined ? [`${id}.nfs_server_scope=nfs`] : []),
   ];
 }
 
-/** The folders in which the NFS server remembers its clients. Other files there, such as rmtab, do not matter for locks. */
-const lockStatePath =
-  /^\/var\/lib\/nfs(?:\/(?:statd(?:\/sm)?|sm|v4recovery|nfsdcld|nfsdcltrack|ganesha))?\/?$/;
+/** Where each version of NFS remembers its clients: the option in nfs.conf, and the default folders of various distributions. */
+const lockState = [
+  { version: 'vers3', option: 'statd.state-directory-path', folders: ['sm', 'statd/sm'] },
+  { version: 'vers4', option: 'nfsdcld.storagedir', folders: ['nfsdcld', 'nfsdcltrack', 'v4recovery'] },
+];
 
+/** Returns true if the state of every enabled NFS version fails over. @param server omit it to ask about NFS-Ganesha */
 function isStateShared(configuration: Configuration, server?: Resource): boolean {
+  const { nfsConf, sources, haresources } = configuration;
   const fileSystems = resourcesOf(configuration, 'filesystem');
+  // In haresources, all lines of one node fail over together.
+  const nodeOf = (resource: Resource): string | undefined =>
+    haresources?.find(({ resources }) => resources.includes(resource))?.node;
+  const movesWithServer = (each: Resource): boolean =>
+    server === undefined ||
+    movingWith(configuration, server).includes(each) ||
+    (nodeOf(each) !== undefined && nodeOf(each) === nodeOf(server));
   const mounts = fileSystems
-    .filter((each) => !server || isCloned(each) || movingWith(configuration, server).includes(each))
+    .filter((each) => isCloned(each) || movesWithServer(each))
     .map(({ params }) => valueOf(params, 'directory'));
-  const stateFolders = [
-    valueOf(server?.params, 'nfs_shared_infodir'),
-    configuration.sources.find(({ kind }) => kind === 'nfs-state')?.text,
-    ...resourcesOf(configuration).flatMap(({ type, params }) =>
-      type === 'symlink' && lockStatePath.test(valueOf(params, 'link') ?? '')
-        ? valueOf(params, 'target')
-        : [],
-    ),
-  ].flatMap((folder) => folder ?? []);
-  // If the files have no file system resource, assume that any folder outside /var/lib/nfs moves with the service.
-  const movesWithService = (folder: string): boolean =>
-    fileSystems.length === 0
+  // If the configuration has no Filesystem resource, assume that any folder outside /var/lib/nfs moves with the service.
+  const movesWithService = (folder: string | undefined): boolean =>
+    folder !== undefined &&
+    (fileSystems.length === 0
       ? !isBelow(folder, '/var/lib/nfs')
-      : mounts.some((mount) => isBelow(folder, mount));
-  // nfs.conf has one folder for each version of NFS, so every version that is on needs its own setting.
-  const confFolders = Object.entries({ vers3: 'statd.state-directory-path', vers4: 'nfsdcld.storagedir' })
-    .filter(([version]) => isOn(valueOf(configuration.nfsConf, `nfsd.${version}`) ?? 'y'))
-    .map(([, name]) => valueOf(configuration.nfsConf, name) ?? '/var/lib/nfs');
-  return [...stateFolders, '/var/lib/nfs'].some(movesWithService) || confFolders.every(movesWithService);
+      : mounts.some((mount) => isBelow(folder, mount)));
+  const isMountedOrLinked = (folder: string): boolean =>
+    movesWithService(folder) ||
+    resourcesOf(configuration).some(
+      ({ type, params }) =>
+        type === 'symlink' &&
+        isBelow(folder, valueOf(params, 'link')) &&
+        movesWithService(valueOf(params, 'target')),
+    );
+  const targetOfVarLibNfs = sources.find(({ kind }) => kind === 'nfs-state')?.text;
+  if ([valueOf(server?.params, 'nfs_shared_infodir'), targetOfVarLibNfs].some(movesWithService)) return true;
+  if (server === undefined) return isMountedOrLinked('/var/lib/nfs/ganesha');
+  return lockState
+    .filter(({ version }) => isOn(valueOf(nfsConf, `nfsd.${version}`) ?? 'y'))
+    .every(
+      ({ option, folders }) =>
+        movesWithService(valueOf(nfsConf, option)) ||
+        folders.some((name) => isMountedOrLinked(`/var/lib/nfs/${name}`)),
+    );
+}
+
+/** Returns false if a portblock resource names another address. A block for a network or a host name is assumed to apply. */
+function appliesTo(block: Resource, address: Resource): boolean {
+  const [blocked = '', served = ''] = [block, address].map(({ params }) => valueOf(params, 'ip'));
+  return !isIPv4(blocked) || !isIPv4(served) || blocked === served;
 }
 
 /** Finds addresses that can start before an exportfs resource. /etc/exports is safe: it is loaded before nfsd answers. */
 export const addressBeforeExport: Rule = (configuration, answers) => {
-  const start =
+  const startSequence =
     possibleStarts(configuration, answers).find((each) =>
       each.some(({ resource }) => kindOf(resource) === 'export'),
     ) ?? [];
-  const prerequisitesOf = new Map(start.map(({ resource, waitsFor }) => [resource, waitsFor]));
+  const prerequisitesOf = new Map(startSequence.map(({ resource, waitsFor }) => [resource, waitsFor]));
   const isNfsPortAction = (action: string, { params }: Resource): boolean =>
     valueOf(params, 'action') === action &&
     (valueOf(params, 'portno') ?? '').split(',').some((range) => {
@@ -151,22 +178,30 @@ export const addressBeforeExport: Rule = (configuration, answers) => {
     const exportNotAwaitedBy = (resource: Resource): Resource | undefined =>
       exports.find((each) => prerequisitesOf.get(resource)?.has(each) !== true);
     // A block protects the clients only if it is in place before the address or the NFS server can answer them.
-    const answering = [...addresses, ...group.filter((each) => kindOf(each) === 'nfs')];
-    const startsInTime = (block: Resource): boolean =>
-      answering.some((each) => prerequisitesOf.get(each)?.has(block));
-    const isPortClosedUntilExported =
-      portblocks.some((each) => isNfsPortAction('block', each) && startsInTime(each)) &&
-      portblocks.some((each) => isNfsPortAction('unblock', each) && exportNotAwaitedBy(each) === undefined);
-    if (isPortClosedUntilExported) return [];
-    // If one address waits for the exports, NFS clients probably do not use the other addresses.
-    const hasAddressThatWaits = addresses.some((each) => exportNotAwaitedBy(each) === undefined);
-    return addresses.flatMap((address) => {
+    const nfsServers = group.filter((each) => kindOf(each) === 'nfs');
+    const isBlockedUntilExported = (address: Resource): boolean =>
+      portblocks.some(
+        (block) =>
+          isNfsPortAction('block', block) &&
+          appliesTo(block, address) &&
+          [address, ...nfsServers].some((each) => prerequisitesOf.get(each)?.has(block)),
+      ) &&
+      portblocks.some(
+        (each) =>
+          isNfsPortAction('unblock', each) &&
+          appliesTo(each, address) &&
+          exportNotAwaitedBy(each) === undefined,
+      );
+    const exposed = addresses.filter((each) => exportNotAwaitedBy(each) && !isBlockedUntilExported(each));
+    // If one address is protected, it is probably the one that clients mount. In that case, report the others only as notes.
+    const hasSafeAddress = exposed.length < addresses.length;
+    return exposed.flatMap((address) => {
       const lateExport = exportNotAwaitedBy(address);
       if (lateExport === undefined) return [];
-      const severity = hasAddressThatWaits ? 'note' : missingConstraintSeverity(configuration, answers);
+      const severity = hasSafeAddress ? 'note' : missingConstraintSeverity(configuration, answers);
       return finding('address-before-export', severity, (address.parents[0] ?? address).at, {
         message: `The address ${address.id} can start before the export ${lateExport.id}, and stop after it.`,
-        consequence: `${hasAddressThatWaits ? 'If clients mount this address, they' : 'Clients'} reach a server without the export, and get EACCES or ESTALE, even on a hard mount.`,
+        consequence: `${hasSafeAddress ? 'If clients mount this address, they' : 'Clients'} reach a server without the export, and get EACCES or ESTALE, even on a hard mount.`,
         remedy: 'Start the address last, or keep port 2049 closed with portblock until the export is active.',
         about: exports.map(({ id }) => id), // The report of a run cites this finding only if one of these exports was missing.
       });

@@ -72,7 +72,7 @@ export const notTiedToData: Rule = (configuration, answers) => {
 };
 
 /** Reports resources that can start without any storage resource, and whose data location is unknown to lab. */
-export const unknownNeeds: Rule = (configuration, answers) => {
+export const unknownDataLocation: Rule = (configuration, answers) => {
   const needs = storageNeedsOf(configuration);
   const all = [...needs.keys()];
   const neededByOthers = new Set([...needs.values()].flat().flatMap(({ anyOf }) => anyOf));

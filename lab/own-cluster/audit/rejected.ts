@@ -104,7 +104,7 @@ export const rejectedByCorosync: Rule = (configuration, { corosyncSaid = '' }) =
     userVersion?.startsWith('3') ??
     corosync?.options.some(({ name, value }) => /knet|linknumber/.test(`${name} ${value}`));
   // An invalid integer is certain to fail with Corosync 2 as well; other errors are certain only with Corosync 3.
-  // No error is certain if the file contains the values that lab substitutes for placeholders (unknown-1, 198.18.255.x).
+  // If lab has filled in placeholders (as unknown-1 or 198.18.255.x), an error may be due to those values, not to the user's file.
   const isSure =
     !/unknown-\d|198\.18\.255/.test(source.text) &&
     (reason.includes('expected to be integer') ? userVersion?.startsWith('1') !== true : isVersion3 === true);

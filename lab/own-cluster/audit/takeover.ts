@@ -86,7 +86,8 @@ export const noTakeover: Rule = (configuration, answers) => {
     for (const each of down) reported.add(each);
     const reversed = reversedColocation(configuration, worstSeverity);
     const cause = causeOf(configuration, down);
-    if (reversed.length > 0 && cause === undefined) return reversed;
+    // A conditional ban, such as a ping rule, is common in working clusters. Do not blame it if there is a better explanation.
+    if (reversed.length > 0 && (cause === undefined || cause.isConditional === true)) return reversed;
     const isSerious =
       cause?.isIntended !== true &&
       isMild !== true &&
@@ -110,7 +111,7 @@ export const noTakeover: Rule = (configuration, answers) => {
 function causeOf(
   configuration: Configuration,
   down: readonly Resource[],
-): (Line & { isIntended?: boolean }) | undefined {
+): (Line & { isIntended?: boolean; isConditional?: boolean }) | undefined {
   const { cib } = configuration;
   const metas = (name: string) => down.flatMap((each) => metaOf(configuration, each, name) ?? []);
   const stopped = metas('target-role').find(({ value }) => /^stopped$/i.test(value));
@@ -138,12 +139,17 @@ function causeOf(
   );
   if (onStandby !== undefined)
     return lineWith(`that ${attribute(onStandby, 'uname')} is in standby or maintenance`, 'standby');
-  const ban = locationsOf(configuration).find(
+  const bans = locationsOf(configuration).filter(
     (each) =>
       [each, ...each.children].some((part) => attribute(part, 'score') === '-INFINITY') &&
       membersOf(configuration, attribute(each, 'rsc')).some((one) => down.includes(one)),
   );
-  return ban && lineWith(`the constraint ${attribute(ban, 'id')}`, attribute(ban, 'id'));
+  const banByName = bans.find((each) =>
+    descendantsOf(each, 'expression').every((test) => attribute(test, 'attribute') === '#uname'),
+  );
+  const ban = banByName ?? bans[0];
+  const line = ban && lineWith(`the constraint ${attribute(ban, 'id')}`, attribute(ban, 'id'));
+  return line && { ...line, isConditional: banByName === undefined };
 }
 
 function reversedColocation(

@@ -1,4 +1,4 @@
-import { linesOf, startOf, wordPattern, type Line, type Place, type Source } from '../source.ts';
+import { linesOf, firstLineOf, wordPattern, type Line, type Place, type Source } from '../source.ts';
 
 /** Finds where the parts of a Pacemaker configuration are in the user's files. The tools that parse it keep no line numbers. */
 export interface CibPlaces {
@@ -12,7 +12,7 @@ export interface CibPlaces {
 
 export function cibPlaces(sources: readonly Source[]): CibPlaces {
   const lines = sources.flatMap(linesOf).filter(({ text }) => !text.trimStart().startsWith('#'));
-  const start = startOf(sources[0]?.file);
+  const start = firstLineOf(sources[0]?.file);
   const wordsOf = (text: string): string[] => [...new Set(text.match(/[\w.-]+/g))];
   const byWord = new Map<string, Line[]>();
   for (const line of lines)

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import {
   placeText,
-  startOf,
+  firstLineOf,
   unreadable,
   wordPattern,
   type Line,
@@ -57,7 +57,7 @@ const olderNames = new Map([
 /** Reads the configuration of DRBD with drbdadm. Its output has no line numbers, so each value is looked up in the text. */
 export async function readDrbd(sources: readonly Source[], tools: Tools): Promise<Drbd> {
   const { lines, files, missing } = joinDrbdFiles(sources);
-  const start = startOf(sources[0]?.file);
+  const start = firstLineOf(sources[0]?.file);
   const answer = await askDrbdadm(lines, tools);
   const is84 = answer['8.4'].config !== undefined;
   // drbdadm 9 refuses a `syncer` section, so move its options to other sections and ask again.
@@ -158,7 +158,7 @@ async function askDrbdadm(lines: readonly Line[], tools: Tools): Promise<Record<
       // Shorten drbdadm's long list of expected keywords.
       .replace(/'[^']{100,}'/, 'an option')
       .trim();
-    return { config, refusal: { text, at: lines[number - 1]?.at ?? startOf() } };
+    return { config, refusal: { text, at: lines[number - 1]?.at ?? firstLineOf() } };
   };
   return { '8.4': resultOf(answer['8.4']), '9': resultOf(answer['9']) };
 }

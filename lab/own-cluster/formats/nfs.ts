@@ -24,7 +24,9 @@ export function readExports(source: Source): Export[] {
     const hint = 'write /directory clients(options)';
     if (directory === undefined) throw unreadable(at, 'an export must begin with its directory', hint);
     const defaults: string[] = [];
-    return rest.split(/\s+/).flatMap((word) => {
+    const words = rest.split(/\s+/);
+    if (words.at(-1)?.startsWith('-') === true) words.push('*'); // Without a client after the options, exportfs exports to everyone.
+    return words.flatMap((word) => {
       if (word.startsWith('-')) {
         defaults.push(...word.slice(1).split(',')); // They apply only to the clients that follow (exports(5)).
         return [];

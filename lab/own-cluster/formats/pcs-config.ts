@@ -1,4 +1,4 @@
-import { linesOf, startOf, type Line, type Source } from '../source.ts';
+import { linesOf, firstLineOf, type Line, type Source } from '../source.ts';
 import { element, xmlOf, type Element } from '../tools/element.ts';
 import { constraintsIn, flattenEntry, type Entry, type PcsParseContext } from './pcs-constraints.ts';
 
@@ -96,7 +96,7 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
   if (!top.some(({ text }) => /^(?:Cluster Name|Stonith Devices|Cluster Properties):/.test(text)))
     skipped.push({
       text: "This output of 'pcs config' is incomplete: the fencing configuration is missing",
-      at: startOf(source.file),
+      at: firstLineOf(source.file),
     });
   return { xml: xmlOf(configuration), skipped };
 }

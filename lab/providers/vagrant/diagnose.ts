@@ -67,7 +67,7 @@ export async function diagnoseLibvirt(
       why: `libvirt does not answer at ${uri}`,
       hint: 'sudo systemctl start libvirtd; your user must be in the group libvirt',
     });
-  // Skip `vagrant plugin list`, which takes seconds, if libvirt is unusable anyway.
+  // Unless `thorough` is set, skip `vagrant plugin list`, which takes seconds, if libvirt is unusable anyway.
   if (!thorough && obstacles[0] !== undefined) return { usable: false, found, ...obstacles[0] };
   const plugin = await queryVersion(program, ['plugin', 'list'], /^vagrant-libvirt \(([^,)\s]+)/m);
   if (plugin === undefined) obstacles.push(noPlugin);

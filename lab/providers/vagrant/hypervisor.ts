@@ -30,6 +30,6 @@ export interface Hypervisor {
   restoreSnapshot(machines: readonly MachineId[], name: string): Promise<void>;
   /** Versions for the record of a run, e.g. `libvirt: 9.0.0`. */
   facts(): Promise<Readonly<Record<string, string>>>;
-  /** Returns `kvm`, `tcg` (emulation) or `virtualbox`. Runs with different accelerators are never compared. */
+  /** Returns e.g. `kvm`, `tcg` (emulation), `virtualbox` or `virtualbox-nem`. Runs with different accelerators are never compared. */
   accelerator(id: string): Promise<string>;
 }

@@ -82,7 +82,7 @@ export function standaloneFolder(
   return cluster.oneFile === true ? [{ path: 'Vagrantfile', text: asOneFile(draft) }] : asFolder(draft);
 }
 
-/** Returns a dummy secret for building the plan. In the finished scripts, it is replaced with a {{placeholder}}. */
+/** Returns a dummy secret in the format that plans require. In the finished scripts, it is replaced with a {{placeholder}}. */
 function markerOf(name: string): string {
   return createHash('sha256').update(name).digest('hex').slice(0, 32);
 }

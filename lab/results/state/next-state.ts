@@ -143,7 +143,7 @@ const changesToSubject: Partial<Record<string, Change>> = {
   'fence-confirmed': (server) => (server.fencing = null),
   'fence-failed': (server) => {
     server.fenceFailures += 1;
-    // Ignore the failure if the server has rejoined in the meantime.
+    // Clear the request if the server does not count as dead, e.g. because it has rejoined in the meantime.
     server.fencing = server.declaredDead ? 'failed' : null;
   },
   fenced: (server, { action }) => {

@@ -31,7 +31,7 @@ const shortestMs = 1000;
 const hasPrimary = (state: ClusterState): boolean => serversThat(state, isPrimary).length > 0;
 
 /** Splits a stall wherever an obstacle to a normal takeover appears or disappears, and wherever a takeover was rolled back. */
-export function stretchesOf(
+export function obstaclesDuring(
   { startMs, endMs }: Pick<Stall, 'startMs' | 'endMs'>,
   history: readonly StateChange[],
 ): Stretch[] {
@@ -47,7 +47,7 @@ export function stretchesOf(
   let [isRecovering, isRolledBack] = [false, false];
   for (const period of periods) {
     const { state, toMs, until } = period;
-    // Count all time between two failed fencing attempts as `fence-failed`: the manager waits even if the server is back.
+    // Between two failed fencing attempts, time without a primary is `fence-failed`: the manager waits even if the server is back.
     const isRetrying =
       fenceFailureTimes.some((ms) => ms <= period.fromMs) &&
       fenceFailureTimes.some((ms) => ms >= toMs) &&

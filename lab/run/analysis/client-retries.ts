@@ -5,7 +5,7 @@ import { retryKinds } from '../../results/client-timers.ts';
 
 /** TCP segments that follow each other within this time belong to the same retry. */
 const sameRetryMs = 100;
-/** Shorter stalls are skipped: they are over before a client retries. */
+/** Shorter stalls are skipped: they need no explanation. */
 const shortestStallMs = 1000;
 /** The maximum number of retries that are listed with their times. Earlier retries are only counted. */
 const maxListed = 12;
@@ -34,7 +34,8 @@ export function explainByRetries<W extends Pick<Window, 'stalls' | 'worst' | 'ph
 }
 
 /**
- * Returns an event about the retries of a client during a stall, at the time of the retry that ended it; undefined if there were none.
+ * Summarises the retries of a client during a stall as one event; undefined if there were none. The event gets the time of the
+ * first retry after the service was back, or else of the last retry.
  * @param serviceBackMs when the service was back, if known
  */
 export function retriesOf(
@@ -51,33 +52,33 @@ export function retriesOf(
   const last = retries.at(-1);
   if (last === undefined) return undefined;
   const afterMs = retries.map((event) => event.atMs - stall.startMs);
-  const next =
+  const firstAfterRecovery =
     serviceBackMs === null || serviceBackMs <= stall.startMs
       ? undefined
       : retries.find((event) => event.atMs >= serviceBackMs);
-  const deciding = next ?? last;
+  const reportedRetry = firstAfterRecovery ?? last;
   const wasAnswered = events.some(
     ({ kind, subject, atMs }) =>
       kind === 'first-reply' &&
       subject === client &&
       atMs > (serviceBackMs ?? 0) &&
-      atMs < deciding.atMs - 1000,
+      atMs < reportedRetry.atMs - 1000,
   );
-  const before = retries[retries.indexOf(deciding) - 1]?.atMs ?? stall.startMs;
+  const before = retries[retries.indexOf(reportedRetry) - 1]?.atMs ?? stall.startMs;
   return {
-    atMs: deciding.atMs,
-    uncertaintyMs: deciding.uncertaintyMs,
-    source: deciding.source,
+    atMs: reportedRetry.atMs,
+    uncertaintyMs: reportedRetry.uncertaintyMs,
+    source: reportedRetry.source,
     node: client,
     kind: 'client-tries',
     text:
       `${client} retried ${listTimes(afterMs)} s into its stall${describePauses(afterMs)}` +
       // Say when the service was back only if that explains the rest of the stall: the client's next retry ended the stall,
       // and the server had not already answered this client.
-      (next !== last || wasAnswered || serviceBackMs === null
+      (firstAfterRecovery !== last || wasAnswered || serviceBackMs === null
         ? ''
-        : `; the service was back after ${seconds(serviceBackMs - stall.startMs)} s, and the next retry came ${seconds(next.atMs - serviceBackMs)} s later, ` +
-          `${seconds(next.atMs - before)} s after ${before === stall.startMs ? 'the stall began' : 'the previous one'}`),
+        : `; the service was back after ${seconds(serviceBackMs - stall.startMs)} s, and the next retry came ${seconds(firstAfterRecovery.atMs - serviceBackMs)} s later, ` +
+          `${seconds(firstAfterRecovery.atMs - before)} s after ${before === stall.startMs ? 'the stall began' : 'the previous one'}`),
   };
 }
 

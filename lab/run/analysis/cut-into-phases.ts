@@ -19,12 +19,13 @@ interface Ending {
 }
 
 /**
- * Cuts a stall into phases at the events that the markers match. Their lengths, in whole milliseconds, add up to the stall.
+ * Cuts a stall into phases. Each marker names a phase, and recognises the event that ends it.
+ * The lengths of the phases, in whole milliseconds, add up to the stall.
  *
- * The first phase begins with the stall. Each one ends at the first matching event after the previous phase. If there is none:
- * - The event came earlier, during a previous phase: the phase took 0 s.
- * - The event came after the stall, so the client did not wait for it: the phase is not observed.
- * - There was no event: the phase is not observed. Its time is part of the next observed phase, which lists it in `includes`.
+ * The first phase begins with the stall. Each one ends at the first matching event after the previous phase. There are three exceptions:
+ * - If the only match came during an earlier phase, this phase took 0 s.
+ * - If the only match clearly came after the stall, the client did not wait for it, and the phase is not observed.
+ * - If no event matches, the phase is not observed. Its time is part of the next observed phase, which lists it in `includes`.
  *
  * The last phase ends with the stall. Its name is the first of these that applies:
  * - `open`, if the clients were still blocked at the end of the window;

@@ -7,7 +7,7 @@ import type { PhaseMarker } from '../../stack.ts';
 import type { ClusterState } from '../../results/state/cluster-state.ts';
 import type { StateChange } from '../../results/state/history.ts';
 import { asEvidence, cutIntoPhases } from './cut-into-phases.ts';
-import { stretchesOf, type Stretch } from '../../results/state/obstacles.ts';
+import { obstaclesDuring, type Stretch } from '../../results/state/obstacles.ts';
 
 /** A part of a stall in which no obstacle, such as a lost quorum, blocks the cluster. It is `open` if no write ends it. */
 export interface Episode extends Stall {
@@ -29,7 +29,7 @@ export interface Evidence {
 
 /** Divides a stall into phases by what kept the service from working. The phases add up to the stall, to the millisecond. */
 export function explainStall(stall: Stall & { client: string }, evidence: Evidence): Phase[] {
-  const stretches = stretchesOf(stall, evidence.history);
+  const stretches = obstaclesDuring(stall, evidence.history);
   const [only, ...more] = stretches;
   if (more.length === 0 && only?.obstacle === undefined) {
     const state = only?.state;

@@ -1,12 +1,12 @@
-import { keepsFileValues } from '../../results/implied-settings.ts';
+import { differsBetweenFiles } from '../../results/implied-settings.ts';
 import { isClientPhase } from '../../results/phases.ts';
 import type { Phase, RunRecord, Window } from '../../results/record.ts';
 import type { TimelineEvent } from '../../results/timeline.ts';
 import { hasAddress, isPrimary, serversThat } from '../../results/state/cluster-state.ts';
 import { busyMs, periodsOf, type StateChange } from '../../results/state/history.ts';
-import { stretchesOf } from '../../results/state/obstacles.ts';
+import { obstaclesDuring } from '../../results/state/obstacles.ts';
 import { longWaitMs, type Wait } from '../../results/state/story/happening.ts';
-import { before, lastMs } from '../../results/state/story/find-events.ts';
+import { before, lastEventMs } from '../../results/state/story/find-events.ts';
 import { happeningsOf } from '../../results/state/story/happenings.ts';
 import {
   inFilesOf,
@@ -29,7 +29,7 @@ export function withProvenPhases(record: RunRecord): RunRecord {
   const windows = record.windows.map((window): Window => {
     const stall = window.stalls.find(({ client }) => client === window.worst);
     // Add missing phases for obstacles such as `no-quorum`. Records from early versions of lab do not have them.
-    const obstacles = (stall === undefined ? [] : stretchesOf(stall, history))
+    const obstacles = (stall === undefined ? [] : obstaclesDuring(stall, history))
       .filter(
         ({ obstacle }) =>
           !['unexplained', ...actionPhases].includes(obstacle ?? '') &&
@@ -41,12 +41,15 @@ export function withProvenPhases(record: RunRecord): RunRecord {
         toMs,
         evidence: until?.text ?? '',
       }));
+    // Each line of the story (a "happening") lists the periods in which it kept clients waiting.
     const storyWaits = happenings.flatMap(({ waits = [], text, setting }) =>
       waits
         .filter(({ client = window.worst }) => client === window.worst)
         .map((wait, n) => ({ ...wait, evidence: text, governedBy: n === 0 ? setting : undefined })),
     );
-    const phases = [...obstacles, ...storyWaits].reduce(withSpan, window.phases).map(relabelIfOutOfSequence);
+    const phases = [...obstacles, ...storyWaits]
+      .reduce(insertPhase, window.phases)
+      .map(relabelIfOutOfSequence);
     const corrected = phases
       .flatMap((phase) => relabelIfUnconfirmed(phase, window, record, history))
       .flatMap((phase) => splitOffDowntime(phase, window.worst, record))
@@ -61,7 +64,7 @@ export function withProvenPhases(record: RunRecord): RunRecord {
 /** If a `detect` or `monitor` phase lasted at least 5 s longer than its timer allows, labels the excess `unexplained`. */
 function splitOffTimerExcess(phase: Phase, { settings, events }: RunRecord, waits: readonly Span[]): Phase[] {
   const [startMs, endMs] = [phase.startMs ?? 0, phase.endMs ?? 0];
-  // Leave `detect` unchanged if the cluster manager started during it: other timers apply at startup, e.g. `initdead`.
+  // If the cluster manager started during `detect`, the detection timer explains none of the phase: startup uses other timers.
   const managerStartMs =
     events.findLast(({ kind, atMs }) => kind === 'manager-started' && atMs < endMs)?.atMs ?? 0;
   const fromMs =
@@ -75,12 +78,12 @@ function splitOffTimerExcess(phase: Phase, { settings, events }: RunRecord, wait
 
 /**
  * Corrects the setting that a phase cites, in three cases:
- * - The user's files give the setting different values: cites those lines.
+ * - The setting has several values in the user's files, e.g. one per server: cites each line.
  * - The setting is `token`, but `consensus` is more than twice `token` and the phase lasted longer than `consensus`: cites both.
  * - keepalived has a new master: cites that server's files rather than its peer's.
  */
-function withDecisiveSetting(phase: Phase, { startMs }: Window, record: RunRecord): Phase {
-  if (phase.setting !== undefined && keepsFileValues(record.settings, phase.setting))
+function withDecisiveSetting(phase: Phase, { startMs, endMs }: Window, record: RunRecord): Phase {
+  if (phase.setting !== undefined && differsBetweenFiles(record.settings, phase.setting))
     return { ...bare(phase), governedBy: settingOf(record, [phase.setting]) ?? '' };
   const { token, consensus } = record.settings;
   if (
@@ -89,7 +92,9 @@ function withDecisiveSetting(phase: Phase, { startMs }: Window, record: RunRecor
     Number(consensus) > 2 * Number(token)
   )
     return { ...phase, governedBy: settingsOf(record, ['consensus', 'token']) ?? '' };
-  const node = record.events.find(({ kind, atMs }) => kind === 'became-master' && atMs > startMs)?.node;
+  const node = record.events.find(
+    ({ kind, atMs }) => kind === 'became-master' && atMs > startMs && atMs <= endMs,
+  )?.node;
   const { governedBy } = phase;
   return node === undefined || governedBy === undefined
     ? phase
@@ -140,7 +145,8 @@ function withClientEvidence(phase: Phase, client: string | null, { events, clien
   const lastError = error.findLast(
     (each, n) => each !== null && (ends[n] ?? 0) < endMs && (ends[n] ?? 0) > startMs - 1000,
   );
-  // deciding-timer.ts changes `timer` to 'retry' once packets confirm any timer, including timeo. So 'timeo' here is only a guess.
+  // The value 'timeo' is a placeholder, which deciding-timer.ts replaces with 'retry' when packets identify the timer.
+  // If packets were captured and the placeholder remains, do not blame the mount option timeo.
   const isUnconfirmedGuess = timer === 'timeo' && segments.length > 0;
   const isTooBrief = timer === undefined && endMs - startMs < 500;
   // In these cases, keep the phase, but do not name a setting as its cause.
@@ -155,8 +161,8 @@ function relabelAsTrouble(phase: Phase, waits: readonly (Wait & Span)[]): Phase[
     ({ fromMs, toMs }) => toMs < Infinity && Math.min(toMs, endMs) - Math.max(fromMs, startMs) >= longWaitMs,
   );
   if (phase.name !== 'unexplained' || wait === undefined) return [phase];
-  const own = { ...wait, phase: 'trouble', toMs: Math.min(wait.toMs, endMs) };
-  return withSpan([phase], own).flatMap((each) => relabelAsTrouble(each, waits));
+  const overlap = { ...wait, phase: 'trouble', toMs: Math.min(wait.toMs, endMs) };
+  return insertPhase([phase], overlap).flatMap((each) => relabelAsTrouble(each, waits));
 }
 
 /**
@@ -228,8 +234,8 @@ function relabelIfUnconfirmed(
   // If a demotion ended the phase, the takeover was rolled back, so a phase such as `mount` may contain no mount at all.
   const isRolledBack = eventSince(endMs - 1, ({ kind }) => kind === 'demoted');
   if (isRolledBack && actionPhases.includes(name)) return [unexplained];
-  // A phase named `outage` means that clients waited for the fault to be healed, or for blocked replication. A removed service
-  // address rules out blocked replication. If the phase also did not end with the healing, clients were not waiting for that either.
+  // In the phase named `outage`, clients wait for the fault to end or for DRBD to drop its peer. If the server has lost the service
+  // address, DRBD cannot be what blocks them, so keep the label only if the phase ended when the fault was healed.
   if (
     name === 'outage' &&
     eventSince(startMs - 1000, ({ kind }) => kind === 'address-removed') &&
@@ -256,7 +262,7 @@ function splitOffDowntime(phase: Phase, client: string | null, record: RunRecord
     ({ state, until }) =>
       until?.event.kind === 'address-added' && serversThat(state, hasAddress).length === 0,
   );
-  // Leave out waits whose explanation is vague (`isVague`), and those of other clients.
+  // Use only the waits of this client that have a specific, known cause.
   const waits = run.happenings
     .flatMap((each) => each.waits ?? [])
     .filter(
@@ -265,7 +271,11 @@ function splitOffDowntime(phase: Phase, client: string | null, record: RunRecord
     );
   const stillDownTimes = [...withoutAddress, ...waits].map(({ toMs }) => toMs);
   if (name === 'reconnect' && endMs - startMs >= longWaitMs) {
-    const retriedMs = lastMs(run, endMs - 1000, ({ kind, node }) => retryKinds.has(kind) && node === client);
+    const retriedMs = lastEventMs(
+      run,
+      endMs - 1000,
+      ({ kind, node }) => retryKinds.has(kind) && node === client,
+    );
     const { error = [], startMs: starts = [] } =
       run.clients.find((each) => each.name === client)?.samples ?? {};
     // Find the last failed write. Ignore EIO: soft NFS mounts return it while TCP is backing off, even if the service is up.
@@ -273,9 +283,9 @@ function splitOffDowntime(phase: Phase, client: string | null, record: RunRecord
     const lastAttemptMs = Math.max(retriedMs, failedMs);
     if (lastAttemptMs > startMs + longWaitMs) stillDownTimes.push(lastAttemptMs);
     // If a retry failed during the phase, assume that the service was down until the last operator command (`order`).
-    if (lastAttemptMs >= startMs) stillDownTimes.push(lastMs(run, endMs, { kind: 'order' }));
+    if (lastAttemptMs >= startMs) stillDownTimes.push(lastEventMs(run, endMs, { kind: 'order' }));
     stillDownTimes.push(
-      lastMs(run, endMs, {
+      lastEventMs(run, endMs, {
         kind: 'fault-lifted',
         node: before(run, endMs + 1, { kind: 'service-holder' })?.node,
       }),
@@ -297,7 +307,7 @@ interface Span {
 }
 
 /** Inserts a phase for a span of time, and shortens or removes the phases that it overlaps. */
-function withSpan(all: Phase[], { phase: name, fromMs, toMs, evidence, governedBy }: Span): Phase[] {
+function insertPhase(all: Phase[], { phase: name, fromMs, toMs, evidence, governedBy }: Span): Phase[] {
   const overlapped = all.filter(
     ({ startMs, endMs }) => Math.min(endMs ?? 0, toMs) - Math.max(startMs ?? Infinity, fromMs) >= 1,
   );
@@ -311,7 +321,7 @@ function withSpan(all: Phase[], { phase: name, fromMs, toMs, evidence, governedB
   const total = (phases: readonly Phase[]): number =>
     phases.reduce((ms, { seconds }) => ms + 1000 * (seconds ?? 0), 0);
   const seconds = Math.round(total(overlapped) - total([...head, ...tail])) / 1000;
-  const own = {
+  const inserted = {
     ...bare(first),
     name,
     startMs,
@@ -320,7 +330,13 @@ function withSpan(all: Phase[], { phase: name, fromMs, toMs, evidence, governedB
     evidence,
     ...(governedBy !== undefined && { governedBy }),
   };
-  return [...all.slice(0, all.indexOf(first)), ...head, own, ...tail, ...all.slice(all.indexOf(last) + 1)];
+  return [
+    ...all.slice(0, all.indexOf(first)),
+    ...head,
+    inserted,
+    ...tail,
+    ...all.slice(all.indexOf(last) + 1),
+  ];
 }
 
 /** Returns a phase without its setting, timer, advice and `includes`, e.g. so that it can be relabelled. */

@@ -42,6 +42,11 @@ export function markersOf(
   const seen = takeoverSeen(events, episode, window.cause, window.takeover, servers);
   if (seen !== undefined && wasActiveAlready(seen, episode, events))
     return phasesOf(seen).filter(({ name }) => isClientPhase(name));
+  const unblocking = seen && unblockingOf(seen.from, episode, events);
+  if (unblocking !== undefined)
+    return replicationOutage(events, episode).map((marker) =>
+      marker.name === 'outage' ? { ...marker, matches: (event) => event === unblocking } : marker,
+    );
   const outageEnds = window.cause === 'none' ? window.outageEnds : undefined;
   // After a boot or a repair, the start of the service on the same server looks like a takeover, but is not one.
   const isRestart =
@@ -49,6 +54,28 @@ export function markersOf(
   return seen === undefined || isRestart || (outageEnds === 'service-started' && state === undefined)
     ? markersWithoutTakeover(window, episode, events)
     : phasesOf(seen);
+}
+
+/**
+ * In a split brain, the old server may answer the client as soon as DRBD has dropped its peer. The client then never waited for the
+ * takeover. Returns that event of DRBD if it ended the stall.
+ */
+function unblockingOf(
+  oldServer: string,
+  episode: Episode,
+  events: readonly TimelineEvent[],
+): TimelineEvent | undefined {
+  const lastSecond = eventsDuring(events, {
+    startMs: Math.max(episode.startMs, episode.endMs - 1000),
+    endMs: episode.endMs,
+  });
+  const reply = lastSecond.findLast(
+    ({ kind, subject }) => kind === 'first-reply' && subject === episode.client,
+  );
+  if (episode.open || reply?.node !== oldServer) return undefined;
+  return lastSecond.find(
+    ({ kind, node, atMs }) => kind === 'replication-lost' && node === oldServer && atMs <= reply.atMs,
+  );
 }
 
 /** Returns true if one of two active servers stepped down. The other has nothing to start; the clients only have to find it. */
@@ -80,7 +107,7 @@ function markersWithoutTakeover(
   const declaredOutage = window.cause === 'none' ? outagePhases(window) : [];
   const isSeen = during.some((event) => declaredOutage[0]?.matches(event));
   const faults = Object.values(episode.state?.servers ?? {}).flatMap((server) => server.faults);
-  // Ignore the scenario's declared outage if all faults are slow disks, which delay writes but do not block them.
+  // Slow disks delay writes but do not block them. If there is no other fault, use the declared outage only if its end was seen.
   const isOnlySlow = faults.length > 0 && faults.every((name) => name === 'slow-disk');
   // Use the first explanation that applies. A fault only explains the stall if it ended during the stall.
   const [markers = []] = [

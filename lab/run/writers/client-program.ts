@@ -2,10 +2,10 @@ import { guestProgram } from '../../util/guest-program.ts';
 
 /** The programs that run on clients, each with the Perl files that are concatenated to build it. */
 export const clientPrograms = {
-  'file-writer': ['common.pl', 'file-writer.pl', 'one-after-another.pl'],
+  'file-writer': ['common.pl', 'file-writer.pl', 'write-loop.pl'],
   'http-writer': ['common.pl', 'http-writer.pl'],
-  'sql-writer': ['common.pl', 'sql-writer.pl', 'one-after-another.pl'],
-  'connection-probe': ['common.pl', 'connection-probe.pl', 'one-after-another.pl'],
+  'sql-writer': ['common.pl', 'sql-writer.pl', 'write-loop.pl'],
+  'connection-probe': ['common.pl', 'connection-probe.pl', 'write-loop.pl'],
   application: ['common.pl', 'application.pl'],
   'lock-holder': ['common.pl', 'lock-common.pl', 'lock-holder.pl'],
   'lock-contender': ['common.pl', 'lock-common.pl', 'lock-contender.pl'],

@@ -1,5 +1,11 @@
 import type { Setting, Settings } from '../../../lab/stack.ts';
-import { both, mebibytesBetween, millisecondsBetween, onOffSetting, oneOf } from '../guest/setting-values.ts';
+import {
+  allEditions,
+  mebibytesBetween,
+  millisecondsBetween,
+  onOffSetting,
+  oneOf,
+} from '../guest/setting-values.ts';
 
 /** Settings that all clusters with DRBD share. A `note` parameter is appended to the setting's description. */
 
@@ -13,7 +19,7 @@ export const protocolSetting: Setting = {
   name: 'drbd.protocol',
   description:
     'When a write is complete. A: on the local disk. B: also in the memory of the other server. C: also on its disk.',
-  defaults: both('C'),
+  defaults: allEditions('C'),
   schema: oneOf('A', 'B', 'C'),
 };
 
@@ -33,7 +39,7 @@ export function resyncRateSetting(mibPerSecond: number): Setting {
     name: 'drbd.resyncRate',
     description: 'Bandwidth of a resync, e.g. 10M.',
     unit: 'MiB/s',
-    defaults: both(mibPerSecond),
+    defaults: allEditions(mibPerSecond),
     schema: mebibytesBetween(1, 4096),
   };
 }
@@ -46,7 +52,7 @@ export const writeIntervalSetting: Setting = {
   name: 'probe.intervalMs',
   description: 'Time between two writes of each client during a scenario.',
   unit: 'ms',
-  defaults: both(100),
+  defaults: allEditions(100),
   schema: millisecondsBetween(10, 60_000),
 };
 

@@ -5,7 +5,7 @@ import type { Setting } from '../../../lab/stack.ts';
 /** Schemas for the values of settings, from `--set` or from YAML. Every error message states the rule. */
 
 /** Uses `value` as the default in both editions, `period` and `current`. */
-export const both = (value: SettingValue): Setting['defaults'] => ({ period: value, current: value });
+export const allEditions = (value: SettingValue): Setting['defaults'] => ({ period: value, current: value });
 
 /** Seconds, e.g. 10 or 0.5; a string may end in "s" or "ms". */
 export function secondsBetween(min: number, max: number): z.ZodType<number> {
@@ -67,7 +67,7 @@ export const flag = schemaOf('on or off', (value) => {
 });
 
 export function onOffSetting(name: string, description: string, isOn = false): Setting {
-  return { name, description, defaults: both(isOn), schema: flag };
+  return { name, description, defaults: allEditions(isOn), schema: flag };
 }
 
 /** Accepts comma-separated options without characters that are special to a shell or fstab(5). */

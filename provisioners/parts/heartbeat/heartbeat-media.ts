@@ -3,7 +3,7 @@ import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Timer } from '../../model/cluster-model.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
-import { both, oneOf } from '../guest/setting-values.ts';
+import { allEditions, oneOf } from '../guest/setting-values.ts';
 
 /** The second serial port; the first one is the console. */
 export const serialPort = '/dev/ttyS1';
@@ -18,7 +18,7 @@ export function mediaSetting(description: string): Setting {
   return {
     name: 'heartbeat.media',
     description,
-    defaults: both('eth'),
+    defaults: allEditions('eth'),
     schema: oneOf('eth', 'eth+serial'),
   };
 }

@@ -205,7 +205,7 @@ export function checkSection(
       wait([first], 'the service to run', `${addresses}; cat /proc/fs/nfsd/threads; ${serves}`, {
         timeoutMs: 300_000,
       }),
-      wait([second], 'the standby to hold nothing', `cat /proc/drbd; ${isIdle}`),
+      wait([second], 'the standby to be idle', `cat /proc/drbd; ${isIdle}`),
     ],
   };
 }

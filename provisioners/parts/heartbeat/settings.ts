@@ -1,7 +1,7 @@
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';
-import { both, onOffSetting, secondsBetween } from '../guest/setting-values.ts';
+import { allEditions, onOffSetting, secondsBetween } from '../guest/setting-values.ts';
 import { serialLineProblems, defaultBaud } from './heartbeat-media.ts';
 import { safeguardProblems } from './safeguards.ts';
 
@@ -27,7 +27,7 @@ type Time = keyof typeof times;
 export function timeSettings(defaults: Partial<Record<Time, number>>, note = ''): Setting[] {
   return Object.entries(defaults).map(([name, seconds]) => {
     const { description, schema } = times[name as Time];
-    return { name, description: description + note, unit: 's', defaults: both(seconds), schema };
+    return { name, description: description + note, unit: 's', defaults: allEditions(seconds), schema };
   });
 }
 
@@ -53,7 +53,7 @@ export function timerProblems(values: Settings): string[] {
     problems.push(contradiction(values, 'warntime', 'deadtime') + 'warntime must be shorter than deadtime');
   if (warntime > 0 && warntime <= value('keepalive'))
     problems.push(contradiction(values, 'warntime', 'keepalive') + 'warntime must be longer than keepalive');
-  // heartbeat 3.0.6 warns about a shorter initdead: "It should be >= deadtime and >= 10 seconds".
+  // heartbeat does not start with a shorter initdead.
   if (value('initdead') < value('deadtime'))
     problems.push(contradiction(values, 'initdead', 'deadtime') + 'initdead must be at least deadtime');
   return problems;

@@ -7,7 +7,7 @@ import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Clients } from '../../model/cluster-model.ts';
 import { clientKernelLog } from '../cluster/clients.ts';
 import { followLogs } from '../guest/logging.ts';
-import { both, wholeSeconds } from '../guest/setting-values.ts';
+import { allEditions, wholeSeconds } from '../guest/setting-values.ts';
 
 /** The timeouts in open-iscsi's iscsid.conf, in seconds. */
 export interface InitiatorTimes {
@@ -36,7 +36,7 @@ function time(name: keyof InitiatorTimes, meaning: string, seconds: number, min:
   return {
     name: `iscsi.${name}`,
     description: `${meaning} The default is the same as in open-iscsi.`,
-    ...wholeSeconds(both(seconds), { min, max }),
+    ...wholeSeconds(allEditions(seconds), { min, max }),
   };
 }
 

@@ -5,7 +5,7 @@ import { textSetting } from '../../../lab/stack/settings.ts';
 import { guestProgram } from '../../../lab/util/guest-program.ts';
 import { element, type Element } from '../../../lab/own-cluster/tools/element.ts';
 import { fencingPolicies, type DrbdFencing } from '../cluster/drbd.ts';
-import { both, wholeSeconds } from '../guest/setting-values.ts';
+import { allEditions, wholeSeconds } from '../guest/setting-values.ts';
 import { file, run } from '../guest/steps.ts';
 import { primitive, timeouts } from './pacemaker-cib.ts';
 
@@ -72,6 +72,6 @@ export function fencingDelaySetting(seconds: number): Setting {
     description:
       'How long the standby waits before it fences the active server. In a partition, this lets the active server win ' +
       'the fence race. The failover after a crash of the active server takes this much longer.',
-    ...wholeSeconds(both(seconds), { min: 0, max: 60 }),
+    ...wholeSeconds(allEditions(seconds), { min: 0, max: 60 }),
   };
 }

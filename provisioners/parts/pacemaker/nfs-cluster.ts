@@ -3,7 +3,7 @@ import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import { common, first, second, servers } from '../cluster/machines.ts';
-import { both, millisecondsBetween } from '../guest/setting-values.ts';
+import { allEditions, millisecondsBetween } from '../guest/setting-values.ts';
 import { file, run, wait, enableAndStart } from '../guest/steps.ts';
 import { systemOf } from '../guest/system.ts';
 import { nfsMountOptions } from '../nfs/nfs-client.ts';
@@ -38,7 +38,7 @@ export function tokenSetting(ms: number): Setting {
       'How long Corosync waits for the token before it forms a new membership. A node that does not join within the ' +
       'consensus time (1.2 × token) counts as lost (corosync.conf(5)).',
     unit: 'ms',
-    defaults: both(ms),
+    defaults: allEditions(ms),
     schema: millisecondsBetween(500, 120_000),
   };
 }
@@ -141,7 +141,7 @@ export function serviceRunsStep(exported: string, ...extraChecks: string[]): Pla
 /** Waits until the standby holds no resources. `mount` is the start of the line in /proc/mounts that must be absent. */
 export function waitForStandbyStep(mount: string): PlanStep {
   const command = `cat /proc/drbd; grep -q ' ds:UpToDate/UpToDate ' /proc/drbd && ! ${hasAddress} && ! grep -q '^${mount} ' /proc/mounts`;
-  return wait([second], 'the standby to hold nothing', command);
+  return wait([second], 'the standby to be idle', command);
 }
 
 /** Returns the command that mounts a folder of the service on a client, unless it is mounted. */

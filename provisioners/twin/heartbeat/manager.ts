@@ -46,7 +46,7 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
   return {
     title: 'heartbeat',
     preferred,
-    // Reject only timers that keep heartbeat from starting. It merely warns of the other problems in `timerProblems`,
+    // Reject only timers that keep heartbeat from starting. It merely warns of a bad warntime, and initdead is checked below,
     // so the two overrides disable those checks.
     validate: (settings) => [
       ...timerProblems({ ...settings, warntime: 0, initdead: Infinity }),

@@ -69,7 +69,7 @@ export function heartbeatSteps(layout: Layout, settings: Settings, secrets: Secr
 
 /** Returns the ha.cf of a server: the user's file, with the few changes that a twin needs. */
 function haCfOf(layout: Layout, server: Server, settings: Settings): string {
-  const { servers, networks, addCaveat, start } = layout;
+  const { servers, networks, addCaveat, mainFile } = layout;
   const { configuration } = server;
   const { haCf = [] } = configuration;
   const other = server === servers[0] ? 1 : 0;
@@ -78,7 +78,7 @@ function haCfOf(layout: Layout, server: Server, settings: Settings): string {
     source === undefined
       ? [`bcast ${networks.all[0].nic}`]
       : tunedText(source, configuration, settings).trimEnd().split('\n');
-  if (source === undefined) addCaveat(start, 'There is no ha.cf; heartbeat uses its defaults.');
+  if (source === undefined) addCaveat(mainFile, 'There is no ha.cf; heartbeat uses its defaults.');
   const replace = ({ at }: Option, line: string, why: string): void => {
     lines[at.line - 1] = line;
     addCaveat(at, why);
@@ -110,7 +110,7 @@ function haCfOf(layout: Layout, server: Server, settings: Settings): string {
   if (optionOf(haCf, 'node') === undefined) lines.push(...servers.map(({ host }) => `node ${host}`));
   if ((valueOf(haCf, 'logfacility') ?? 'none') === 'none') {
     lines.push('logfacility local0');
-    addCaveat(optionOf(haCf, 'logfacility', 'logfile')?.at ?? start, 'heartbeat also logs to syslog.');
+    addCaveat(optionOf(haCf, 'logfacility', 'logfile')?.at ?? mainFile, 'heartbeat also logs to syslog.');
   }
   const failback = optionOf(haCf, 'auto_failback');
   const changed = changedTunables(configuration, settings);
@@ -118,7 +118,7 @@ function haCfOf(layout: Layout, server: Server, settings: Settings): string {
   if (isLegacy && !changed.some(({ setting }) => setting.name === 'autoFailback')) {
     lines[failback === undefined ? lines.length : failback.at.line - 1] = 'auto_failback on';
     addCaveat(
-      failback?.at ?? start,
+      failback?.at ?? mainFile,
       'auto_failback is on instead of legacy, because heartbeat ignores hb_standby in legacy mode.',
     );
   }

@@ -143,7 +143,7 @@ function modelOf(layout: Layout, settings: Settings): Manager {
       phase(cause === 'planned' ? 'release' : 'detect', { on: to, ends: [['became-master']], settings }),
     ],
     delays: ({ cause, emulated }, starts) => [
-      // A planned takeover does not wait for missed advertisements, but the old master gets the same time to stop.
+      // A planned takeover does not wait for missed advertisements, but its stall budget allows the same time.
       ...(cause === 'planned' ? termsOf([{ ...advertisements, phase: 'release' }]) : [advertisements]),
       ...(layout.storage.resources.length === 0 ? [] : [replication]),
       {

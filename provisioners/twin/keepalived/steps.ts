@@ -52,9 +52,9 @@ function hasOneFile([one, other]: Layout['servers']): boolean {
 }
 
 export function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] {
-  const { servers, nodes, start, addCaveat } = layout;
+  const { servers, nodes, mainFile, addCaveat } = layout;
   const hasDrbd = layout.storage.resources.length > 0;
-  if (hasDrbd) addCaveat(start, 'DRBD comes up as a secondary at boot, without waiting for its peer.');
+  if (hasDrbd) addCaveat(mainFile, 'DRBD comes up as a secondary at boot, without waiting for its peer.');
   return [
     ...servers.flatMap((server) => [
       file([server.node], '/etc/keepalived/keepalived.conf', confOf(layout, server, settings)),
@@ -107,7 +107,7 @@ function confOf(layout: Layout, server: Server, settings: Settings): string {
   const text = `${lines.join('\n').trimEnd()}\n`;
   if (!hasOneFile(layout.servers) || server === masterOf(layout)) return text;
   layout.addCaveat(
-    layout.start,
+    layout.mainFile,
     `${server.node} gets the same keepalived.conf, as BACKUP with a lower priority.`,
   );
   const options = configuration.keepalived?.instances[0]?.options;

@@ -90,7 +90,7 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
   if (hasSbd) setPairs(section('crm_config'), { 'have-watchdog': 'true' }, 'cluster_property_set');
   if (fences(settings) && !hasSbd && resourcesOf(layout.configuration, 'fence').length === 0) {
     layout.addCaveat(
-      layout.start,
+      layout.mainFile,
       "Fencing is on without a device, so the twin gets the lab's power switch.",
     );
     const device = setAgent(element('primitive', { id: 'lab-fence' }), 'stonith:fence_lab');
@@ -182,7 +182,7 @@ function useOlderNames({ properties }: Cib, config: Element): void {
 }
 
 /** Removes alerts, and the temporary state that a crm_report may contain: standby, maintenance and DRBD's fencing constraints. */
-function removeAlertsAndTemporaryState({ addCaveat, start }: Layout, cib: Cib, section: Section): void {
+function removeAlertsAndTemporaryState({ addCaveat, mainFile }: Layout, cib: Cib, section: Section): void {
   const constraints = section('constraints');
   const fenceConstraints = constraints.children.filter((each) =>
     attribute(each, 'id').startsWith('drbd-fence-by-handler'),
@@ -195,7 +195,8 @@ function removeAlertsAndTemporaryState({ addCaveat, start }: Layout, cib: Cib, s
     ...section('nodes').children.flatMap((node) => removePairs(node, isTemporary)),
     ...[...fenceConstraints, ...section('alerts').children.splice(0)].map((each) => attribute(each, 'id')),
   ];
-  for (const name of removed) addCaveat(optionOf(cib.properties, name)?.at ?? start, `${name} is left out.`);
+  for (const name of removed)
+    addCaveat(optionOf(cib.properties, name)?.at ?? mainFile, `${name} is left out.`);
 }
 
 /** Bans DRBD from servers without a replica. Real clusters often need no such constraint, because DRBD is not installed there. */

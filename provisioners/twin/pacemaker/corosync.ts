@@ -11,14 +11,14 @@ import { defaultTokenMs, quorumDeviceDefaults, serverSettings } from '../tunable
 import { tunedText } from '../tuned-files.ts';
 
 /** Returns why Corosync 3 cannot use the user's file in a twin; undefined if it can. */
-function whyUnusable({ configuration: { corosync, haCf }, servers, start }: Layout): Line | undefined {
+function whyUnusable({ configuration: { corosync, haCf }, servers, mainFile }: Layout): Line | undefined {
   if (corosync === undefined)
     return {
       text: haCf === undefined ? 'your files include none' : 'Pacemaker 2 does not run on heartbeat',
-      at: haCf?.[0]?.at ?? start,
+      at: haCf?.[0]?.at ?? mainFile,
     };
   const { options, invalidLines, sections } = corosync;
-  const at = sections[0]?.at ?? start;
+  const at = sections[0]?.at ?? mainFile;
   const transport = valueOf(options, 'totem.transport');
   const isSigned =
     isOn(valueOf(options, 'totem.secauth')) || (valueOf(options, 'totem.crypto_hash') ?? 'none') !== 'none';
@@ -37,7 +37,7 @@ function whyUnusable({ configuration: { corosync, haCf }, servers, start }: Layo
     transport === undefined &&
     optionOf(options, 'totem.rrp_mode', 'totem.interface.bindnetaddr') !== undefined;
   if (isMulticast || ((transport ?? 'knet') !== 'knet' && (isSigned || hasRings)))
-    return { text: 'Corosync 3 does not support your transport settings', at };
+    return { text: 'your transport settings look like those of Corosync 2', at };
   return undefined;
 }
 
@@ -76,7 +76,7 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, given:
         ? 'two_node'
         : 'one vote for each server';
   layout.addCaveat(
-    obstacle?.at ?? layout.start,
+    obstacle?.at ?? layout.mainFile,
     `The twin generates a new corosync.conf with ${votes}${source === undefined ? '' : ' and your timers'}: ${obstacle?.text ?? ''}.`,
   );
   const paths = layout.networks.heartbeat;

@@ -80,7 +80,7 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
         log: clusterLog,
         files: [],
         drbd: leader.primitive,
-        promotable: plainWord(leader.outermost, 'the id', layout.start),
+        promotable: plainWord(leader.outermost, 'the id', layout.mainFile),
         ...(!leader.isPromoted && { anyOf: layout.nodes }),
         furtherTokenMs:
           (layout.servers.length - 2) * Number(settings['token_coefficient'] ?? defaultTokenCoefficientMs),

@@ -46,8 +46,8 @@ function clientSetupOf(layout: Layout, clients: Client[]): ClientSetup {
   if (folder === undefined)
     throw new NoTwinError(
       layout.address.at,
-      `no file system moves with the address; found ${layout.group.map(({ type }) => type).join(', ')}`,
-      'add a Filesystem resource; if the service needs no file system, add its script or unit, and set twin.port in lab.yaml',
+      `no file system moves with the address; the resources that do are: ${layout.group.map(({ type }) => type).join(', ')}`,
+      'add the resource or script that mounts it; if the service needs no file system, add its script or unit, and set twin.port in lab.yaml',
     );
   return (protocol === 'smb' ? sambaClientSetup : recordClientSetup)(layout, clients, folder);
 }

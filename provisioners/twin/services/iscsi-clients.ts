@@ -23,7 +23,7 @@ export function iscsiClientSetup(layout: Layout, clients: Client[]): ClientSetup
   const lun = lunsOf(layout).find(({ user }) => layout.group.includes(user));
   if (lun === undefined)
     throw new NoTwinError(
-      layout.start,
+      layout.mainFile,
       'the iSCSI target has no LUN',
       'add /etc/tgt, or an iSCSILogicalUnit resource',
     );

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path/posix';
 import type { Resource } from '../../../lab/own-cluster/cluster.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
-import { statementsOf, valueOf, type Source, startOf } from '../../../lab/own-cluster/source.ts';
+import { statementsOf, valueOf, type Source, firstLineOf } from '../../../lab/own-cluster/source.ts';
 import { file, run } from '../../parts/guest/steps.ts';
 import { plainWord, type Input } from '../input.ts';
 import type { Preparation } from './service.ts';
@@ -47,7 +47,7 @@ export function prepareIscsi(input: Input & { nodes: string[] }): Preparation {
   const files = tgtFiles(input).map((source) => {
     const text = source.text.replace(/^[ \t#]*(?:\w+user|initiator-\w+)\b.*/gm, '');
     if (text !== source.text)
-      input.addCaveat(startOf(source.file), 'The targets accept any initiator, without a password.');
+      input.addCaveat(firstLineOf(source.file), 'The targets accept any initiator, without a password.');
     return file(input.nodes, source.file.replace(/.*etc\/tgt\//, '/etc/tgt/'), text);
   });
   return {

@@ -6,7 +6,7 @@ import { isOn, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import { shellQuote } from '../../../lab/util/shell-quote.ts';
-import { both, oneOf } from '../../parts/guest/setting-values.ts';
+import { allEditions, oneOf } from '../../parts/guest/setting-values.ts';
 import { run } from '../../parts/guest/steps.ts';
 import { nfs4TimesOf, nfsMountOptions } from '../../parts/nfs/nfs-client.ts';
 import { graceWatch } from '../../parts/nfs/nfs-grace.ts';
@@ -31,8 +31,8 @@ export function nfsClientSetup(layout: Layout, plainClients: readonly Client[]):
   const [chosen] = writable;
   if (chosen === undefined)
     throw new NoTwinError(
-      layout.start,
-      `a writable export on the replicated disk is missing; found ${all.map((each) => each.directory).join(', ') || 'no export'}`,
+      layout.mainFile,
+      `a writable export on the replicated disk is missing; the exports are: ${all.map((each) => each.directory).join(', ') || 'none'}`,
       'add /etc/exports, or set twin.export in lab.yaml',
     );
   const root =
@@ -59,7 +59,7 @@ export function nfsClientSetup(layout: Layout, plainClients: readonly Client[]):
       {
         name: 'nfs.version',
         description: 'Version of NFS that the clients use.',
-        defaults: both(hasVersion4 ? '4.2' : '3'),
+        defaults: allEditions(hasVersion4 ? '4.2' : '3'),
         schema: oneOf('3', '4.0', '4.1', '4.2'),
       },
       mountOptionsSetting('Mount options of the clients, without the version.', 'hard'),

@@ -1,6 +1,6 @@
 import { exportsOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { nameOf, optionOf } from '../../../lab/own-cluster/source.ts';
-import { keepsFileValues } from '../../../lab/results/implied-settings.ts';
+import { differsBetweenFiles } from '../../../lab/results/implied-settings.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { shellQuote } from '../../../lab/util/shell-quote.ts';
@@ -28,7 +28,7 @@ export function prepareNfs(
       .map(({ value }) => shellQuote(value)),
   ].map((folder) => `mkdir -p ${folder}`);
   const times = ['lease', 'grace']
-    .filter((name) => !keepsFileValues(settings, `nfs.${name}Time`))
+    .filter((name) => !differsBetweenFiles(settings, `nfs.${name}Time`))
     .map((name) => `${name}-time=${numberSetting(settings, `nfs.${name}Time`)}\n`);
   const pathOf = (kind: string, name: string): string =>
     name === kind ? `/etc/${kind}` : `/etc/${kind}.d/${name}`;

@@ -2,7 +2,7 @@ import type { Resource } from '../../../lab/own-cluster/cluster.ts';
 import { kindOf } from '../../../lab/own-cluster/resources.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import { both, wholeSecondsBetween } from '../../parts/guest/setting-values.ts';
+import { allEditions, wholeSecondsBetween } from '../../parts/guest/setting-values.ts';
 import { wait } from '../../parts/guest/steps.ts';
 import { clientsWithTimeout } from '../../parts/web/web-clients.ts';
 import type { Layout } from '../layout.ts';
@@ -16,7 +16,7 @@ export const timeoutSetting: Setting = {
   name: timeout,
   description: 'How long a client waits for an answer.',
   unit: 's',
-  defaults: both(2),
+  defaults: allEditions(2),
   schema: wholeSecondsBetween(2, 600),
 };
 
@@ -76,13 +76,13 @@ export function databaseClientSetup(layout: Layout, clients: Client[], resource:
 }
 
 export function connectionClientSetup(
-  { networks: { service: address }, options, start, addCaveat }: Layout,
+  { networks: { service: address }, options, mainFile, addCaveat }: Layout,
   clients: Client[],
   http: boolean,
 ): ClientSetup {
   const { port = 80 } = options;
   addCaveat(
-    start,
+    mainFile,
     `The clients ${http ? "request / from Debian's default site on" : 'connect to'} port ${port}. They write nothing, so data loss cannot be detected.`,
   );
   return {

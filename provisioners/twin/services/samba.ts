@@ -4,7 +4,7 @@ import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import type { Clients } from '../../model/cluster-model.ts';
 import { printEncoded } from '../../model/replicas.ts';
-import { both, oneOf, wholeSecondsBetween } from '../../parts/guest/setting-values.ts';
+import { allEditions, oneOf, wholeSecondsBetween } from '../../parts/guest/setting-values.ts';
 import { file, run, wait } from '../../parts/guest/steps.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../machines.ts';
@@ -14,14 +14,14 @@ const settings: Setting[] = [
   {
     name: 'smb.mount',
     description: 'hard: clients wait for the server. soft, the default of Linux: their writes fail.',
-    defaults: both('hard'),
+    defaults: allEditions('hard'),
     schema: oneOf('hard', 'soft'),
   },
   {
     name: 'smb.echoInterval',
     description: 'Silence after which a client checks its connection.',
     unit: 's',
-    defaults: both(60),
+    defaults: allEditions(60),
     schema: wholeSecondsBetween(1, 600),
   },
 ];

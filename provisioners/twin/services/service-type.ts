@@ -45,8 +45,8 @@ export function serviceTypeOf(
   const resource = offered.find((each) => each.protocol === protocol)?.resource;
   if (resource === undefined && !(port !== undefined && (protocol === 'connect' || protocol === 'http')))
     throw new NoTwinError(
-      input.start,
-      `a service for ${protocol} clients is missing; found ${group.map(({ type }) => type).join(', ')}`,
+      input.mainFile,
+      `a service for ${protocol} clients is missing; the resources are: ${group.map(({ type }) => type).join(', ')}`,
       'for a service of your own, add its script or unit, and set twin.port in lab.yaml',
     );
   if (resource !== undefined && offered.length > 1 && clients === undefined) {

@@ -256,7 +256,7 @@ describe('a fault in a node that nobody has healed', () => {
     const fault = kill('heartbeat');
     const context = await injected(fault);
     const { lab } = fakeLab(() => ({ stdout: 'S\n' }));
-    expect(await fault.ended?.({ ...context, lab })).to.match(/cleared by itself before it was healed$/);
+    expect(await fault.ended?.({ ...context, lab })).to.match(/was already gone before lab healed it$/);
   });
 
   it('can still be healed after a reboot if it is stored on a disk', () =>

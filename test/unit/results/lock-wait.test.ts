@@ -95,9 +95,15 @@ describe('the time without new locks', () => {
     expect(partsOf(run).map(([name]) => name)).to.deep.equal(['away', 'lock-grace']);
   });
 
+  it('does not blame the client for a long gap between two outages', () => {
+    const run = record([moved(7, 12, 'deadtime=10'), moved(150, 155, 'autoFailback=on')], [[8, 160]]);
+    expect(partsOf(run)[2]).to.deep.equal(['unexplained', 48, undefined]);
+  });
+
   it('is open if no answer came until the end of the run', () => {
     const run = record([moved(7, 12, 'deadtime=10')], [[8, 16, 'EIO']]);
     expect(longestLockWait(run)?.open).to.equal(true);
+    expect(longestLockWait(run)?.phases.at(-1)?.evidence).to.equal('the run ended');
   });
 
   it('is none if every answer was prompt, or no client asked', () => {

@@ -48,7 +48,7 @@ describe('a prediction', () => {
     );
     expect(terms.map(({ name, seconds }) => [name, seconds])).to.deep.equal([
       ['detection', 9],
-      ['cluster actions', 13],
+      ['other downtime', 13],
       ['clients', 11],
     ]);
     expect(expectedSeconds).to.equal(33);

@@ -5,7 +5,7 @@ import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 
 const base = resolveSettings(heartbeatSarge, 'current', {});
-const cells = (...texts: string[]) => cellsOf(heartbeatSarge, 'current', base, axesOf(heartbeatSarge, texts));
+const cells = (...texts: string[]) => cellsOf(heartbeatSarge, 'current', {}, axesOf(heartbeatSarge, texts));
 
 describe('a grid of settings', () => {
   it('has every combination once, the last setting changing first', () => {
@@ -17,6 +17,13 @@ describe('a grid of settings', () => {
       'deadtime=30 keepalive=2',
     ]);
     expect(grid[2]?.settings).to.deep.equal({ ...base, deadtime: 30, keepalive: 1 });
+  });
+
+  it('keeps what the user set, and takes the rest from recommended=on only where that is on', () => {
+    const axes = axesOf(heartbeatSarge, ['recommended=off,on']);
+    const grid = cellsOf(heartbeatSarge, 'current', { recommended: true, autoFailback: true }, axes);
+    expect(grid[0]?.settings).to.deep.equal(base);
+    expect(grid[1]?.settings).to.include({ autoFailback: true, 'heartbeat.dopd': true });
   });
 
   it('compares the article with the advice of experts', () => {

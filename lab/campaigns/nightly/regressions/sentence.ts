@@ -79,9 +79,12 @@ function comparedText(cells: readonly CellJudgement[]): string {
   const compared = cells.filter(({ verdict }) => verdict === 'unchanged' || verdict === 'improved');
   const improved = cells.filter(({ verdict }) => verdict === 'improved');
   const first = cells.filter(({ verdict }) => verdict === 'first-night');
-  const [moved] = compared.flatMap(({ cell, findings, suspects }) =>
-    findings.flatMap(({ kind, message }) => (kind === 'moved' ? { cell, message, suspects } : [])),
-  );
+  // Name the cell whose stall grew most: after an upgrade of lab, even a large change is only a notice.
+  const [moved] = compared
+    .toSorted((a, b) => (b.shift?.seconds ?? 0) - (a.shift?.seconds ?? 0))
+    .flatMap(({ cell, findings, suspects }) =>
+      findings.flatMap(({ kind, message }) => (kind === 'moved' ? { cell, message, suspects } : [])),
+    );
   const [largest] = compared
     .filter(({ verdict }) => verdict === 'unchanged')
     .flatMap(({ cell, shift }) => (shift === null ? [] : [{ cell, share: shift.share }]))

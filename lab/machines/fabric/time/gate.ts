@@ -12,7 +12,7 @@ import { InfrastructureError } from '../../../util/errors.ts';
 const instructions = {
   /** Run until a given time. The instruction carries frames and serial data, each with the time at which it reaches the guest. */
   run: 0,
-  /** Keep the guest stopped, but let QEMU's main loop serve the monitor and SSH until the fabric sends `report`. */
+  /** Keep the guest stopped, but let QEMU's main loop handle monitor commands and forwarded ports until the fabric sends `report`. */
   serve: 1,
   /** End `serve` and send a new report, because the main loop may have woken the guest. */
   report: 2,
@@ -26,7 +26,7 @@ export interface Report {
   wakeNs: number;
   /** `at gate`: waiting for an instruction. `resuming`: resumed after a pause, and about to send a report without being asked. */
   state: 'paused' | 'at gate' | 'resuming';
-  /** One bit for each libc function whose calls from QEMU the plugin has intercepted (main-loop.c). Only `testClockPlugin` reads it. */
+  /** For the plugin's self-test: a bit mask of the plugin's libc wrappers that QEMU has called (main-loop.c). Only `testClockPlugin` reads it. */
   wrappers?: number | undefined;
 }
 
@@ -109,7 +109,7 @@ export function openGate(node: string, socket: Socket, { onReport, onSolo, onEnd
   });
   socket.on('error', () => undefined);
   socket.on('close', () => {
-    ended = new InfrastructureError(`the machine of ${node} has ended`);
+    ended = new InfrastructureError(`the QEMU process of ${node} has exited`);
     pending?.reject(ended);
     pending = undefined;
     onEnd();

@@ -9,7 +9,7 @@ import { startClockScheduler, type ClockScheduler } from './clock-scheduler.ts';
 import { createGuestLines, type GuestPort } from './guest-lines.ts';
 import { createParticipants, type Participants } from './participants.ts';
 
-/** A lab's virtual clock. It runs as fast as the host can emulate the machines, and pauses while any `lab` process is busy. */
+/** A lab's virtual clock. It runs as fast as the host can emulate, and pauses while any `lab` process is busy or none is connected. */
 export interface VirtualTime
   extends Pick<Participants, 'join' | 'notify'>, Pick<ClockScheduler, 'attach' | 'end'> {
   readonly clockFile: string;

@@ -66,8 +66,8 @@ export async function simulate(configuration: Configuration, cib: Cib, tools: To
     disks.length === 0 || replicas.some((each) => each.includes(node));
   const firstDataNodeIndex = nodes.findIndex(hasData);
   /** Builds a simulation in which `node` fails ('' for none). Resource failures are simulated once, on the first data node. */
-  const question = (node: string, currentOn: (disk: number) => string | undefined) => {
-    const current = new Map(disks.map((disk, n) => [disk, currentOn(n)]));
+  const question = (node: string, initialPrimaryByDisk: (disk: number) => string | undefined) => {
+    const current = new Map(disks.map((disk, n) => [disk, initialPrimaryByDisk(n)]));
     const failures =
       node === nodes[firstDataNodeIndex] ? monitored.map(({ id, intervalMs }) => ({ id, intervalMs })) : [];
     return { node, configuration: cibForSimulation(configuration, cib, nodes, node, current), failures };

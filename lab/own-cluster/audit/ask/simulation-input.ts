@@ -27,7 +27,9 @@ export function nodesToSimulate(configuration: Configuration): string[] {
     mentioned.every((name) => drbdHosts.includes(name)) ? drbdHosts : [],
     mentioned.length === 0 ? ringAddresses(configuration) : [],
   ].find(({ length }) => length > 1) ?? [...new Set([...members, ...mentioned])];
-  return [...known, ...['server1', 'server2'].slice(known.length)];
+  if (known.length > 1) return known;
+  const [first = 'server1'] = known;
+  return [first, first === 'server2' ? 'server1' : 'server2'];
 }
 
 /** Returns the nodes with a replica of this DRBD resource according to the DRBD files, or else those it is not banned from. */
@@ -48,6 +50,7 @@ export function replicaNodesOf(
     .filter(
       (each) =>
         attribute(each, 'score') === '-INFINITY' &&
+        !/^(?:master|promoted)$/i.test(attribute(each, 'role')) &&
         membersOf(configuration, attribute(each, 'rsc')).includes(disk),
     )
     .map((each) => attribute(each, 'node'));
@@ -100,17 +103,17 @@ function isStacked(configuration: Configuration, cib: Cib, disk: Resource): bool
 }
 
 /**
- * Returns the configuration as XML for the scheduler of Pacemaker 2.1.5, with the attributes that the agents would set. For the initial placement, the storage is pinned to one node, and other resources get a weak preference for
- * another. A resource that lacks a colocation then ends up apart from its data.
+ * Returns the configuration as XML for the scheduler of Pacemaker 2.1.5, with the attributes that the agents would set. To expose
+ * missing colocations, it pins the storage to one node at first, and gives all other resources a weak preference for a different node.
  * @param node the node on which the service should start; if it is empty, no preferences are added
- * @param currentOn for each DRBD resource, the only node with current data; undefined if all nodes have current data
+ * @param initialPrimaryByDisk for each DRBD resource, the node on which it is first promoted; undefined lets the scheduler choose
  */
 export function cibForSimulation(
   configuration: Configuration,
   cib: Cib,
   nodes: readonly string[],
   node: string,
-  currentOn: ReadonlyMap<Resource, string | undefined>,
+  initialPrimaryByDisk: ReadonlyMap<Resource, string | undefined>,
 ): string {
   const copy = structuredClone(cib.configuration);
   const section = (tag: string): Element => childrenOf(copy, tag)[0] ?? element(tag, {});
@@ -129,20 +132,24 @@ export function cibForSimulation(
     section('constraints').children.push(element('rsc_location', attributes));
   };
   section('nodes').children = nodes.map((uname, n) => {
-    const stale = [...currentOn].filter(
-      ([disk, holder]) => (holder ?? uname) !== uname && !isStacked(configuration, cib, disk),
+    const promotedElsewhere = [...initialPrimaryByDisk].filter(
+      ([disk, primary]) => (primary ?? uname) !== uname && !isStacked(configuration, cib, disk),
     );
     return element(
       'node',
       { id: String(n + 1), uname },
       ...(section('nodes').children.find((each) => attribute(each, 'uname') === uname)?.children ?? []),
       nvpairs('lab-agents', '1', attributesOfAgents(configuration)),
-      nvpairs('lab-first', '2', Object.fromEntries(stale.map(([{ id }]) => [`master-${id}`, '-INFINITY']))),
+      nvpairs(
+        'lab-first',
+        '2',
+        Object.fromEntries(promotedElsewhere.map(([{ id }]) => [`master-${id}`, '-INFINITY'])),
+      ),
     );
   });
-  for (const disk of currentOn.keys()) {
-    const holders = replicaNodesOf(configuration, disk, nodes);
-    for (const other of nodes.filter((each) => !holders.includes(each)))
+  for (const disk of initialPrimaryByDisk.keys()) {
+    const replicaNodes = replicaNodesOf(configuration, disk, nodes);
+    for (const other of nodes.filter((each) => !replicaNodes.includes(each)))
       addLocation('lab-no-disk', disk, other, '-INFINITY');
   }
   const uncloned = cib.resources.filter(
@@ -154,12 +161,12 @@ export function cibForSimulation(
   // The resource to pin to `node`. None is needed with a promotable DRBD clone, because the promotion scores pin that clone.
   const anchor =
     firstWithKind('drbd') ??
-    (currentOn.size > 0
+    (initialPrimaryByDisk.size > 0
       ? undefined
       : (firstWithKind('volumes', 'filesystem') ??
         uncloned.find((each) => kindOf(each) !== 'address') ??
         uncloned[0]));
-  // In an asymmetric cluster, a location preference would also allow the resource to run on that node, so none is added.
+  // Add preferences only in a symmetric cluster. In an opt-in cluster, they would let resources run on nodes that the user has not allowed.
   if (node !== '' && isOn(valueOf(cib.properties, 'symmetric-cluster') ?? 'true'))
     for (const [top, each] of new Map(uncloned.map((one) => [outermostIdOf(one), one])))
       if (top === outermostIdOf(anchor)) addLocation('lab-first', each, node, '100000');

@@ -51,7 +51,8 @@ export async function keepRulesOverReboots(machine: Machine, signal: AbortSignal
  * - A rule matches every frame from the sender's MAC addresses, including ARP and broadcasts.
  * - A virtual machine inside the sender has its own MAC address, so only a rule without `from` affects it.
  * - `rules()` skips nodes that do not answer.
- * - Rules survive a reboot. If a rule cannot be removed, e.g. because its node is down, the removal is retried until `closed` fires.
+ * - Rules survive a reboot. If a node misses a removal, e.g. because it is down, the removal is retried until `closed` fires.
+ *   After a HostError from any node, nothing is retried.
  */
 export function guestRules(
   guests: Guests,

@@ -1,12 +1,12 @@
 import type { TimelineEvent } from '../../timeline.ts';
-import { reasonOf, type Reason } from '../../log-lines.ts';
+import { reasonOf, type Quote } from '../../log-lines.ts';
 import { listed } from '../../../util/counted.ts';
 import { isActive, serversThat } from '../cluster-state.ts';
 import {
   quotesOf,
   before,
   clientsStillWrite,
-  lastMs,
+  lastEventMs,
   lastTriggerMs,
   matches,
   nextMs,
@@ -45,7 +45,7 @@ const decided: Teller = ({ atMs, shows, text }, run) => {
 };
 
 /** Quotes the problems that the scheduler has logged with a decision, and then the decision. */
-const reasonsOf = (decision: TimelineEvent, run: Run): Reason[] => [
+const reasonsOf = (decision: TimelineEvent, run: Run): Quote[] => [
   ...quotesOf(run, decision.node, [decision.atMs - sameMs, decision.atMs], { program: /scheduler|pengine/ }),
   reasonOf(decision),
 ];
@@ -90,7 +90,7 @@ function reportStop(all: readonly TimelineEvent[], run: Run): Happening[] {
   const commandMs = lastTriggerMs(run, toMs);
   const fromMs = Math.max(
     atMs,
-    lastMs(run, commandMs > atMs + longWaitMs ? commandMs : toMs, {
+    lastEventMs(run, commandMs > atMs + longWaitMs ? commandMs : toMs, {
       kind: ['resource-stopped', 'resource-failed', 'fence-confirmed'],
     }),
   );
@@ -194,7 +194,7 @@ const attributeChanged: Teller = ({ atMs, resource = '', server = '', value = ''
   if (next?.action === undefined || next.kind === 'log' || lastTriggerMs(run, next.atMs) > atMs + 500)
     return [];
   // Ignore a change just after an action of the cluster: resources clear their attributes when they stop.
-  if (lastMs(run, atMs, managerActivity) > atMs - 1000) return [];
+  if (lastEventMs(run, atMs, managerActivity) > atMs - 1000) return [];
   const isDelayed =
     next.kind === 'resource-stopping' && next.atMs - atMs > longWaitMs && !clientsStillWrite(run, next.atMs);
   const delay = isDelayed

@@ -1,4 +1,4 @@
-import { reasonsIn, type Reason } from '../../log-lines.ts';
+import { reasonsIn, type Quote } from '../../log-lines.ts';
 import type { TimelineEvent } from '../../timeline.ts';
 import { isActive, serversThat, type ClusterState, type ServerState } from '../cluster-state.ts';
 import { longWaitMs, type Run } from './happening.ts';
@@ -27,7 +27,8 @@ export const before = (run: Run, atMs: number, ...patterns: Pattern[]): Timeline
 export const nextMs = (...query: Parameters<typeof after>): number => after(...query)?.atMs ?? Infinity;
 
 /** Returns the time of the event that `before` finds; -Infinity if there was none. */
-export const lastMs = (...query: Parameters<typeof before>): number => before(...query)?.atMs ?? -Infinity;
+export const lastEventMs = (...query: Parameters<typeof before>): number =>
+  before(...query)?.atMs ?? -Infinity;
 
 /** Matches the scenario's actions: an injected fault, or an operator command (`order`). */
 export const faultOrCommand: Pattern = { kind: ['fault-injected', 'order'] };
@@ -82,7 +83,7 @@ export function quotesOf(
   node: string | undefined,
   [fromMs, toMs]: readonly [number, number],
   { resource, program = /^/, source }: { resource?: string; program?: RegExp; source?: 'kernel' } = {},
-): Reason[] {
+): Quote[] {
   const quotable: Pattern = {
     source: source ?? ['cluster', 'kernel'],
     node: node ?? Object.keys(stateAt(run, Infinity).servers),

@@ -1,4 +1,4 @@
-import type { Reason } from '../../log-lines.ts';
+import type { Quote } from '../../log-lines.ts';
 import type { PhaseName } from '../../phases.ts';
 import type { RunRecord } from '../../record.ts';
 import type { TimelineEvent } from '../../timeline.ts';
@@ -19,7 +19,7 @@ export interface Happening {
   /** The resource that was slow or has failed. */
   resource?: string | undefined;
   /** The related log lines, or the operator's command. */
-  quotes?: Reason[];
+  quotes?: Quote[];
   /** This happening makes the cluster stop the service. */
   stopsService?: boolean;
   /** A server that was still running is fenced. A report mentions that even if the clients did not notice. */

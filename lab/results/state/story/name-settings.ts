@@ -1,9 +1,9 @@
 import { msPerUnit } from '../../event-details.ts';
 import { sum } from '../../figures.ts';
-import { keepsFileValues } from '../../implied-settings.ts';
+import { differsBetweenFiles } from '../../implied-settings.ts';
 import type { RunRecord } from '../../record.ts';
 import type { Statement } from '../../twin-facts.ts';
-import { lastMs, lastTriggerMs } from './find-events.ts';
+import { lastEventMs, lastTriggerMs } from './find-events.ts';
 import type { Run } from './happening.ts';
 
 type RunSettings = Pick<RunRecord, 'settings' | 'twin'> & {
@@ -22,7 +22,7 @@ export function detectionMs(settings: RunSettings['settings']): number | undefin
   // The factors convert each timer to milliseconds. keepalived's is 4000, because it waits for up to four times `advert_int` seconds.
   const factors = { deadtime: 1000, advert_int: 4000, token: 3, consensus: 1, 'qdevice.sync_timeout': 1 };
   const ms = sum(Object.entries(factors).map(([name, factor]) => factor * Number(settings[name] ?? 0)));
-  const filesDisagree = Object.keys(factors).some((name) => keepsFileValues(settings, name));
+  const filesDisagree = Object.keys(factors).some((name) => differsBetweenFiles(settings, name));
   return ms > 0 && !filesDisagree ? ms + 2000 : undefined;
 }
 
@@ -38,7 +38,7 @@ export function settingOf(
   const name = names.find((each) => twin?.lines[each]) ?? names.find((each) => each in settings);
   if (name === undefined) return twin && defaultValue && `${names.at(-1) ?? ''}=${defaultValue} (default)`;
   const option = name.replace(/.*\./, '');
-  if (keepsFileValues(settings, name) || !(name in settings))
+  if (differsBetweenFiles(settings, name) || !(name in settings))
     return joinNotes(`${name} differs in your files`, citeLines({ settings, twin }, option));
   const [value, line] = [settings[name], twin?.lines[name]];
   const isSet = twin?.set?.some((each) => each.startsWith(`${name}=`)) === true;
@@ -100,7 +100,8 @@ export const isFenceDevice = (run: RunSettings, id: string): boolean =>
 
 /** Converts the value of a timer to milliseconds; NaN if the value is not a duration. */
 export function msOf(name: string, value: unknown): number {
-  const [, amount, unit = ''] = /^([\d.]+) ?(?:(ms|s|m|h)(?:ec|in|r)?)?$/.exec(String(value)) ?? [];
+  const [, amount, unit = ''] =
+    /^([\d.]+) ?(?:(ms|s|m|h)(?:ec(?:onds?)?|in(?:utes?)?|r|ours?)?)?$/.exec(String(value)) ?? [];
   // DRBD counts these timeouts in tenths of a second.
   const defaultUnitMs = /(?:^drbd\.|disk-|ping-)timeout$/.test(name) ? 100 : 1000;
   return Number(amount) * (msPerUnit[unit] ?? defaultUnitMs);
@@ -115,10 +116,13 @@ const excludedTimer =
 /** Cites timers whose value is about the length of a wait. This is a hint at the cause, not proof. */
 export function timerOfWait(run: Run, fromMs: number, toMs: number, server?: string): string | undefined {
   // Cite nothing if the wait ended just after a fault, a repair or a command: a matching timer would be a coincidence.
-  if (Math.max(lastTriggerMs(run, toMs + 1), lastMs(run, toMs + 1, { kind: 'fault-lifted' })) > toMs - 2500)
+  if (
+    Math.max(lastTriggerMs(run, toMs + 1), lastEventMs(run, toMs + 1, { kind: 'fault-lifted' })) >
+    toMs - 2500
+  )
     return undefined;
   const waitMs = toMs - fromMs;
-  const hasRestarted = lastMs(run, toMs, { shows: 'manager-begun' }, { kind: 'manager-started' }) > 0;
+  const hasRestarted = lastEventMs(run, toMs, { shows: 'manager-begun' }, { kind: 'manager-started' }) > 0;
   const fits = ([name = '', value]: readonly [string | undefined, unknown]): boolean => {
     const ms = msOf(name, value);
     return (

@@ -3,7 +3,7 @@ import type { Phase, RunRecord, Window } from '../../record.ts';
 import type { Stall } from '../../stall.ts';
 import { toleratedSeconds, gapsOf } from '../../stalls-outside-windows.ts';
 import type { Period } from '../../timeline.ts';
-import { stretchesOf } from '../obstacles.ts';
+import { obstaclesDuring } from '../obstacles.ts';
 import { before, clientsStillWrite, nextMs } from './find-events.ts';
 import { isTrouble, longWaitMs, type Happening, type Run, type Wait } from './happening.ts';
 import { happeningsOf } from './happenings.ts';
@@ -194,7 +194,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
 
 /** Returns what the clients waited for, most specific first: from the happenings, the cluster's state, and the phases. */
 function waitsIn(gap: Gap, run: Run & { happenings: Happening[] }, phases: readonly Phase[]): Wait[] {
-  const obstacles = stretchesOf(gap, run.history).map((each) => ({ ...each, name: each.obstacle ?? '' }));
+  const obstacles = obstaclesDuring(gap, run.history).map((each) => ({ ...each, name: each.obstacle ?? '' }));
   const phaseWaits = [...obstacles, ...phases].flatMap(({ name, startMs, endMs }): Wait[] => {
     const { because } = phaseFacts(name) ?? {};
     return because === undefined ? [] : [{ fromMs: startMs ?? 0, toMs: endMs ?? 0, because }];

@@ -2,12 +2,12 @@ import { inSeconds } from '../../figures.ts';
 import type { TimelineEvent } from '../../timeline.ts';
 import { hasUsableDisk, isPrimary, serversThat, type ReplicaState } from '../cluster-state.ts';
 import { promotesOldData } from '../history.ts';
-import { stretchesOf } from '../obstacles.ts';
+import { obstaclesDuring } from '../obstacles.ts';
 import {
   after,
   clientsStillWrite,
   nextDownMs,
-  lastMs,
+  lastEventMs,
   lastTriggerMs,
   nextMs,
   quotesOf,
@@ -32,7 +32,7 @@ const replicationLost: Teller = (event, run) => {
   const value = (name: string, defaultValue: number): number =>
     Number(run.settings[`drbd.${name}`] ?? defaultValue);
   // A recent timeout warning also means a slow peer: if DRBD cannot even send, it reports a network failure one `timeout` later.
-  const warnedMs = lastMs(run, atMs, { shows: 'request-timed-out', node });
+  const warnedMs = lastEventMs(run, atMs, { shows: 'request-timed-out', node });
   const isSlow = drbd?.['connection'] === 'Timeout' || atMs - warnedMs < 100 * value('timeout', 60) + sameMs;
   const isSilent = near.some((each) => each.kind === 'replication-silent' && each.node === node);
   const isByScenario = lastTriggerMs(run, atMs) > atMs - sameMs;
@@ -46,7 +46,7 @@ const replicationLost: Teller = (event, run) => {
   const limitMs = isSlow
     ? 100 * value('timeout', 60) * (value('ko-count', 7) + 1)
     : 1000 * (value('ping-int', 10) + 1) + 100 * (value('ping-timeout', 5) - 5);
-  const fromMs = Math.max(atMs - limitMs, lastMs(run, atMs, { kind, node }));
+  const fromMs = Math.max(atMs - limitMs, lastEventMs(run, atMs, { kind, node }));
   const because = `DRBD on ${node} waits for its peer, which ${isSlow ? 'does not complete a write' : 'is silent'}`;
   return [
     {
@@ -68,20 +68,21 @@ const diskFailed: Teller = ({ node, subject, atMs }, run) => {
   if (nextMs(run, atMs, isStop) - atMs < sameMs) return [];
   const text = `DRBD on ${node} loses its disk`;
   // Blame the lost disk only for periods in which no server had usable data (`no-data`).
-  const waits = stretchesOf({ startMs: atMs, endMs: run.events.at(-1)?.atMs ?? atMs }, run.history).flatMap(
-    ({ obstacle, startMs, endMs }) => {
-      const replica = serverAt(run, node, startMs + 1)?.replicas[subject];
-      if (obstacle !== 'no-data' || replica === undefined || hasUsableDisk(replica)) return [];
-      // If another disk failed in the meantime, blame that failure instead.
-      if (lastMs(run, startMs + sameMs, (each) => each.drbd?.['disk'] === 'Failed') > atMs + sameMs)
-        return [];
-      const then =
-        replica.primary && nextMs(run, atMs, { kind: 'replication-lost' }) <= startMs
-          ? 'then its peer'
-          : 'no other server has current data';
-      return { fromMs: startMs, toMs: endMs, because: `${text}, and ${then}` };
-    },
-  );
+  const waits = obstaclesDuring(
+    { startMs: atMs, endMs: run.events.at(-1)?.atMs ?? atMs },
+    run.history,
+  ).flatMap(({ obstacle, startMs, endMs }) => {
+    const replica = serverAt(run, node, startMs + 1)?.replicas[subject];
+    if (obstacle !== 'no-data' || replica === undefined || hasUsableDisk(replica)) return [];
+    // If another disk failed in the meantime, blame that failure instead.
+    if (lastEventMs(run, startMs + sameMs, (each) => each.drbd?.['disk'] === 'Failed') > atMs + sameMs)
+      return [];
+    const then =
+      replica.primary && nextMs(run, atMs, { kind: 'replication-lost' }) <= startMs
+        ? 'then its peer'
+        : 'no other server has current data';
+    return { fromMs: startMs, toMs: endMs, because: `${text}, and ${then}` };
+  });
   const setting = settingsOf(run, ['drbd.on-io-error', 'drbd.disk-timeout']);
   const quotes = quotesOf(run, node, [atMs - sameMs, atMs + 100], { source: 'kernel' });
   return [{ text, weight: 'trouble', setting, quotes, waits }];
@@ -179,7 +180,7 @@ const promoted: Teller = ({ node, subject, atMs, drbd, source }, run) => {
 };
 
 const splitBrain: Teller = ({ node, atMs, shows }, run) => {
-  if (atMs - lastMs(run, atMs, { shows }) < longWaitMs) return [];
+  if (atMs - lastEventMs(run, atMs, { shows }) < longWaitMs) return [];
   const text = 'the replicas refuse each other after a split brain';
   const setting = settingOf(run, ['drbd.after-sb-1pri'], 'disconnect');
   return [{ text, weight: 'trouble', setting, quotes: quotesOf(run, node, [atMs, atMs]) }];
@@ -223,7 +224,7 @@ export const replicaTellers: Record<string, Teller> = {
   promoted,
   // A demotion is only reported if it comes just after a promotion, i.e. a takeover was rolled back.
   demoted: ({ node, subject, atMs, source }, run) => {
-    const promotedMs = lastMs(
+    const promotedMs = lastEventMs(
       run,
       atMs,
       (each) => matches(each, { kind: 'promoted', node, subject }) && each.drbd?.['change'] !== 'exists',

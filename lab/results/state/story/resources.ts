@@ -10,7 +10,7 @@ import {
   nextDownMs,
   hadService,
   isServed,
-  lastMs,
+  lastEventMs,
   matches,
   nextMs,
   quotesOf,
@@ -200,7 +200,7 @@ const monitorFailed: Teller = (event, run) => {
       ? timeoutOf(run, resource, 'monitor', ms)
       : settingsOf(run, wasBlocked ? intervals : []);
   // The clients were waiting for the monitor only if the cluster has reacted to nothing else since the last fault or command.
-  const reactedMs = lastMs(run, atMs, ({ kind }) =>
+  const reactedMs = lastEventMs(run, atMs, ({ kind }) =>
     /^(?:resource-|token-lost|peer-dead|fence|replication-lost)/.test(kind),
   );
   const quotes = quotesOf(run, server, [Math.max(sinceMs, atMs - 60_000 - ms), atMs], { resource });
@@ -267,7 +267,7 @@ const skippedResources: Teller = ({ node, subject, atMs, value }, run) => {
         ? 'probably because its status action reports it as running'
         : 'which is missing from its haresources';
       const text = `heartbeat on ${node} does not start ${script}, ${why}`;
-      const isRefusing = isComplete && lastMs(run, toMs, { kind: 'connection-refused', node }) > atMs;
+      const isRefusing = isComplete && lastEventMs(run, toMs, { kind: 'connection-refused', node }) > atMs;
       const waits = isRefusing ? [{ fromMs: end.atMs, toMs, because: text }] : [];
       return {
         atMs: end.atMs,
@@ -318,7 +318,7 @@ export const resourceTellers: Record<string, Teller> = {
   'takeover-failed': ({ node }) => [{ text: `${node} gives up its takeover`, weight: 'trouble' }],
   'standby-requested': ({ node, subject, atMs, kind }, run) => {
     const last = before(run, atMs, { kind: ['takeover-failed', kind], node });
-    const stoppedMs = lastMs(run, atMs, { kind: ['takeover-failed', 'resource-stopping'], node });
+    const stoppedMs = lastEventMs(run, atMs, { kind: ['takeover-failed', 'resource-stopping'], node });
     const isAutomatic = last?.kind === 'takeover-failed' && Math.abs(atMs - stoppedMs - 32_000) < 2000;
     const [text, setting] = [`${node} asks to go standby`, 'heartbeat waits 30 s after its last stop'];
     return isAutomatic && subject === node ? [{ text, weight: 'step', setting }] : [];

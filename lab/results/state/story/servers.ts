@@ -5,7 +5,7 @@ import {
   after,
   before,
   begunMsOf,
-  lastMs,
+  lastEventMs,
   nextMs,
   quotesOf,
   serverAt,
@@ -38,14 +38,16 @@ const fault: Teller = ({ kind, node, subject, shows, atMs, text }, run) => {
   const known = Object.hasOwn(faultWords, subject) ? faultWords[subject] : undefined;
   const isInjected = kind === 'fault-injected';
   const words = known?.[isInjected ? 0 : 1];
+  // Several faults of one kind can be active, e.g. on two cables. The text of a repair says which one ends.
+  const healed = run.events.find((each) => each.kind === 'fault-injected' && text === `${each.text} ends`);
   // Report only the last `fault-lifted` of a series: a flapping link emits one each time it comes back.
   const next = after(run, atMs, { node, subject, kind: ['fault-lifted', 'fault-injected'] });
-  const isStillFlapping = !isInjected && next?.kind === 'fault-lifted';
+  const isStillFlapping = !isInjected && healed === undefined && next?.kind === 'fault-lifted';
   if (isStillFlapping || shows === 'ended-by-cluster' || (known !== undefined && words === undefined))
     return [];
   const other = isInjected
     ? `“${text}” begins`
-    : `“${before(run, atMs, { kind: 'fault-injected', node, subject })?.text ?? subject}” ends`;
+    : `“${(healed ?? before(run, atMs, { kind: 'fault-injected', node, subject }))?.text ?? subject}” ends`;
   return [
     {
       text: words === undefined ? `the fault ${other}` : `${node} ${words}`,
@@ -71,25 +73,26 @@ const operatorCommand: Teller = (event, run) => {
 
 /** Estimates when a server fell silent: at the last fault, command, fencing or self-reset, or else at the start of the run. */
 const silentSince = (run: Run, atMs: number): number =>
-  Math.max(lastTriggerMs(run, atMs), lastMs(run, atMs, { kind: ['fenced', 'reset-itself'] }));
+  Math.max(lastTriggerMs(run, atMs), lastEventMs(run, atMs, { kind: ['fenced', 'reset-itself'] }));
 
 const peerDead: Teller = ({ node, subject, atMs }, run) => {
   const peer = serverAt(run, subject, atMs);
   if (subject === node || peer === undefined || peer.declaredDead) return [];
   const fromMs = silentSince(run, atMs);
-  const isTimeout = managerOf(run) === 'heartbeat' || lastMs(run, atMs, { kind: 'token-lost' }) > fromMs;
+  const isTimeout = managerOf(run) === 'heartbeat' || lastEventMs(run, atMs, { kind: 'token-lost' }) > fromMs;
   // Detect a clean shutdown: heartbeat declares the peer dead even if it handed over the service long before.
   const hasShutDown =
-    lastMs(run, atMs, { kind: 'shutdown-begun', node: subject }) >
-    lastMs(run, atMs, { kind: 'manager-started', node: subject });
+    lastEventMs(run, atMs, { kind: 'shutdown-begun', node: subject }) >
+    lastEventMs(run, atMs, { kind: 'manager-started', node: subject });
   const hasLeft = hasShutDown && hadService(run, node, atMs);
   if (!isTimeout || hasLeft) return [{ text: `${subject} has left the cluster`, weight: 'detail' }];
   // Different timers apply to a peer that has not been seen since startup, so no timer is cited in that case.
-  const begunMs = lastMs(run, atMs, { shows: 'manager-begun', node }, { kind: 'manager-started', node });
+  const begunMs = lastEventMs(run, atMs, { shows: 'manager-begun', node }, { kind: 'manager-started', node });
   const neverSawPeer =
     serverAt(run, node, atMs)?.joining === 'alone' ||
     serverAt(run, subject, begunMs)?.power === 'down' ||
-    (managerOf(run) === 'heartbeat' && lastMs(run, atMs, { kind: 'peer-active', node, subject }) < begunMs);
+    (managerOf(run) === 'heartbeat' &&
+      lastEventMs(run, atMs, { kind: 'peer-active', node, subject }) < begunMs);
   const consensus =
     managerOf(run) === 'pacemaker' ? `then ${settingOf(run, ['consensus']) ?? 'consensus'}` : undefined;
   const setting = neverSawPeer ? undefined : joinNotes(settingsOf(run, ['deadtime', 'token']), consensus);

@@ -6,7 +6,7 @@ import {
   before,
   begunMsOf,
   clientsStillWrite,
-  lastMs,
+  lastEventMs,
   matches,
   nextMs,
   quotesOf,
@@ -52,7 +52,8 @@ function commonestFailure(
   // An NFS client hides a refused connection from the application and retries every 3 s, so look at the network events.
   const refused = { kind: 'connection-refused', node: server, subject: client } as const;
   const isRefused =
-    nextMs(run, startMs, refused) < startMs + longWaitMs && lastMs(run, endMs, refused) > endMs - longWaitMs;
+    nextMs(run, startMs, refused) < startMs + longWaitMs &&
+    lastEventMs(run, endMs, refused) > endMs - longWaitMs;
   return isRefused ? refusalText : undefined;
 }
 
@@ -216,7 +217,7 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
   const removed = before(run, endMs - 1000, { kind: ['address-added', 'address-removed'] });
   // If the cluster manager was idle when the address disappeared, another program must have removed it.
   const hasVanished =
-    isQuiet && lastMs(run, startMs + 1000, managerActivity) < (removed?.atMs ?? 0) - longWaitMs;
+    isQuiet && lastEventMs(run, startMs + 1000, managerActivity) < (removed?.atMs ?? 0) - longWaitMs;
   if (removed?.kind === 'address-removed' && holder === undefined && (isIdle || hasVanished)) {
     const gone = explained(`no server has the service address ${removed.subject ?? ''}`);
     return { ...gone, setting: hasVanished ? blindSpotOf(run, outage, false) : undefined, isUnnoticed: true };
@@ -233,7 +234,10 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
       ? `check ${citeLines(run, /^\/\S* \S*\(|[ :]exportfs .*directory=/, server) ?? `the export and its file system on ${server}`}`
       : blindSpot;
     // Date the line from when the service was up, because the server may still have been starting it when the wait began.
-    const servingMs = lastMs(run, startMs + longWaitMs, { kind: ['serving', 'first-reply'], node: server });
+    const servingMs = lastEventMs(run, startMs + longWaitMs, {
+      kind: ['serving', 'first-reply'],
+      node: server,
+    });
     const atMs = Math.max(startMs, servingMs);
     const during = outage.endMs - endMs > longWaitMs ? `for ${inSeconds(endMs - atMs)} ` : '';
     return {

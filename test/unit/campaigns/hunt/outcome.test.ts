@@ -171,6 +171,7 @@ describe('the outcome of a try', () => {
 
     it('does not excuse those of another time', () => {
       expect(withErrorAt(5).harm).to.include({ kind: 'failed-writes' });
+      expect(withErrorAt(9).harm, 'just before the outage').to.include({ kind: 'failed-writes' });
       expect(withLockLostAt(6).harm).to.include({ kind: 'lost-lock' });
     });
   });

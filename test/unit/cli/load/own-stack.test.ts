@@ -169,9 +169,7 @@ describe('a stack of the user’s own', function () {
       expect((await runLab(folder, ['plan'])).stderr).to.include('loaded');
       await chmod(join(folder, 'lab.yaml'), 0o666);
       const { code, stderr } = await runLab(folder, ['plan']);
-      expect(stderr).to.match(
-        /mine\.ts is not loaded, because .*lab\.yaml, which names it, can be changed by every user/,
-      );
+      expect(stderr).to.match(/lab\.yaml can be changed by every user, so lab refuses to load .*mine\.ts/);
       expect(code).to.equal(64);
       expect((await runLab(folder, ['plan', './mine.ts'])).stderr).to.include('loaded');
     }));

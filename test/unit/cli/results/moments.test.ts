@@ -46,7 +46,7 @@ describe('a moment of a recorded run', () => {
     '': /is not a valid event or time$/,
     'promoted-1m': /is not a valid event or time$/,
     '2:00': /^'2:00' is at 2:00.000, but the run lasted 1:54.631$/,
-    'promoted-9s': /is at -0:00.125, but the run lasted/,
+    'promoted-9s': /is not after the start of the run$/,
   };
   for (const [text, message] of Object.entries(refused))
     it(`does not exist for '${text}'`, () => {

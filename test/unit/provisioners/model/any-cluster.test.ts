@@ -1,10 +1,13 @@
 import { expect } from 'chai';
+import { execaSync } from 'execa';
 import { Topology } from '../../../../lab/machines/topology.ts';
 import { problemsOf } from '../../../../lab/results/health.ts';
 import { resolveSettings } from '../../../../lab/stack/settings.ts';
 import { heartbeatSarge } from '../../../../provisioners/heartbeat-sarge.ts';
 import { layout } from '../../../../provisioners/heartbeat-sarge/layout.ts';
 import type { ClusterModel, Reachable } from '../../../../provisioners/model/cluster-model.ts';
+import { targetsOf } from '../../../../provisioners/model/fault-targets.ts';
+import { readBack } from '../../../../provisioners/model/read-back.ts';
 import { healthOf } from '../../../../provisioners/model/health.ts';
 import { addressPart } from '../../../../provisioners/model/parts.ts';
 import { activeServers, redundant } from '../../../../provisioners/model/server-state.ts';
@@ -85,6 +88,56 @@ describe('a cluster with three servers, two services and a helper', () => {
     const services = [{ ...model.services[0], needsPreferred: true }, ...model.services.slice(1)] as const;
     expect(problemsOf(await healthOf({ ...model, services }, labOf(well), { thorough: false }))).to.include(
       'a is active, although b is preferred',
+    );
+  });
+
+  it('compares the replicas although one service has no disk', async () => {
+    const {
+      stored: _stored,
+      clients: { read: _read, ...clients },
+      ...home
+    } = model.services[0];
+    const services = [
+      { ...home, clients },
+      { ...home, clients, minors: [] },
+    ] as const;
+    const checksum =
+      'size 512\n7 512\n 0: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C\n    ns:0 oos:0\n';
+    const lab: Reachable = {
+      topology,
+      machine: (name) => ({
+        exec: async (command) =>
+          command.includes('cksum')
+            ? { stdout: checksum, stderr: '', status: 0 }
+            : await labOf(well).machine(name).exec(command),
+      }),
+    };
+    const { replicas } = await readBack(
+      { ...model, volumes: model.volumes.slice(0, 1), services },
+      lab,
+      [],
+      AbortSignal.timeout(10_000),
+    );
+    expect(replicas).to.include({ identical: true });
+  });
+
+  it('ends the split brain of a second DRBD resource on the server where it is secondary', () => {
+    const volumes = model.volumes.map((each) => ({ ...each, resource: `r${each.minor}` }));
+    const calls = targetsOf({ ...model, volumes })
+      .replication.discard('a', 'b')
+      .filter(({ title }) => title.includes('r1'))
+      .flatMap(({ node, command }) => {
+        const drbdadm = `drbdadm() { case $1 in role) echo ${node === 'a' ? 'Primary' : 'Secondary'}/Unknown;; cstate) echo StandAlone;; connect) echo ${node} "$@";; esac; }`;
+        return execaSync('sh', ['-c', `${drbdadm}; ${command}`], { lines: true }).stdout;
+      });
+    expect(calls).to.deep.equal(['b connect --discard-my-data r1', 'a connect r1', 'b connect r1']);
+  });
+
+  it('attaches the disk that has failed, not the first one', () => {
+    const command = targetsOf(model).replication.reattach('b').command.replace('/proc/drbd', '-');
+    const input = ' 0: cs:Connected ds:UpToDate/Diskless\n 1: cs:Connected ds:Diskless/UpToDate\n';
+    expect(execaSync('sh', ['-c', `drbdadm() { echo "$@"; }; ${command}`], { input }).stdout).to.equal(
+      'attach minor-1',
     );
   });
 

@@ -173,6 +173,15 @@ describe('two nights side by side', () => {
     expectGolden('compare/nights.txt', text);
   });
 
+  it('take no stall from runs without a verdict', () => {
+    const starved = { ...b, runs: b.runs.map((run) => ({ ...run, verdict: 'unknown' as const })) };
+    expect(compareNights(a, starved, new Map()).cells[0]?.stall).to.deep.equal({
+      a: 61.2,
+      b: null,
+      difference: null,
+    });
+  });
+
   it('do not show writes that were never read back as none lost', () => {
     const unread = { ...b, runs: b.runs.map((run) => ({ ...run, lost: null, damaged: null })) };
     const comparison = compareNights(a, unread, new Map());

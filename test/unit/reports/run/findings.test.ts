@@ -363,6 +363,14 @@ describe('a finding of the audit', () => {
     expect(confirmedFindings({ ...split, twin: { ...twin, ...own, set } })).to.deep.equal([]);
   });
 
+  it('tries fencing with a scenario that runs on a fenced cluster', () => {
+    const record = audited(
+      { ...split, scenario: 'split-brain' },
+      { id: 'no-fencing', set: ['property.stonith-enabled=true'] },
+    );
+    expect(confirmedFindings(record)[0]?.tryIt).to.match(/^lab scenario cluster-link-cut /);
+  });
+
   it('has one command with the file of the scenario, the settings of the run and the remedy', () => {
     const record = audited(
       failback,
@@ -373,8 +381,10 @@ describe('a finding of the audit', () => {
     expect(findingLines(confirmedFindings({ ...record, twin: own }), 60)).to.deep.equal([
       'crm.txt:7  fails-back: It is so.',
       '           Change it.',
-      "           Try it: lab scenario /a/scenario.yaml --stack '/my cluster' --set deadtime=5 --set autoFailback=off",
+      "           Try it: lab scenario /a/scenario.yaml --stack '/my cluster' --set deadtime=5 --set autoFailback=off --seed 7",
     ]);
+    const blow = { seed: 7, run: 2, of: 3, heartbeatIntervalMs: 2000, waitMs: 900 };
+    expect(confirmedFindings({ ...record, blow })[0]?.tryIt).to.include('--seed 7 --repeat 3');
   });
 });
 

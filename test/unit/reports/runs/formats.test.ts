@@ -51,6 +51,10 @@ describe('reports of several runs', () => {
     const open = listed({ ...record, windows });
     expect(renderRunsMarkdown(open)).to.include('Writes stall for at least').and.not.include('up to');
     expect(renderRunsJunit(open)).to.match(/longest stall:? at least/);
+    const shorter = windows.map((each) => ({ ...each, stallSeconds: 2 }));
+    expect(
+      renderRunsMarkdown([...listed(record), ...listed({ ...record, scenario: 'stuck', windows: shorter })]),
+    ).to.include('at least 2.0 s, in stuck');
   });
 
   it('quote what a record says', () => {

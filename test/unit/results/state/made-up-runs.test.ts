@@ -44,6 +44,19 @@ describe('the explanation of a stall', () => {
     );
   });
 
+  it('does not blame the takeover if the old server answered as soon as DRBD dropped its peer', () => {
+    const split = [
+      dead,
+      drbd(24, 'nfs02', 'connection:NetworkFailure'),
+      drbd(25, 'nfs02', 'role:Primary'),
+      drbd(39.5, 'nfs01', 'connection:NetworkFailure'),
+    ];
+    expect(story([...split, event(39.6, 'nfs01', 'first-reply', 'sv01')])).to.match(
+      /^outage 29.5, reconnect/,
+    );
+    expect(story([...split, event(39.6, 'nfs02', 'first-reply', 'sv01')])).to.match(/^detect 10, promote 5/);
+  });
+
   it('does not blame the client for a takeover that nobody saw', () => {
     expect(story([unplugged, dead, event(39, 'nfs02', 'address-holder')])).to.equal(
       'detect 10, unexplained 20',

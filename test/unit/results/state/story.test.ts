@@ -6,6 +6,8 @@ import { happeningsOf } from '../../../../lab/results/state/story/happenings.ts'
 import { historyOf } from '../../../../lab/results/state/history.ts';
 import { msOf } from '../../../../lab/results/state/story/name-settings.ts';
 import { outagesOf } from '../../../../lab/results/state/story/outages.ts';
+import { stallSentences } from '../../../../reports/run/stall-sentences.ts';
+import { rowsOf } from '../../../../reports/run/story.ts';
 import { drbd, event, healthy } from '../../../fakes/cluster-events.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
 import { isKernelCrash } from '../../../../lab/results/log-lines.ts';
@@ -84,7 +86,38 @@ describe('the facts behind a story', () => {
     expect(texts).to.include('nfs02 declares nfs01 dead, although nfs01 runs');
   });
 
+  it('say which of two cut cables is repaired', () => {
+    const events = ['cut of eth1', 'cut of eth2', 'cut of eth2 ends', 'cut of eth1 ends'].map((text, n) =>
+      event(11 + n, 'nfs01', n < 2 ? 'fault-injected' : 'fault-lifted', 'link-cut', text),
+    );
+    const repairs = happeningsOf(runOf(events)).happenings.filter(({ weight }) => weight === 'repair');
+    expect(repairs.map(({ text }) => text)).to.deep.equal([
+      'the fault “cut of eth2” ends',
+      'the fault “cut of eth1” ends',
+    ]);
+  });
+
+  it('cite each setting once, even if two differ only in their numbers', () => {
+    const story = ['disk1.timeout=20s', 'disk2.timeout=60s', 'disk1.timeout=20s'].map(
+      (setting, atMs) => ({ atMs, text: `step ${atMs}`, weight: 'trouble', setting }) as const,
+    );
+    expect(rowsOf(story, 0).map(({ note }) => note)).to.deep.equal([
+      'disk1.timeout=20s',
+      'disk2.timeout=60s',
+      '',
+    ]);
+  });
+
+  it('include the longest outage, even if it comes after three others', () => {
+    const [run, endMs] = [runOf([]), [9750, 17_000, 24_250, 31_500, 50_000]];
+    const samples = { intervalMs: 250, dueMs: endMs, startMs: endMs, endMs, error: endMs.map(() => null) };
+    const record = { ...run, clients: run.clients.map((client) => ({ ...client, samples })) };
+    for (const each of outagesOf(record)) each.isClean = true;
+    expect(stallSentences(record).join(' ')).to.match(/1 more time \(the longest: 18\.\d s\)/);
+  });
+
   it('have timers in their own unit, and none with an unknown unit', () => {
+    expect(msOf('TimeoutStopSec', '90seconds')).to.equal(90_000);
     const values = ['24', '24h', '500msec', '2min', '3k'];
     expect(values.map((value) => msOf('failure-timeout', value))).to.deep.equal([
       24_000,

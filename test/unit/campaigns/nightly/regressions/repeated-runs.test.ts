@@ -4,6 +4,7 @@ import {
   judgeNight,
   type JudgeInput,
 } from '../../../../../lab/campaigns/nightly/regressions/judge-night.ts';
+import { verdictSentence } from '../../../../../lab/campaigns/nightly/regressions/sentence.ts';
 import { Judgement } from '../../../../../lab/results/judgement.ts';
 import type { RunSummary } from '../../../../../lab/results/run-summary.ts';
 import { versionsOfRun, versionsDigest } from '../../../../../lab/results/summarise.ts';
@@ -148,6 +149,16 @@ describe('the first night after runs that saw less', () => {
     expect(verdict).to.equal('unchanged');
     expect(cells[0]?.suspects.join()).to.contain('NFS writer');
     expect(cells[0]?.findings[0]?.message).to.match(/this may be due to the new NFS writer of lab$/);
+  });
+
+  it('names the cell whose stall grew most, although that is only a notice', () => {
+    const cells = [10, 90].flatMap((seconds) =>
+      judged(repeats('tonight', [seconds, seconds]), { history }).cells.map((each) => ({
+        ...each,
+        cell: `cell-${seconds}`,
+      })),
+    );
+    expect(verdictSentence('unchanged', cells, { finished: true })).to.include('cell-90: run 1');
   });
 
   it('still finds longer stalls if a setting has changed, too', () => {
