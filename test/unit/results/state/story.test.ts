@@ -98,12 +98,12 @@ describe('the facts behind a story', () => {
   });
 
   it('cite each setting once, even if two differ only in their numbers', () => {
-    const story = ['disk1.timeout=20s', 'disk2.timeout=60s', 'disk1.timeout=20s'].map(
+    const story = ['timeout=20 (crm.txt:5)', 'timeout=60 (crm.txt:9)', 'timeout=20 (crm.txt:5)'].map(
       (setting, atMs) => ({ atMs, text: `step ${atMs}`, weight: 'trouble', setting }) as const,
     );
     expect(rowsOf(story, 0).map(({ note }) => note)).to.deep.equal([
-      'disk1.timeout=20s',
-      'disk2.timeout=60s',
+      'timeout=20 (crm.txt:5)',
+      'timeout=60 (crm.txt:9)',
       '',
     ]);
   });
