@@ -72,7 +72,8 @@ function unblockingOf(
   const reply = lastSecond.findLast(
     ({ kind, subject }) => kind === 'first-reply' && subject === episode.client,
   );
-  if (episode.open || reply?.node !== oldServer) return undefined;
+  const isSplit = episode.state !== undefined && serversThat(episode.state, isPrimary).length > 1;
+  if (!isSplit || episode.open || reply?.node !== oldServer) return undefined;
   return lastSecond.find(
     ({ kind, node, atMs }) => kind === 'replication-lost' && node === oldServer && atMs <= reply.atMs,
   );

@@ -54,6 +54,12 @@ describe('the explanation of a stall', () => {
     expect(story([...split, event(39.6, 'nfs01', 'first-reply', 'sv01')])).to.match(
       /^outage 29.5, reconnect/,
     );
+    const restart = [
+      event(39, 'nfs01', 'serving'),
+      ...split.slice(-1),
+      event(39.6, 'nfs01', 'first-reply', 'sv01'),
+    ];
+    expect(story(restart), 'only one primary').to.equal('unexplained 30');
     expect(story([...split, event(39.6, 'nfs02', 'first-reply', 'sv01')])).to.match(/^detect 10, promote 5/);
   });
 
