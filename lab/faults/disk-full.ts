@@ -6,6 +6,13 @@ import { guestFault } from './parts/guest-fault.ts';
 
 const fileName = '.lab-disk-full';
 
+/** Heals this fault on every mounted disk, and prints its id. After a takeover or a reboot, no undo script can reach the file. */
+export const freeDisksScript = (mounts = '/proc/mounts'): string =>
+  `grep ^/dev/ ${mounts} | while read -r _ path _; do
+  file="$(printf %b "$path")/${fileName}"
+  if [ -e "$file" ]; then rm "$file" && echo disk-full || exit; fi
+done`;
+
 /** Fills a file system with a single file, including the blocks reserved for root. */
 export function diskFull(mountPoint: string, limits?: FaultTimeLimits): Fault {
   const file = shellQuote(posix.join(mountPoint, fileName));

@@ -99,7 +99,7 @@ const table = {
   },
   release: {
     label: 'release',
-    endsWhen: 'the other server has released the service',
+    endsWhen: 'the previously active server has released the service',
     colour: 1,
     ends: [['takeover-begun'], ['resource-starting', 'drbd']],
     settings: ['autoFailback'],

@@ -417,3 +417,8 @@ export function recordOf(json: unknown, origin: string): RunRecord {
   const isOlder = version.success && version.data.schema < 10;
   return isOlder ? withNewerDetails(parsed.data) : parsed.data;
 }
+
+export type Losses = Partial<Pick<ClientResult, 'lost' | 'damaged'>>;
+/** Counts the acknowledged writes that are missing or damaged. */
+export const lossOf = ({ lost, damaged }: Losses): number => (lost ?? 0) + (damaged ?? 0);
+export const hasLoss = (clients: readonly Losses[]): boolean => clients.some(lossOf);

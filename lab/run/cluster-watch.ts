@@ -23,6 +23,8 @@ export interface ClusterWatch {
   /** Returns how many times a server has booted in this run. */
   bootsOf(server: string): number;
   nowMs(): number;
+  /** Returns when a server that has come back may take the service back after its delay; -Infinity if there is no such delay. */
+  failbackDueMs(): number;
   /**
    * Returns when the cluster will have come to rest if nothing more happens; Infinity if it is busy, or if that is not known.
    * @param repeatsSinceMs changes after this time are treated as repeats of earlier changes, and do not restart any timer
@@ -58,7 +60,7 @@ export function watchCluster(
         : nextState(state, event);
     const nowMs = journal.nowMs();
     if (state !== before || isActivity(event, servers)) at.changedMs = nowMs;
-    const booted = bootedServers(before, state);
+    const booted = serversThat(state).filter((name) => before.servers[name]?.power === 'booting');
     boots.push(...booted);
     if (['manager-started', 'fault-healed', 'order'].includes(event.kind) || booted.length > 0)
       at.startedMs = nowMs;
@@ -88,6 +90,7 @@ export function watchCluster(
     },
     bootsOf: (server) => boots.filter((each) => each === server).length,
     nowMs: () => journal.nowMs(),
+    failbackDueMs: () => at.startedMs + (waits?.failbackDelayMs ?? -Infinity),
     settlesAtMs: (deadlineMs, repeatsSinceMs = Infinity) => {
       if (looping() !== undefined) return at.changedMs;
       const times = { ...at, changedMs: Math.min(at.changedMs, repeatsSinceMs) };
@@ -111,10 +114,6 @@ export function watchCluster(
 function isActivity({ source, kind, node = '' }: TimelineEvent, servers: readonly string[]): boolean {
   if (source === 'lab') return kind === 'order' || kind.startsWith('fault-');
   return kind !== 'log' && servers.includes(node) && (source === 'cluster' || kind.startsWith('fence'));
-}
-
-function bootedServers(before: ClusterState, state: ClusterState): string[] {
-  return serversThat(state).filter((name) => before.servers[name]?.power === 'booting');
 }
 
 /** Returns when the last of the cluster's timers expires, plus its reaction time. Retries due after the deadline are ignored. */

@@ -108,16 +108,18 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
     },
     settled: async ({ timeoutMs = failbackMs, forMs = settledForMs } = {}) => {
       let held: { by: string; sinceMs: number } | undefined;
+      const dueMs = (): number | undefined => held && Math.max(held.sinceMs, watch.failbackDueMs()) + forMs;
+      const delayMs = Math.max(0, watch.failbackDueMs() - watch.nowMs());
       const accept = ([by, ...others]: string[]): string | undefined => {
         if (by === undefined || others.length > 0) held = undefined;
         else if (held?.by !== by) held = { by, sinceMs: watch.nowMs() };
-        return held !== undefined && watch.nowMs() - held.sinceMs >= forMs ? held.by : undefined;
+        return watch.nowMs() >= (dueMs() ?? Infinity) ? held?.by : undefined;
       };
       const node = await log.step('wait until a single server is active', () =>
-        untilActive(`a single server to be active for ${forMs / 1000} s`, timeoutMs, accept, {
+        untilActive(`a single server to be active for ${forMs / 1000} s`, delayMs + timeoutMs, accept, {
           isWorthPolling: (holders) =>
             held === undefined ? holders.length === 1 : holders.join() !== held.by,
-          dueMs: () => held && held.sinceMs + forMs,
+          dueMs,
         }),
       );
       expectActive(node);

@@ -3,7 +3,7 @@ import type { WaitContext } from './cluster-waits.ts';
 import { isRedundant } from './stage-cluster.ts';
 import type { StageFaults } from './stage-faults.ts';
 
-/** A healthy cluster has no pending timers, so it counts as at rest after this long without a change. */
+/** A healthy cluster counts as at rest this long after its last change, or after a delayed failback was due. */
 const healthyForMs = 15_000;
 
 function isHealthy(state: ClusterState): boolean {
@@ -44,7 +44,7 @@ export async function untilRest(
   timeoutMs: number,
   noteCleared: StageFaults['noteCleared'],
 ): Promise<boolean> {
-  const deadlineMs = watch.nowMs() + timeoutMs;
+  const deadlineMs = Math.max(watch.nowMs(), watch.failbackDueMs()) + timeoutMs;
   const seenStates = new Set<string>();
   let lastNewStateMs = Infinity;
   const checkedBoots = new Map<string, number>();
@@ -59,7 +59,7 @@ export async function untilRest(
     if (isFlapping && !seenStates.has(state)) lastNewStateMs = watch.nowMs();
     seenStates.add(state);
     const settlesAtMs = isHealthy(watch.state)
-      ? watch.changedMs + healthyForMs
+      ? Math.max(watch.changedMs, watch.failbackDueMs()) + healthyForMs
       : watch.settlesAtMs(deadlineMs, isFlapping ? lastNewStateMs : Infinity);
     if (watch.nowMs() >= settlesAtMs) return true;
     // Not every cluster manager logs the end of each action, so count the cluster as at rest if nothing changed for half the timeout.

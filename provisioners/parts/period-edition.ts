@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { Node, Topology } from '../../lab/machines/topology.ts';
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import type { Platform } from '../../lab/machines/platforms/platform.ts';
@@ -23,6 +24,15 @@ export function withPeriodEdition(
   { platform, topology, service, preferred, ...article }: Article,
   plan: (settings: Settings) => PlanContent,
 ): Stack {
+  const planWithCaveats = (settings: Settings): PlanContent => {
+    const content = plan(settings);
+    const caveats = stack.settings.flatMap(({ name, defaults: { period } }) => {
+      const isChanged = name in settings && settings[name] !== period;
+      const isIgnored = isChanged && isDeepStrictEqual(content, plan({ ...settings, [name]: period }));
+      return isIgnored ? `The setting ${name} has no effect on these commands.` : [];
+    });
+    return { ...content, introduction: [...content.introduction, ...caveats] };
+  };
   return {
     ...stack,
     article,
@@ -35,7 +45,11 @@ export function withPeriodEdition(
     platform: (edition, values) => (edition === 'period' ? platform : stack.platform(edition, values)),
     plan: (edition, settings, secrets) => ({
       ...(edition === 'period'
-        ? completePlan(plan(settings), topology(settings), { stack: stack.name, edition, settings })
+        ? completePlan(planWithCaveats(settings), topology(settings), {
+            stack: stack.name,
+            edition,
+            settings,
+          })
         : stack.plan(edition, settings, secrets)),
       errata: errataOf(stack.name),
     }),

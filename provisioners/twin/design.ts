@@ -57,7 +57,7 @@ export function designOf(given: OwnCluster, options: TwinOptions, addCaveat: Inp
   if (kind === undefined)
     throw new NoTwinError(
       mainFile,
-      `the resources are missing (haresources, keepalived.conf, or the configuration of Pacemaker); lab found only these files: ${sources.map(({ file }) => file).join(', ')}`,
+      `no file defines the cluster's resources (expected haresources, keepalived.conf, or the configuration of Pacemaker); lab found only these files: ${sources.map(({ file }) => file).join(', ')}`,
       collectHint,
     );
   const system = systemFor(configuration, options, addCaveat);
@@ -118,7 +118,7 @@ function addSystemCaveats({ configuration, options, system, mainFile, addCaveat 
   if (secret !== undefined) addCaveat(secret.at, 'Passwords and shared secrets are replaced.');
 }
 
-/** Throws if twins cannot run this kind of cluster. Called before the check for missing files, as adding them would not help. */
+/** Throws if twins cannot run this kind of cluster. Called early, so that users are not asked for missing files in vain. */
 function ensureSupported({ configurations: [configuration], unchecked }: OwnCluster): void {
   const reactor = unchecked.find(({ text }) => text === reactorWarning);
   if (reactor !== undefined && managerOf(configuration) === undefined)

@@ -1,6 +1,6 @@
 import { longestLockWait, type LockWait } from '../../lab/results/lock-wait.ts';
 import { phaseLabel } from '../../lab/results/phases.ts';
-import type { ClientResult, Phase, RunRecord, Window } from '../../lab/results/record.ts';
+import { hasLoss, type Losses, type Phase, type RunRecord, type Window } from '../../lab/results/record.ts';
 import { trialOf, type Trial } from '../../lab/results/trials.ts';
 import {
   addressLast,
@@ -12,7 +12,7 @@ import {
   type Tuning,
 } from '../../lab/results/tuning.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
-import { sum } from '../../lab/results/figures.ts';
+import { highest, sum } from '../../lab/results/figures.ts';
 import { shortSeconds } from '../shared/figures.ts';
 import { savedByDetection } from './estimated-stall.ts';
 import { expectsNoTakeover } from './explain/parts.ts';
@@ -98,11 +98,11 @@ export function changesOf(record: AdviceInput): Change[] {
 }
 
 type AdviceInput = Pick<RunRecord, 'windows' | 'settings' | 'locks' | 'events' | 'twin'> & {
-  clients?: readonly Pick<ClientResult, 'errors'>[];
+  clients: (Losses & { errors: object })[];
 };
 
 /** If writes failed with EACCES, suggests starting the service address after the export, even if that saves no time. */
-function errorChanges({ clients = [], settings, windows }: AdviceInput): Change[] {
+function errorChanges({ clients, settings, windows }: AdviceInput): Change[] {
   const tuning = clients.some(({ errors }) => 'EACCES' in errors) ? addressLast(settings) : undefined;
   const phase = windows.flatMap(({ phases }) => phases).find(({ name }) => name === 'export');
   if (tuning === undefined || phase === undefined) return [];
@@ -158,16 +158,15 @@ function bestGain(phase: Phase, window: Window, record: AdviceInput): Gain | und
   if (isStallUnfinished(window) || wasTakeoverBlocked(window)) return undefined;
   const gains = allGains(phase, window, record).filter(({ savesSeconds }) => savesSeconds >= minGainSeconds);
   // The changes are sorted safest first. Take the first that achieves half its ideal saving, or else the one that saves most.
-  return (
-    gains.find(({ savesSeconds, idealSeconds }) => savesSeconds >= idealSeconds / 2) ??
-    gains.sort((a, b) => b.savesSeconds - a.savesSeconds)[0]
-  );
+  const safest = gains.find(({ savesSeconds, idealSeconds }) => savesSeconds >= idealSeconds / 2);
+  return safest ?? highest(gains, ({ savesSeconds }) => savesSeconds);
 }
 
-function allGains(phase: Phase, window: Window, { settings, events }: AdviceInput): PossibleGain[] {
+function allGains(phase: Phase, window: Window, { settings, events, clients }: AdviceInput): PossibleGain[] {
   const seconds = phase.seconds ?? 0;
   const stallSeconds = window.stallSeconds ?? 0;
-  if (phase.name === 'detect')
+  // If data was lost, do not suggest a quicker takeover: it would make a split brain more likely.
+  if (phase.name === 'detect' && !hasLoss(clients))
     return shorterDetections(settings).map((tuning) => ({
       tuning,
       savesSeconds: savedByDetection(window, phase, tuning, events),

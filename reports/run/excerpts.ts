@@ -13,7 +13,8 @@ import { mainOutage } from './stall-sentences.ts';
  * phase. `lab` cannot see inside a running script, so it shows the code without blaming a particular line.
  */
 export function excerptLines(record: RunRecord, scripts: Script[], height: number, width: number): string[] {
-  const { story = happeningsOf(record).happenings, startMs = Infinity } = mainOutage(record) ?? {};
+  const { story = happeningsOf(record).happenings, startMs = Infinity, windows } = mainOutage(record) ?? {};
+  const phases = (windows ?? record.windows).flatMap((window) => window.phases);
   const resources = story.flatMap(({ resource }) => resource ?? []);
   const definitions = [...new Set(resources.flatMap((each) => definitionOf(record, each) ?? []))];
   // Find the faults and operator's commands (category `trigger`) that led to the outage. Later commands are usually repairs.
@@ -23,7 +24,7 @@ export function excerptLines(record: RunRecord, scripts: Script[], height: numbe
     ...story.flatMap(({ quotes = [] }) => quotes.map(({ program }) => program.replace(/\(.*/, ''))),
     ...[...commands.flatMap(({ quotes = [] }) => quotes), ...definitions].flatMap(namesIn),
     ...resources,
-    ...record.phases.flatMap(({ governedBy = '' }) => governedBy.match(/[\w.-]+(?=:\d+\))/g) ?? []),
+    ...phases.flatMap(({ governedBy = '' }) => governedBy.match(/[\w.-]+(?=:\d+\))/g) ?? []),
   ];
   const scriptsNamed = (name: string): Script[] =>
     scripts.filter(([first]) => first && basename(first.file, '.service') === name);

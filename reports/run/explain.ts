@@ -112,21 +112,18 @@ export function explain(record: RunRecord): Explanation {
   };
 }
 
-/** Returns `timeo` if it had no effect on the stall. A client waits for `timeo` only if the failed server had received its request. */
+/** Returns `timeo` if every stall ended before it expired. A client waits for `timeo` only if the failed server had received its request. */
 function ineffectiveIn(record: RunRecord): Explanation['ineffective'] {
   if (changesOf(record).some(({ setting }) => setting === 'timeo')) return [];
-  const failovers = record.windows.filter(({ phases }) =>
-    phases.some(({ name, seconds }) => name === 'detect' && (seconds ?? 0) > 0),
+  const timeo = timeoOf(record.settings);
+  if (timeo === undefined || outagesOf(record).some(({ seconds }) => seconds >= timeo / 10)) return [];
+  const hasRetried = record.windows.some(
+    ({ phases }) =>
+      phases.some(({ name, seconds }) => name === 'detect' && (seconds ?? 0) > 0) &&
+      isClientTimer(phases.find(({ name }) => name === 'reconnect')),
   );
-  const [value] = failovers.flatMap(({ phases, stallSeconds }) => {
-    const timeo = isClientTimer(phases.find(({ name }) => name === 'reconnect'))
-      ? timeoOf(record.settings)
-      : undefined;
-    return timeo !== undefined && (stallSeconds ?? 0) < timeo / 10 ? [String(timeo)] : [];
-  });
-  return value === undefined
-    ? []
-    : [{ setting: 'timeo', value, why: 'no effect here: the client retried in time' }];
+  const why = 'no effect here: the client retried in time';
+  return hasRetried ? [{ setting: 'timeo', value: String(timeo), why }] : [];
 }
 
 function explainWindow(window: Window, record: RunRecord): ExplainedWindow {
@@ -187,7 +184,7 @@ export function cautionsOf(record: RunRecord): string[] {
   ];
 }
 
-function adviceSentences(record: Pick<RunRecord, 'windows' | 'settings' | 'locks' | 'events'>): string[] {
+function adviceSentences(record: RunRecord): string[] {
   return changesOf(record).map(({ phase, change, savesSeconds, risk, source, trial }) => {
     const saves = savesSeconds === null ? '' : ` saves about ${aboutSeconds(savesSeconds)}`;
     return `${capitalised(phase)}: ${change}${saves}. Risk: ${risk} (${source}). ${trialSentence({ trial, change })}`;

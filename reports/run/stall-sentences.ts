@@ -110,7 +110,7 @@ export function limitSentence(record: RunRecord): string {
   if (!hasBudgetCheck)
     return `This scenario has no limit for a stall${hasStallCheck ? '; --max-stall sets one' : '; to set one, add the check stallWithinBudget'}.`;
   if (budget === undefined)
-    return `The scenario expects no stall at that time, so the limit is ${toleratedSeconds} s.`;
+    return `The scenario did not expect this stall, so the limit is ${toleratedSeconds} s.`;
   const source =
     budget.terms[0]?.name === 'no takeover'
       ? 'because the scenario expects no takeover'

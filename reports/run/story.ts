@@ -1,5 +1,5 @@
 import { withoutNumbers, type Quote } from '../../lab/results/log-lines.ts';
-import type { RunRecord } from '../../lab/results/record.ts';
+import { hasLoss, type RunRecord } from '../../lab/results/record.ts';
 import { isSame, isTrouble, longWaitMs, type Happening } from '../../lab/results/state/story/happening.ts';
 import { happeningsOf } from '../../lab/results/state/story/happenings.ts';
 import { outagesOf } from '../../lab/results/state/story/outages.ts';
@@ -36,7 +36,7 @@ export interface StoryRow {
 export function storiesOf(record: RunRecord): Story[] {
   const outages = outagesOf(record);
   const { happenings } = happeningsOf(record);
-  const hasLostWrites = happenings.length > 0 && record.clients.some(({ lost }) => (lost ?? 0) > 0);
+  const hasLostWrites = happenings.length > 0 && hasLoss(record.clients);
   if (outages.length === 0 && (hasLostWrites || happenings.some(isTrouble))) {
     const title = 'What happened, since the run began';
     return [{ title, seconds: 0, windows: [], isMain: true, rows: rowsOf(happenings, 0) }];
@@ -86,7 +86,7 @@ export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] 
     if (same.length > 2 && same[0] !== happening) return [];
     const count =
       same.length > 2 ? ` (${same.length} times, until ${at(same.at(-1)?.atMs ?? 0).toFixed(1)} s)` : '';
-    const lines = topTwoByTime(quotes)
+    const lines = withFirstTwoInTimeOrder(quotes)
       .filter((each) => weight === 'trigger' || isNew(withoutNumbers(each.text)))
       .map((each) => quoted(each, happening));
     return { at: at(atMs), event: text + count, note: isNew(setting) ? setting : '', quotes: lines, weight };
@@ -94,7 +94,7 @@ export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] 
 }
 
 /** Quotes arrive ranked by importance. If the top two are equally important and from one program, shows the earlier one first. */
-function topTwoByTime(quotes: readonly Quote[]): readonly Quote[] {
+function withFirstTwoInTimeOrder(quotes: readonly Quote[]): readonly Quote[] {
   const [first, second, ...rest] = quotes;
   const isAlike = first && second?.program === first.program && second.isTrouble === first.isTrouble;
   return isAlike && (second.atMs ?? Infinity) < (first.atMs ?? 0) ? [second, first, ...rest] : quotes;
@@ -187,16 +187,16 @@ export function storyLines({ title, rows }: Story, maxLines: number, width: numb
   const versions = detailLevels.map((level) => linesAt(rows, level, width, paint));
   const room = Math.max(maxLines - 1, Math.min(6, linesAt(rows, essentials, width, paint).length));
   const shortest = versions.at(-1) ?? [];
-  // Keep the last command, because it may be what ended the outage.
+  // If the cut would remove the last command, append that command, because it may be what ended the outage.
   const command = rows.findLast(({ weight, quotes = [] }) => weight === 'trigger' && quotes.length > 0);
   const commandLines = timelineLines(command ? [command] : [], width, paint, false);
-  const end = shortest.lastIndexOf(commandLines.at(-1) ?? '') < room - 1 ? [] : commandLines;
+  const appended = shortest.lastIndexOf(commandLines.at(-1) ?? '') < room - 1 ? [] : commandLines;
   // Do not cut in the middle of a wrapped event, whose continuation lines are indented by 11 spaces.
-  const cutAt = shortest.findLastIndex((line, n) => n < room - end.length && !/^ {11}\w/.test(line));
+  const cutAt = shortest.findLastIndex((line, n) => n < room - appended.length && !/^ {11}\w/.test(line));
   const lines = versions.find(({ length }) => length <= room) ?? [
     ...shortest.slice(0, cutAt),
     `${' '.repeat(11)}lab explain has the rest`,
-    ...end,
+    ...appended,
   ];
   return [paint('bold', printable(title)), ...lines];
 }

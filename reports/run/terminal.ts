@@ -1,5 +1,5 @@
 import { phaseColour } from '../../lab/results/phases.ts';
-import { worstOf, type ClientResult, type RunRecord } from '../../lab/results/record.ts';
+import { hasLoss, worstOf, type ClientResult, type RunRecord } from '../../lab/results/record.ts';
 import type { Script } from '../../lab/results/twin-facts.ts';
 import { count } from '../../lab/util/counted.ts';
 import { printable } from '../../lab/util/printable.ts';
@@ -27,7 +27,6 @@ import { essentialHeight, storiesOf, storyLines, type Story } from './story.ts';
 import { phaseParts, type PhasePart } from './phase-parts.ts';
 import {
   brokenDetail,
-  hasLoss,
   lockWaitSentence,
   checksNotPassed,
   shownVerdict,

@@ -2,6 +2,7 @@ import { lostOnlyOnDisk, unreadReplicas, whyUnchecked } from '../../lab/results/
 import { overlapsOf } from '../../lab/results/overlaps.ts';
 import { longestLockWait } from '../../lab/results/lock-wait.ts';
 import {
+  hasLoss,
   worstOf,
   type CheckResult,
   type ClientResult,
@@ -87,9 +88,6 @@ export function verdictSentences(record: RunRecord): string[] {
     ...applications.filter((each) => !leading.includes(each)).map(({ message }) => sentence(message)),
   ].filter((each) => each !== '');
 }
-
-export const hasLoss = (clients: readonly ClientResult[]): boolean =>
-  clients.some(({ lost, damaged }) => (lost ?? 0) + (damaged ?? 0) > 0);
 
 /** Returns true for a check of the user's own client or load. The summary always includes the whole message of such a check. */
 const isApplicationCheck = ({ name }: CheckResult): boolean =>

@@ -244,6 +244,15 @@ describe('lab audit', () => {
     expect(await lines(folderWith(nfs))).to.deep.equal([6]);
     expect(await lines(folderWith(crm('/orders/nfs', '$& nfs_server_scope=shop', nfs)))).to.deep.equal([]);
     expect(await lines(folderWith({ ...nfs, 'nfs.conf': '[nfsd]\nvers4=n\n' }))).to.deep.equal([]);
+    expect(await lines(folderWith({ ...nfs, 'nfs.conf': '[nfsd]\nvers4.1=n\nvers4.2=n\n' }))).to.deep.equal(
+      [],
+    );
+    const withDropIn = (line: string) =>
+      lines(
+        folderWith({ ...nfs, 'etc/systemd/system/nfs-server.service.d/scope.conf': `[Service]\n${line}\n` }),
+      );
+    expect(await withDropIn('ExecStart=/usr/sbin/rpc.nfsd --scope shop')).to.deep.equal([]);
+    expect(await withDropIn('# ExecStart=/usr/sbin/rpc.nfsd --scope shop')).to.deep.equal([6]);
     expect(await lines('pacemaker-nfs')).to.deep.equal([]);
     expect(await lines('pacemaker-centos7', '--set', 'recommended=on')).to.deep.equal([]);
   });

@@ -165,6 +165,18 @@ describe('the plan of a twin', () => {
     expect((await planOf(files, 'preempt_delay=9'))('web1', 'keepalived.conf')).to.contain('preempt_delay 9');
   });
 
+  it('expects a late failback only with a preempt_delay', async () => {
+    const path = folderWith(edited(filesOf('keepalived'), 'keepalived.conf', /^ *nopreempt/m, ''));
+    const twin = twinOf(await readCluster(await collect(path), await tools()), {
+      name: 'web',
+      path,
+      options: {},
+    });
+    const delayMs = (given: object) => twin.waits?.(resolveSettings(twin, 'current', given)).failbackDelayMs;
+    expect(delayMs({})).to.equal(undefined);
+    expect(delayMs({ preempt_delay: '90' })).to.be.within(93_000, 94_000);
+  });
+
   it('finds and changes an option in each volume', async () => {
     const volumes = ['detach', 'call-local-io-error'].map(
       (value, n) => `volume ${n} { device minor ${4 + n}; disk /dev/vdc${4 + n}; meta-disk internal;
@@ -437,7 +449,7 @@ describe('the plan of a twin', () => {
       /twins do not support drbd-reactor/,
     ],
     [edited(nfs, 'haresources', /ext\d.*/, 'gfs2'), /twins do not support gfs2/],
-    [{ 'ha.cf': 'node a b' }, /the resources are missing.*only these files: ha.cf/],
+    [{ 'ha.cf': 'node a b' }, /no file defines the cluster's resources.*only these files: ha.cf/],
     [edited(nfs, 'ha.cf', 'south', 'south west'), /has 3 nodes/],
     [edited(nfs, 'ha.cf', '192.0.2.12', '<peer>'), /ha.cf:5.*placeholder/],
     [edited(nfs, 'haresources', 'drbd1', 'drbd2'), /do not define \/dev\/drbd2/],

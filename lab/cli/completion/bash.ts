@@ -10,7 +10,7 @@ import {
 /**
  * Returns the completion script for bash (see Programmable Completion in bash(1)). It also works with bash 3.2, which macOS ships. Folder
  * names are untrusted, so the script never passes them to `compgen -W`, which would expand `$(...)` in them. It also skips names with
- * special characters, because the shell would evaluate them when the user presses Enter.
+ * special characters, because the shell would evaluate them when the user presses Enter. If nothing matches, bash offers files.
  */
 export function renderBash(model: CompletionModel): string {
   const withValue = optionsWithValue(model);
@@ -20,8 +20,6 @@ _lab_words() {
   case \${COMPREPLY[0]-} in *=) compopt -o nospace 2>/dev/null ;; esac
 }
 
-# Names are compared here and not by compgen -W, which would run commands in them. A name with other characters is not offered:
-# the shell would run those when the line is entered.
 _lab_folders_in() {
   local folder name
   for folder in "$1"/*/; do
@@ -80,7 +78,7 @@ ${model.commands.map((command) => `    ${command.name}) ${completionCommand(comm
   esac
 }
 
-complete -F _lab lab
+complete -o default -F _lab lab
 `;
 }
 

@@ -4,7 +4,7 @@ import type { CompletionModel, OptionModel, Values } from './model.ts';
 export function renderFish(model: CompletionModel): string {
   return [
     '# Completion of lab for fish:  lab completion fish | source',
-    'complete -c lab -f',
+    `complete -c lab -f -n 'not string match -q -- "*/*" (commandline -ct)'`,
     ...model.commands.map(
       (command) =>
         `complete -c lab -n __fish_use_subcommand -a ${command.name} -d ${quoted(command.summary)}`,

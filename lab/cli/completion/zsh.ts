@@ -21,6 +21,7 @@ _lab() {
       *) if [[ -z $subcommand ]]; then subcommand=$words[i]; fi ;;
     esac
   done
+  if [[ $PREFIX == */* ]]; then _files; return; fi
   case $words[CURRENT-1] in
 ${optionsWithValue(model)
   .map(({ flags, values }) => `    ${flags.join('|')}) ${completionCommand(values)}; return ;;`)

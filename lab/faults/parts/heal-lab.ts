@@ -1,6 +1,7 @@
 import type { Lab } from '../../provider.ts';
 import { guestNicName } from '../../machines/topology.ts';
 import { together } from '../../util/concurrent.ts';
+import { freeDisksScript } from '../disk-full.ts';
 import { healAllScript } from './reversible-command.ts';
 import { ruleInWords, unpluggedNics } from './standing-faults.ts';
 import { bootTimeoutMs } from '../../fault.ts';
@@ -37,7 +38,8 @@ async function healNode(lab: Lab, node: string, signal: AbortSignal): Promise<st
   const started = await resumeOrBoot(lab, node, signal);
   const nics = await unpluggedNics(lab, node, signal);
   for (const nic of nics) await lab.link(node, nic, 'up');
-  const healed = await lab.machine(node).exec(healAllScript(), { signal, timeoutMs: healTimeoutMs });
+  const script = `${healAllScript()} && ${freeDisksScript()}`;
+  const healed = await lab.machine(node).exec(script, { signal, timeoutMs: healTimeoutMs });
   const ids = healed.stdout.split('\n').filter((id) => id !== '');
   return [
     ...started,

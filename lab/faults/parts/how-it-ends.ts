@@ -13,8 +13,7 @@ export function howItEnds(
   if (isFenced && (name === 'halt' || name === 'freeze'))
     return `The cluster fences ${node} as soon as it detects the failure. The power cycle ends the fault.`;
   const otherwise = ttlMs === undefined ? '' : `; otherwise it ends after ${ttlMs / 60_000} minutes`;
-  if (name === 'disk-full')
-    return `${heal}${otherwise}. After a reboot or a takeover, delete .lab-disk-full from the file system yourself.`;
+  if (name === 'disk-full') return `${heal}${otherwise}. A reboot or a takeover cancels that timer.`;
   return [`${heal}${otherwise}.`, ...(isFenced ? [whenFenced(name, needs, node)] : [])].join(' ');
 }
 

@@ -61,7 +61,8 @@ export function audit(cluster: OwnCluster, answers: readonly Answers[] = []): Au
     const key = [each.id, basename(each.file), each.line, each.remedy].join('\n');
     const similar = seen.get(key) ?? [];
     seen.set(key, [...similar, each]);
-    return !similar.some((other) => other.file !== each.file || other.message === each.message);
+    const isOtherServersCopy = similar.some(({ file }) => file !== each.file);
+    return !isOtherServersCopy && similar.every(({ message }) => message !== each.message);
   };
   return [
     ...unparsedParts(cluster),

@@ -70,10 +70,12 @@ export const serverScope: Rule = (configuration) =>
       (server) =>
         configuration.cib !== undefined &&
         !configuration.sources.some(
-          ({ file, text }) => file.includes('nfs-server.service.d/') && /unshare|--scope/.test(text),
+          ({ file, text }) =>
+            file.includes('nfs-server.service.d/') && /^(?!\s*[#;]).*(?:unshare|--scope)/m.test(text),
         ) &&
         isStateShared(configuration, server) &&
         scopeOf(configuration, server) === undefined &&
+        ['4.1', '4.2'].some((each) => isOn(valueOf(configuration.nfsConf, `nfsd.vers${each}`) ?? 'y')) &&
         isOn(valueOf(configuration.nfsConf, 'nfsd.vers4') ?? 'y'),
     )
     .map(({ id, agent, at }) =>
@@ -116,35 +118,36 @@ function isStateShared(configuration: Configuration, server?: Resource): boolean
   // In haresources, all lines of one node fail over together.
   const nodeOf = (resource: Resource): string | undefined =>
     haresources?.find(({ resources }) => resources.includes(resource))?.node;
-  const movesWithServer = (each: Resource): boolean =>
+  const movesWithNfsResource = (each: Resource): boolean =>
     server === undefined ||
     movingWith(configuration, server).includes(each) ||
     (nodeOf(each) !== undefined && nodeOf(each) === nodeOf(server));
   const mounts = fileSystems
-    .filter((each) => isCloned(each) || movesWithServer(each))
+    .filter((each) => isCloned(each) || movesWithNfsResource(each))
     .map(({ params }) => valueOf(params, 'directory'));
   // If the configuration has no Filesystem resource, assume that any folder outside /var/lib/nfs moves with the service.
-  const movesWithService = (folder: string | undefined): boolean =>
+  const isOnFailoverStorage = (folder: string | undefined): boolean =>
     folder !== undefined &&
     (fileSystems.length === 0
       ? !isBelow(folder, '/var/lib/nfs')
       : mounts.some((mount) => isBelow(folder, mount)));
   const isMountedOrLinked = (folder: string): boolean =>
-    movesWithService(folder) ||
+    isOnFailoverStorage(folder) ||
     resourcesOf(configuration).some(
       ({ type, params }) =>
         type === 'symlink' &&
         isBelow(folder, valueOf(params, 'link')) &&
-        movesWithService(valueOf(params, 'target')),
+        isOnFailoverStorage(valueOf(params, 'target')),
     );
   const targetOfVarLibNfs = sources.find(({ kind }) => kind === 'nfs-state')?.text;
-  if ([valueOf(server?.params, 'nfs_shared_infodir'), targetOfVarLibNfs].some(movesWithService)) return true;
+  if ([valueOf(server?.params, 'nfs_shared_infodir'), targetOfVarLibNfs].some(isOnFailoverStorage))
+    return true;
   if (server === undefined) return isMountedOrLinked('/var/lib/nfs/ganesha');
   return lockState
     .filter(({ version }) => isOn(valueOf(nfsConf, `nfsd.${version}`) ?? 'y'))
     .every(
       ({ option, folders }) =>
-        movesWithService(valueOf(nfsConf, option)) ||
+        isOnFailoverStorage(valueOf(nfsConf, option)) ||
         folders.some((name) => isMountedOrLinked(`/var/lib/nfs/${name}`)),
     );
 }

@@ -3,7 +3,7 @@ import { together } from '../../util/concurrent.ts';
 import { waitFor } from '../../util/wait.ts';
 import type { Hypervisor, MachineId } from '../vagrant/hypervisor.ts';
 import { parseDomain, type Domain } from './domain.ts';
-import { virsh as installedVirsh } from './virsh.ts';
+import { runProgram } from '../../util/run-program.ts';
 
 /** States of `virsh domstate` (virsh(1)). */
 const states: ReadonlyMap<string, 'running' | 'paused' | 'off'> = new Map([
@@ -140,4 +140,26 @@ export function libvirtHypervisor(virsh: typeof installedVirsh = installedVirsh)
 
 async function forAll(machines: readonly MachineId[], work: (id: string) => Promise<unknown>): Promise<void> {
   await together(machines.map((machine) => () => work(machine.id)));
+}
+
+/** The default of vagrant-libvirt, unless the user sets LIBVIRT_DEFAULT_URI. */
+const uri = (): string => process.env['LIBVIRT_DEFAULT_URI'] ?? 'qemu:///system';
+
+/**
+ * Runs one virsh command and returns its output.
+ * @throws HostError when virsh is not installed or its daemon does not answer; InfrastructureError with virsh's reason when it fails
+ */
+export async function installedVirsh(args: readonly string[], timeoutMs = 60_000): Promise<string> {
+  const end = await runProgram('virsh', ['-q', '-c', uri(), ...args], { timeoutMs, env: { LC_ALL: 'C' } });
+  if (end.succeeded) return end.stdout;
+  const reason = end.stderr.replaceAll(/^error: /gm, '').trim();
+  if (/failed to connect to the hypervisor|Failed to connect socket/i.test(reason))
+    throw new HostError(
+      `libvirt does not answer at ${uri()}: ${reason.split('\n').join('; ')}`,
+      'sudo systemctl start libvirtd; your user must be in the group libvirt',
+    );
+  const command = `virsh ${args.join(' ')}`;
+  throw new InfrastructureError(
+    reason === '' || end.timedOut ? `${command} ${end.how}` : `${command}: ${reason}`,
+  );
 }

@@ -84,7 +84,7 @@ export function buildPhase(line: string): string | undefined {
 /** Error messages of mmdebstrap, apt and mke2fs, each with a hint. The first match is used. */
 const hints: readonly [RegExp, string][] = [
   [
-    /no space left on device|not enough free (disk )?space|could not allocate block/i,
+    /no space left on device|enough free (disk )?space|could not allocate block/i,
     'free 5 GB in TMPDIR (default: /tmp) and XDG_CACHE_HOME (default: ~/.cache), or set them to other folders',
   ],
   [

@@ -46,7 +46,7 @@ function outageUntil(until: 'fault-lifted' | 'replication-lost'): PhaseMarker {
 /** What determines the length of an outage. */
 const outageCauses = {
   'fault-lifted': 'the fault itself',
-  'replication-lost': 'timeouts of the replication, until it continues without its peer',
+  'replication-lost': 'the time that DRBD waits for a silent peer',
   'service-started': 'allowance for a boot, the wait for the other server, and the start of the service',
   'service-restarted': 'allowance for restarting the service to repair it',
 } as const;

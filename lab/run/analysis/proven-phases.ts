@@ -145,8 +145,7 @@ function withClientEvidence(phase: Phase, client: string | null, { events, clien
   const lastError = error.findLast(
     (each, n) => each !== null && (ends[n] ?? 0) < endMs && (ends[n] ?? 0) > startMs - 1000,
   );
-  // The value 'timeo' is a placeholder, which deciding-timer.ts replaces with 'retry' when packets identify the timer.
-  // If packets were captured and the placeholder remains, do not blame the mount option timeo.
+  // The timer 'timeo' is only a guess. If packets were captured and did not confirm the guess, do not blame `timeo`.
   const isUnconfirmedGuess = timer === 'timeo' && segments.length > 0;
   const isTooBrief = timer === undefined && endMs - startMs < 500;
   // In these cases, keep the phase, but do not name a setting as its cause.
@@ -234,14 +233,11 @@ function relabelIfUnconfirmed(
   // If a demotion ended the phase, the takeover was rolled back, so a phase such as `mount` may contain no mount at all.
   const isRolledBack = eventSince(endMs - 1, ({ kind }) => kind === 'demoted');
   if (isRolledBack && actionPhases.includes(name)) return [unexplained];
-  // In the phase named `outage`, clients wait for the fault to end or for DRBD to drop its peer. If the server has lost the service
-  // address, DRBD cannot be what blocks them, so keep the label only if the phase ended when the fault was healed.
-  if (
-    name === 'outage' &&
-    eventSince(startMs - 1000, ({ kind }) => kind === 'address-removed') &&
-    !eventSince(endMs, ({ kind }) => kind === 'fault-lifted')
-  )
-    return [unexplained];
+  // The phase named `outage` means that writes were blocked without a takeover, by DRBD waiting for its peer or by the fault itself.
+  // If the address was removed, the writes never reached DRBD, so keep the label only if the phase ended when the fault did.
+  const lostAddress = eventSince(startMs - 1000, ({ kind }) => kind === 'address-removed');
+  const endedWithFault = eventSince(endMs, ({ kind }) => kind === 'fault-lifted');
+  if (name === 'outage' && lostAddress && !endedWithFault) return [unexplained];
   // If the phase ended just after an operator command or the end of a fault, no timer or cluster action explains its length.
   const endedByScenario = eventSince(endMs - 1500, ({ kind }) => kind === 'order' || kind === 'fault-lifted');
   if (endedByScenario && (actionPhases.includes(name) || isClientPhase(name))) return [unexplained];
@@ -284,12 +280,9 @@ function splitOffDowntime(phase: Phase, client: string | null, record: RunRecord
     if (lastAttemptMs > startMs + longWaitMs) stillDownTimes.push(lastAttemptMs);
     // If a retry failed during the phase, assume that the service was down until the last operator command (`order`).
     if (lastAttemptMs >= startMs) stillDownTimes.push(lastEventMs(run, endMs, { kind: 'order' }));
-    stillDownTimes.push(
-      lastEventMs(run, endMs, {
-        kind: 'fault-lifted',
-        node: before(run, endMs + 1, { kind: 'service-holder' })?.node,
-      }),
-    );
+    // Also assume that it was down until the last fault on the active server ended.
+    const activeServer = before(run, endMs + 1, { kind: 'service-holder' })?.node;
+    stillDownTimes.push(lastEventMs(run, endMs, { kind: 'fault-lifted', node: activeServer }));
   }
   const backMs = Math.max(...stillDownTimes.filter((ms) => ms <= endMs));
   if (backMs - startMs < 1000) return [phase];

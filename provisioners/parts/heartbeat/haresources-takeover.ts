@@ -53,7 +53,7 @@ function restartPhases(node: string, deadtime: number): PhaseMarker[] {
     phase('manager-restart', {
       on: node,
       setting: 'deadtime',
-      governedBy: `deadtime=${deadtime}, and a second`,
+      governedBy: `deadtime=${deadtime}, plus one second`,
     }),
     phase('form', { on: node, ends: [['takeover-begun']] }),
   ];

@@ -87,6 +87,11 @@ function modelOf(layout: Layout, settings: Settings): Manager {
     phases: ['promote'],
   };
   const preemptSeconds = Number(settings['preempt_delay'] ?? valueOf(options, 'preempt_delay') ?? 0);
+  const preempts =
+    optionOf(options, 'nopreempt') === undefined
+      ? !isOn(String(settings['nopreempt']))
+      : valueOf(options, 'state') === 'MASTER';
+  const failsBack = preempts && outranksPeerOnReturn(layout);
   const [start, stop] = ['systemctl start keepalived', 'systemctl stop keepalived'];
   const stopBriefly = `${stop}; sleep ${2 * deadSeconds}; ${start}`;
   const peerOf = (node: string): string => layout.nodes.find((each) => each !== node) ?? node;
@@ -126,15 +131,12 @@ function modelOf(layout: Layout, settings: Settings): Manager {
     },
     detectionMs: 1000 * deadSeconds,
     heartbeatIntervalMs: 1000 * interval,
-    failsBack:
-      outranksPeerOnReturn(layout) &&
-      (optionOf(options, 'nopreempt') === undefined
-        ? !isOn(String(settings['nopreempt']))
-        : valueOf(options, 'state') === 'MASTER'),
+    failsBack,
     joinSeconds: deadSeconds + preemptSeconds,
     waits: {
       quietMs: 1000 * deadSeconds + drbdSilenceMs,
       faultyMs: 60_000,
+      ...(failsBack && preemptSeconds > 0 && { failbackDelayMs: 1000 * (deadSeconds + preemptSeconds) }),
       startMs: 1000 * (deadSeconds + preemptSeconds),
       retryMs: { resource: [], fencing: [] },
       governedBy: {},

@@ -72,7 +72,8 @@ function explainPart(part: PhasePart, event: string): ExplainedPart {
 function noteOf({ name, governedBy }: PhasePart): string {
   if (name === 'unexplained') return 'no event explains this time';
   if (governedBy === undefined) return '';
-  return name === 'detect' ? `${governedBy}, counted from the last heartbeat` : governedBy;
+  if (name !== 'detect' || governedBy.includes('consensus')) return governedBy;
+  return `${governedBy}, ${governedBy.startsWith('token') ? 'then consensus' : 'counted from the last heartbeat'}`;
 }
 
 /** True if the service was not expected to move. The whole stall is then a single phase: `write`, or `reconnect` in older records. */
@@ -110,6 +111,8 @@ function eventOf(
   // If a fault or the end of the window cut the phase short, name that instead of the event that normally ends the phase.
   if (endEvent !== undefined && /^(?:fault-injected|node-lost|window-closed)$/.test(endEvent.kind))
     return endEvent.kind === 'window-closed' ? 'the window ends' : endEvent.text;
+  if (name === 'outage' && endEvent?.kind === 'replication-lost')
+    return `DRBD on ${endEvent.node ?? ''} is disconnected`;
   const lacksSubject = template?.includes('{subject}') === true && endEvent?.subject === undefined;
   if (template !== undefined && endEvent?.node !== undefined && !lacksSubject)
     return template.replace('{node}', endEvent.node).replace('{subject}', endEvent.subject ?? '');

@@ -1,9 +1,9 @@
 import { lacksReplicas } from '../../../lab/results/twin-facts.ts';
 import { listMissingWrites } from '../../../lab/results/missing-writes.ts';
-import type { RunRecord } from '../../../lab/results/record.ts';
+import type { ClientResult, RunRecord } from '../../../lab/results/record.ts';
 import { moment, shortSeconds } from '../../shared/figures.ts';
 import { count, counted } from '../../../lab/util/counted.ts';
-import { errorStretchesOf } from '../failing.ts';
+import { groupBy } from '../../../lab/util/group-by.ts';
 import { errorList } from '../verdict.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
 import { stallIn } from '../stall-sentences.ts';
@@ -126,4 +126,30 @@ function finalState(final: NonNullable<RunRecord['final']>, twin: RunRecord['twi
   else if (lacksReplicas(twin)) rows.push(['replicas compared', '', 'there are no replicas']);
   else rows.push(['replicas compared', verdictBadge('unknown'), 'the replicas were not compared']);
   return h`<p>Service on ${active.length === 0 ? 'no node' : active.join(' and ')}, expected on ${expectedActive}.</p>${table('Health at the end', ['Condition', 'Verdict', 'Found'], rows, { stacked: true })}`;
+}
+
+/** Errors that follow each other within this time count as one period. */
+const maxGapMs = 1000;
+
+/** A period in which a client got errors instead of blocking, from the first error to the last. */
+export interface ErrorStretch {
+  error: string;
+  fromMs: number;
+  toMs: number;
+  operations: number;
+}
+
+/** Returns the periods of errors, grouped by kind of error. Periods of different kinds can overlap. */
+export function errorStretchesOf({ samples }: Pick<ClientResult, 'samples'>): ErrorStretch[] {
+  const failures = samples.error
+    .flatMap((error, i) => (error === null ? [] : { error, endMs: samples.endMs[i] ?? 0 }))
+    .sort((a, b) => a.endMs - b.endMs);
+  const stretches: ErrorStretch[] = [];
+  for (const { error, endMs } of [...groupBy(failures, (each) => each.error).values()].flat()) {
+    const last = stretches.at(-1);
+    if (last?.error !== error || endMs - last.toMs > maxGapMs)
+      stretches.push({ error, fromMs: endMs, toMs: endMs, operations: 1 });
+    else Object.assign(last, { toMs: endMs, operations: last.operations + 1 });
+  }
+  return stretches;
 }

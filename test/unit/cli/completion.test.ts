@@ -52,7 +52,8 @@ describe('completion in bash', () => {
         'ask() { COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _lab; echo "${COMPREPLY[*]}"; }',
         ...asks,
       ].join('\n');
-      await execa('bash', ['-n', script]);
+      const registered = await execa('bash', ['-ec', 'source ./lab.bash; complete -p lab'], { cwd: folder });
+      expect(registered.stdout, 'bash falls back on file names').to.contain('-o default');
       const answers = (await execa('bash', ['-c', program], { cwd: folder, stripFinalNewline: false }))
         .stdout;
       expect(answers.split('\n').slice(0, -1)).to.deep.equal(questions.map(({ offers }) => offers.join(' ')));

@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { hostClock } from '../../../lab/util/lab-clock.ts';
@@ -7,7 +8,7 @@ import { InfrastructureError, TimeoutError } from '../../../lab/util/errors.ts';
 import type { Fault, FaultContext } from '../../../lab/fault.ts';
 import { clockJump } from '../../../lab/faults/clock-jump.ts';
 import { diskError } from '../../../lab/faults/disk-error.ts';
-import { diskFull } from '../../../lab/faults/disk-full.ts';
+import { diskFull, freeDisksScript } from '../../../lab/faults/disk-full.ts';
 import { diskStall } from '../../../lab/faults/disk-stall.ts';
 import { killDaemon } from '../../../lab/faults/kill-daemon.ts';
 import { memoryPressure } from '../../../lab/faults/memory-pressure.ts';
@@ -265,6 +266,20 @@ describe('a fault in a node that nobody has healed', () => {
       writeFileSync(file, '');
       await fault.heal(await injected(fault, { rebooted: true }));
       expect(existsSync(file)).to.equal(false);
+    }));
+
+  it('is healed by lab heal on whichever server has mounted the full disk', () =>
+    inFolder(async (folder) => {
+      const files = ['my data', 'nfs'].map((name) => join(folder, name, '.lab-disk-full'));
+      for (const file of files) {
+        mkdirSync(join(file, '..'));
+        writeFileSync(file, '');
+      }
+      const mounts = join(folder, 'mounts');
+      await writeFile(mounts, `/dev/drbd0 ${folder}/my\\040data ext4\nnfs01:/data ${folder}/nfs nfs\n`);
+      const heal = () => execFileSync('sh', ['-c', freeDisksScript(mounts)], { encoding: 'utf8' });
+      expect([heal(), heal()]).to.deep.equal(['disk-full\n', '']);
+      expect(files.map(existsSync)).to.deep.equal([false, true]);
     }));
 
   it('is active in the same boot, and after a reboot if it is stored on a disk', async () => {

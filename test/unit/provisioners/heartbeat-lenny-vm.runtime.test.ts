@@ -236,7 +236,7 @@ describe('the phases of heartbeat-lenny-vm', () => {
     const restarted: Takeover = { ...planned, to: 'nfs02', restarts: true };
     expect(names(restarted)).to.deep.equal(['held-up', 'release', 'manager-restart', 'form']);
     const sleep = phases(restarted, settings({ deadtime: '20' }))[2];
-    expect(sleep?.governedBy).to.equal('deadtime=20, and a second');
+    expect(sleep?.governedBy).to.equal('deadtime=20, plus one second');
     expect(sleep?.matches(event('manager-started'))).to.equal(true);
     expect(sleep?.matches(event('takeover-begun'))).to.equal(false);
   });

@@ -309,6 +309,10 @@ describe('fencing by the host', () => {
   });
 
   it('is written with pcs in the period edition', () => {
+    const { introduction } = planOf('period', { fencing: 'host', 'fencing.delay': '3' }, pacemakerCentos7);
+    expect(introduction.filter((line) => line.startsWith('The setting'))).to.deep.equal([
+      'The setting fencing.delay has no effect on these commands.',
+    ]);
     const commands = commandsOf(planOf('period', { fencing: 'host' }, pacemakerCentos7)).join('\n');
     expect(commands).to.contain('property set stonith-enabled="true"');
     expect(commands).to.contain('property set no-quorum-policy="stop"');

@@ -113,6 +113,16 @@ describe('a wait for the cluster', () => {
     expect(await run(healthy, (stage) => stage.settled(limit))).to.include({ value: 'nfs01', seconds: 10 });
   });
 
+  it('is neither settled nor at rest before a delayed failback is due', async () => {
+    const patience = () => ({ takeoverMs: 30_000, redundancyMs: 1, failbackMs: 30_000 });
+    const stack = { patience, waits: () => ({ ...waits, failbackDelayMs: 90_000 }) };
+    const returned = [...healthy, event(0, 'nfs02', 'manager-started')];
+    const settled = (stage: Stage) => stage.settled();
+    expect(await run(returned, settled, { stack, activeFrom: 90 })).to.include({ value: 'nfs02' });
+    expect((await run(returned, (stage) => stage.rest(), { stack })).seconds).to.equal(105);
+    expect((await run(healthy, settled, { stack })).seconds, 'no server has returned').to.equal(10);
+  });
+
   it('says what it sees, and ends when the cluster has come to rest', async () => {
     const { value, seconds, notes } = await run(healthy, onSecond);
     expect(seconds).to.equal(30);

@@ -1,4 +1,5 @@
 import type { NightFinding, Rules } from '../../../results/judgement.ts';
+import { lossOf } from '../../../results/record.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import type { Night } from '../../../results/night.ts';
 import type { CellFigures } from './night-figures.ts';
@@ -192,10 +193,6 @@ export function notRun(figures: CellFigures, night: Night): NightFinding[] {
 
 function idsOf(runs: readonly RunSummary[]): string[] {
   return runs.map(({ id }) => id);
-}
-
-function lossOf({ lost, damaged }: Pick<RunSummary, 'lost' | 'damaged'>): number {
-  return (lost ?? 0) + (damaged ?? 0);
 }
 
 /** True if no accepted run could have detected so small a loss. `unseenLoss` is how many losses an old writer could miss. */

@@ -1,5 +1,6 @@
 import { isClientPhase, phaseFacts } from '../../phases.ts';
-import type { Phase, RunRecord, Window } from '../../record.ts';
+import { highest } from '../../figures.ts';
+import { hasLoss, type Phase, type RunRecord, type Window } from '../../record.ts';
 import type { Stall } from '../../stall.ts';
 import { toleratedSeconds, gapsOf } from '../../stalls-outside-windows.ts';
 import type { Period } from '../../timeline.ts';
@@ -46,9 +47,7 @@ export function outagesOf(record: RunRecord): Outage[] {
 
 /** Returns `, because …` for the longest outage in a time range; empty if its cause is not known. */
 export function becauseIn(record: RunRecord, fromMs = 0, toMs = Infinity): string {
-  const [longest] = outagesOf(record).toSorted(
-    (a, b) => overlapMs(b, fromMs, toMs) - overlapMs(a, fromMs, toMs),
-  );
+  const longest = highest(outagesOf(record), (each) => overlapMs(each, fromMs, toMs));
   const isKnown = longest !== undefined && longest.causes.length > 0 && overlapMs(longest, fromMs, toMs) > 0;
   return isKnown ? `, because ${longest.causes.join(', and ')}` : '';
 }
@@ -177,7 +176,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
     (weight === 'trigger' || atMs < endMs - shortestMs) &&
     !allGaps.some((each) => each.startMs > atMs - shortestMs && each.endMs > atMs && each.endMs <= startMs);
   // If writes were lost, never call the first outage clean, so that a story is printed. It is not known which outage lost them.
-  const hasLostWrites = previous === undefined && record.clients.some(({ lost }) => (lost ?? 0) > 0);
+  const hasLostWrites = previous === undefined && hasLoss(record.clients);
   return {
     ...gap,
     windows,
@@ -244,9 +243,8 @@ function withPhaseEnds(relevant: readonly Happening[], phases: readonly Phase[],
     // Skip a phase that was interrupted, i.e. whose usual end event did not occur.
     if (ends[0] && nextMs(run, endMs - 300, { kind: ends.map(([kind]) => kind) }) > endMs + 100) continue;
     const near = lines.filter(({ atMs }) => Math.abs(atMs - endMs) < 300);
-    const [step] = near
-      .filter(({ weight }) => weight === 'step')
-      .sort((a, b) => Math.abs(a.atMs - endMs) - Math.abs(b.atMs - endMs));
+    const steps = near.filter(({ weight }) => weight === 'step');
+    const step = highest(steps, ({ atMs }) => -Math.abs(atMs - endMs));
     if (near.length === 0 && (ends.length > 0 || governedBy !== undefined))
       lines.push({ atMs: endMs, text: endsWhen, weight: 'step', setting: governedBy });
     else if (step !== undefined && near.every(({ setting }) => setting === undefined))

@@ -7,6 +7,7 @@ import {
   begunMsOf,
   lastEventMs,
   nextMs,
+  nextDownMs,
   quotesOf,
   serverAt,
   stateAt,
@@ -18,6 +19,7 @@ import {
 import { longWaitMs, type Run, type Teller } from './happening.ts';
 import {
   citeLines,
+  detectionMs,
   managerOf,
   settingNames,
   settingOf,
@@ -96,7 +98,9 @@ const peerDead: Teller = ({ node, subject, atMs }, run) => {
   const consensus =
     managerOf(run) === 'pacemaker' ? `then ${settingOf(run, ['consensus']) ?? 'consensus'}` : undefined;
   const setting = neverSawPeer ? undefined : joinNotes(settingsOf(run, ['deadtime', 'token']), consensus);
-  const isAlive = peer.power === 'up' && !hasShutDown;
+  // A server that was down while the timer ran is rightly declared dead, even if it has booted again since.
+  const wasDown = nextDownMs(run, subject, atMs - (detectionMs(run.settings) ?? 0)) < atMs;
+  const isAlive = peer.power === 'up' && !hasShutDown && !wasDown;
   return [
     {
       text: `${node} declares ${subject} dead${isAlive ? `, although ${subject} runs` : ''}`,

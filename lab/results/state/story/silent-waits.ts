@@ -139,6 +139,14 @@ function lastingFault(
   return isCause ? { text: `the fault lasts for ${inSeconds(toMs - atMs)}`, toMs, setting } : undefined;
 }
 
+/** Describes a connection attempt that the client itself reset at once, which suggests a half-open connection (RFC 9293, 3.5.1). */
+function resetAttempt(run: Run, { client }: Outage, { startMs, endMs }: TimeRange): string | undefined {
+  const resetMs = lastEventMs(run, endMs - 1000, { kind: 'connection-reset', node: client });
+  const attemptMs = lastEventMs(run, resetMs, { kind: 'connection-attempt', node: client });
+  if (attemptMs < startMs || resetMs - attemptMs > 100) return undefined;
+  return `${client} resets its attempt to connect; possibly the server still has an old connection from that port`;
+}
+
 /** Lists the actions that Pacemaker ran during a wait; undefined unless they fill over 80% of the wait. */
 function actionsIn(run: Run, { startMs, endMs }: TimeRange): string | undefined {
   const actions = run.events
@@ -200,7 +208,8 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
   const suspects = servesOthers
     ? 'check routes, firewalls and ARP entries'
     : joinNotes(possibly(citeLines(run, 'vrrp_strict', server)), blindSpotOf(run, outage, true));
-  const setting = timerOfWait(run, startMs, endMs) ?? (isIdle ? suspects : undefined);
+  const setting =
+    timerOfWait(run, startMs, endMs) ?? (isIdle ? (resetAttempt(run, outage, time) ?? suspects) : undefined);
   const unknown = { ...line, text, setting, isUnnoticed: isIdle };
   // If an operator command ran, the manager was idle and no problem was logged, quote progress messages, e.g. of a backup.
   const isAfterCommand = nextMs(run, startMs - longWaitMs, { kind: 'order' }) <= endMs;

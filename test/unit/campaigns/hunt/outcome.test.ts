@@ -151,7 +151,9 @@ describe('the outcome of a try', () => {
 
   describe('if the only running server has old data from 10 s on', () => {
     const withErrorAt = (seconds: number) => {
-      const record = recordOf([...cut, ...crash], [4, 5, 6, 9, 30], { failed: ['no-failed-operation'] });
+      const record = recordOf([...cut, ...crash], [4, 5, 6, 9, 9.875, 30], {
+        failed: ['no-failed-operation'],
+      });
       for (const { samples } of record.clients)
         samples.error = samples.endMs.map((ms) => (ms === 1000 * seconds ? 'EIO' : null));
       return outcomeOf(record, []);
@@ -167,6 +169,10 @@ describe('the outcome of a try', () => {
       expect(withErrorAt(30)).to.include({ excused: 'no-failed-operation' }).and.not.have.property('harm');
       expect(withLockLostAt(30)).to.include({ excused: 'locks-kept' }).and.not.have.property('harm');
       expect(outcome([...cut, ...crash], [9])).to.not.have.property('excused');
+    });
+
+    it('excuses a write that failed moments before the failure was reported', () => {
+      expect(withErrorAt(9.875)).to.have.property('excused');
     });
 
     it('does not excuse those of another time', () => {

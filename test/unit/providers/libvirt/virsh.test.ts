@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { HostError, InfrastructureError } from '../../../../lab/util/errors.ts';
-import { virsh } from '../../../../lab/providers/libvirt/virsh.ts';
+import { installedVirsh as virsh } from '../../../../lab/providers/libvirt/hypervisor.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { withPrograms } from '../vagrant/fake-programs.ts';
 

@@ -3,6 +3,11 @@ import { buildErrors, buildHint } from '../../../../lab/providers/qemu/mmdebstra
 
 /** Lines that apt 2.6, dpkg 1.21 and mke2fs 1.47 print. */
 const cases: [string, string, RegExp][] = [
+  [
+    'too little space for apt',
+    "E: You don't have enough free space in /var/cache/apt/archives/.",
+    /^free 5 GB/,
+  ],
   ['a full disk', 'dpkg: error: failed to write: No space left on device', /^free 5 GB/],
   ['a full file system', 'mke2fs: Could not allocate block in ext2 filesystem', /^free 5 GB/],
   [

@@ -58,6 +58,12 @@ describe('the gallery of real failures', () => {
     expect(told('busy-mount')).to.deep.equal([[80, 'move'], [5]]);
   });
 
+  it('says what it saw of a connection attempt that the client reset', () => {
+    expect(explain(galleryRun('attempt-reset')).outages[1]?.rows.at(-2)?.note).to.equal(
+      'sv01 resets its attempt to connect; possibly the server still has an old connection from that port',
+    );
+  });
+
   it('does not begin with a failback that has not failed the run', () => {
     const record = galleryRun('fails-back');
     const checks = [{ name: 'replicas-identical', verdict: 'fail' as const, message: 'the replicas differ' }];
