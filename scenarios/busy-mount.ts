@@ -1,4 +1,5 @@
 import { busyMount } from '../lab/faults/busy-mount.ts';
+import { rethrowAsClusterFailure, runWithRetries } from '../lab/stack/repair-commands.ts';
 import { skipIfNoMount } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
@@ -23,7 +24,7 @@ export const busyMountScenario = usualScenario({
         await stage.heal(busy, server);
         // Without fencing, Pacemaker does nothing more after a failed stop, until an operator clears the failure.
         if (stage.state().servers[server]?.failed === true && clearFailures !== undefined)
-          await stage.runCommand(clearFailures(server));
+          await runWithRetries(stage, clearFailures(server)).catch(rethrowAsClusterFailure);
         await writersRecover(stage);
       },
     );

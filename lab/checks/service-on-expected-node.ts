@@ -41,7 +41,7 @@ function untestedTakeover({ faults, tenures: holdingPeriods, events }: RunRecord
   if (!neverMoved) return undefined;
   return {
     verdict: 'unknown',
-    message: `no other server took over: ${node} was fenced, then resumed the service itself; the scenario power-cut shows what happens if it stays down`,
+    message: `no other server took over: ${node} was fenced or reset itself, and then resumed the service; the scenario power-cut shows what happens if it stays down`,
   };
 }
 

@@ -24,7 +24,7 @@ export function withPeriodEdition(
   { platform, topology, service, preferred, ...article }: Article,
   plan: (settings: Settings) => PlanContent,
 ): Stack {
-  const planWithCaveats = (settings: Settings): PlanContent => {
+  const periodPlan = (settings: Settings): PlanContent => {
     const content = plan(settings);
     const caveats = stack.settings.flatMap(({ name, defaults: { period } }) => {
       const isChanged = name in settings && settings[name] !== period;
@@ -45,11 +45,7 @@ export function withPeriodEdition(
     platform: (edition, values) => (edition === 'period' ? platform : stack.platform(edition, values)),
     plan: (edition, settings, secrets) => ({
       ...(edition === 'period'
-        ? completePlan(planWithCaveats(settings), topology(settings), {
-            stack: stack.name,
-            edition,
-            settings,
-          })
+        ? completePlan(periodPlan(settings), topology(settings), { stack: stack.name, edition, settings })
         : stack.plan(edition, settings, secrets)),
       errata: errataOf(stack.name),
     }),

@@ -9,15 +9,14 @@ import { powerOff } from '../../faults/power-off.ts';
 import { reset } from '../../faults/reset.ts';
 import type { EventKind } from '../../results/event-kinds.ts';
 import { stepInWords, type OwnStep as Step, type Role } from '../../results/hunt-steps.ts';
+import { rethrowAsClusterFailure, runWithRetries } from '../../stack/repair-commands.ts';
 import type { Scenario, Stage } from '../../scenario.ts';
-import { noFaultTargetsMessage, type FaultTargets, type OperatorCommand } from '../../stack/fault-targets.ts';
+import { noFaultTargetsMessage, type FaultTargets } from '../../stack/fault-targets.ts';
 import { lacksDisk, serversThat, type ClusterState } from '../../results/state/cluster-state.ts';
 import { named } from '../../util/did-you-mean.ts';
 import {
-  CommandError,
   NotRecoveredError,
   InfrastructureError,
-  TimeoutError,
   UsageError,
   messageOf,
   ignoring,
@@ -245,20 +244,4 @@ async function rethrowUnlessServerDown(stage: Stage, node: string, error: unknow
     .catch(() => {
       throw error;
     });
-}
-
-/** Runs a command with retries, because a cluster manager that has just started refuses commands for a while. */
-async function runWithRetries(stage: Stage, command: OperatorCommand, triesLeft = 10): Promise<void> {
-  await stage.runCommand(command).catch(async (error: unknown) => {
-    if (!(error instanceof CommandError) || triesLeft === 1) throw error;
-    await stage.observe(5000);
-    await runWithRetries(stage, command, triesLeft - 1);
-  });
-}
-
-/** Rethrows a timeout or failure of a repair command as a failure of the cluster, not of the test setup. */
-function rethrowAsClusterFailure(error: unknown): never {
-  throw error instanceof TimeoutError || error instanceof CommandError
-    ? new NotRecoveredError(error.message)
-    : error;
 }

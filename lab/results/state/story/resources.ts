@@ -232,7 +232,7 @@ function lateReaction(run: Run, fromMs: number, toMs: number): Happening {
   const isBusy = ended !== undefined && toMs - ended.atMs < 1000;
   const text = `Pacemaker does not react ${isBusy ? `while it is busy with ${ended.subject ?? ''}` : 'at once'}`;
   const setting = isBusy ? undefined : timerOfWait(run, fromMs, toMs);
-  const waits: Wait[] = [{ fromMs, toMs, because: text, phase: 'decide' }];
+  const waits: Wait[] = [{ fromMs, toMs, because: text, phase: 'decide', isVague: !isBusy }];
   return { atMs: fromMs, text, weight: 'trouble', setting, waits };
 }
 
