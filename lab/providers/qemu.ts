@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { readFile, readdir, rm } from 'node:fs/promises';
-import { cpus } from 'node:os';
 import { basename, dirname, isAbsolute, join } from 'node:path';
 import { HostError, InfrastructureError } from '../util/errors.ts';
 import { connectFabric, type FabricConnection } from '../machines/fabric/client.ts';
@@ -35,6 +34,7 @@ import { endMachine } from './qemu/process.ts';
 import { qemuVersion } from '../machines/host/qemu-versions.ts';
 import { makeFolder } from '../util/make-folder.ts';
 import { runningMachinePid } from './qemu/running.ts';
+import { cpuFacts } from '../machines/host/processor.ts';
 
 export interface QemuOptions extends WantedMachines {
   packages?: PackageSource;
@@ -107,8 +107,7 @@ async function placeOf(home: string, request: LabRequest, machines: Machines): P
     runtime: runtimeDirectory(state),
     machines,
     hostFacts: {
-      cores: String(cpus().length),
-      cpu: cpus()[0]?.model ?? 'unknown',
+      ...cpuFacts(),
       ...(timeKindOf(accelerator) === 'virtual' ? hardwareFacts(accelerator) : {}),
       qemu: (await qemuVersion()).number,
       image,

@@ -1,6 +1,6 @@
-import { createHash } from 'node:crypto';
 import { readFile, readlink } from 'node:fs/promises';
 import { hostname } from 'node:os';
+import { shortHash } from './short-hash.ts';
 
 /** The scope in which a process id is valid: one PID namespace (pid_namespaces(7)) of one boot of one host. */
 export interface ProcessPlace {
@@ -20,7 +20,7 @@ export async function thisPlace(): Promise<ProcessPlace | undefined> {
     // Identify the host by name and machine-id together: containers often share a machine-id, and hosts a name, but rarely both.
     const machine = await readFile('/etc/machine-id', 'utf8').catch(() => '');
     if (pids === undefined) return undefined;
-    return { host: shortHash(`${hostname()}\n${machine}`), boot: shortHash(boot), pids };
+    return { host: shortHash(`${hostname()}\n${machine}`, 8), boot: shortHash(boot, 8), pids };
   } catch {
     return undefined;
   }
@@ -35,8 +35,4 @@ export function samePlace(a: ProcessPlace, b: ProcessPlace): boolean {
 export function placeInWords(place: ProcessPlace, mine: ProcessPlace): string {
   if (place.boot !== mine.boot) return 'on another host';
   return Number(place.pids) === hostPidNamespace ? 'outside this container' : 'in another container';
-}
-
-function shortHash(text: string): string {
-  return createHash('sha256').update(text).digest('hex').slice(0, 8);
 }

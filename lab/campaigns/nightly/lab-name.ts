@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
 import type { NightCell } from '../../results/night.ts';
+import { shortHash } from '../../util/short-hash.ts';
 
 /** Cells with the same stack, edition and label share a lab. */
 type LabOfCell = Pick<NightCell, 'stack' | 'edition' | 'label'>;
@@ -19,7 +19,7 @@ export function labNameOf({ stack, edition, label }: LabOfCell): string {
     ...(label === null ? [] : [label]),
   ].join('--');
   if (fullName.length <= maxLength) return fullName;
-  const digits = createHash('sha256').update(fullName).digest('hex').slice(0, 6);
+  const digits = shortHash(fullName, 6);
   return `${fullName.slice(0, maxLength - 1 - digits.length)}-${digits}`;
 }
 

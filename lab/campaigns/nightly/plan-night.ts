@@ -1,4 +1,3 @@
-import { cpus } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Provider } from '../../provider.ts';
@@ -16,6 +15,7 @@ import type { RunHost } from '../../run/run-once.ts';
 import type { KnownLab, OwnStack } from '../../run/lab-folder.ts';
 import { validJson } from '../../util/strict-schema.ts';
 import { readOrEmpty } from '../../util/files.ts';
+import { cpuFacts } from '../../machines/host/processor.ts';
 
 /** Folders and functions that the command line provides to a night. */
 export interface NightHost extends Pick<KnownParts, 'stacks' | 'scenarios'> {
@@ -63,7 +63,7 @@ export async function planNight(
 ): Promise<NightPlan> {
   const expected = (await provider.expectedHost?.()) ?? {
     accelerator: expectedAccelerator(cache, provider, runs),
-    host: thisHost(),
+    host: cpuFacts(),
   };
   const hostClass = hostClassOf(expected);
   const isVirtual = isVirtualHost(hostClass);
@@ -110,11 +110,6 @@ function pastOf(planned: PlannedCell | undefined, runs: readonly RunSummary[]): 
   return { conspicuous: needsAttention(last), lastRun: runs.lastIndexOf(last) };
 }
 
-/** Describes the CPU in the same way as records do (lab/run/host-facts.ts), so that the host classes match. */
-function thisHost(): Record<string, string> {
-  return { cpu: cpus()[0]?.model ?? 'unknown', cores: String(cpus().length) };
-}
-
 const TestedAccelerator = z.looseObject({ name: z.string() });
 
 /**
@@ -126,7 +121,7 @@ function expectedAccelerator(
   provider: Pick<Provider, 'name'>,
   runs: readonly RunSummary[],
 ): string {
-  const [, ...rest] = hostClassOf({ accelerator: '', host: thisHost() }).split(' / ');
+  const [, ...rest] = hostClassOf({ accelerator: '', host: cpuFacts() }).split(' / ');
   const suffix = ` / ${rest.join(' / ')}`;
   // A host class that starts with `none` belongs to a run whose machines never started.
   const known = runs.findLast(

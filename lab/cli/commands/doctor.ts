@@ -4,13 +4,8 @@ import { diagnose, type Diagnosis } from '../../machines/host/diagnose.ts';
 import { kernelOfCachedImage, imageIsBuilt, type Findings } from '../../machines/host/findings.ts';
 import { cacheFolder } from '../../machines/host/folders.ts';
 import { ensureHostPackages } from '../../machines/host/install.ts';
-import { findRequirements, thisHost } from '../../machines/host/programs.ts';
-import {
-  compilerRequirements,
-  installRequirementsCommand,
-  packageManagerOf,
-  requirements,
-} from '../../machines/host/requirements.ts';
+import { installCommandFor, findRequirements, thisHost } from '../../machines/host/programs.ts';
+import { compilerRequirements, requirements } from '../../machines/host/requirements.ts';
 import { namespaceRefusal } from '../../providers/qemu/namespaces.ts';
 import { lacksCompiler } from '../../providers/qemu/virtual-time/plugin.ts';
 import { labsHome } from '../../run/lab-folder.ts';
@@ -124,9 +119,7 @@ function renderDiagnosis({ host }: Findings, diagnosis: Diagnosis, hasColour: bo
   const fixes = diagnosis.rows
     .filter((row) => row.mend !== '' && !diagnosis.installable.some((each) => each.name.endsWith(row.what)))
     .map((row) => `  ${row.what}: ${row.mend}`);
-  const manager = packageManagerOf(host.osRelease, host.platform);
-  if (diagnosis.installable.length > 0)
-    fixes.unshift(`  ${installRequirementsCommand(diagnosis.installable, manager, { root: host.root })}`);
+  if (diagnosis.installable.length > 0) fixes.unshift(`  ${installCommandFor(diagnosis.installable, host)}`);
   return [
     paint('bold', heading),
     ...coloured,

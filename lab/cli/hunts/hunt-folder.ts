@@ -1,6 +1,5 @@
 import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createHash } from 'node:crypto';
 import { huntHtml, huntJunit } from '../../../reports/hunt/formats.ts';
 import { headlineOf } from '../../../reports/hunt/words.ts';
 import { Hunt, findingName } from '../../results/hunt.ts';
@@ -11,6 +10,7 @@ import { reasonOf } from '../../util/strict-schema.ts';
 import { stepsFileText } from '../../campaigns/hunt/steps-file.ts';
 import { mergeByCause } from '../../campaigns/hunt/findings.ts';
 import type { LabSpec } from '../../run/spec.ts';
+import { shortHash } from '../../util/short-hash.ts';
 
 export async function newHuntFolder(results: string, { name, shard }: Hunt): Promise<string> {
   const suffix = shard.of === 1 ? '' : `-${shard.index}of${shard.of}`;
@@ -57,10 +57,7 @@ export async function writeReports(folder: string, hunt: Hunt): Promise<void> {
 }
 
 export function clusterHash({ stack, ownStack, edition, settings, maxStallSeconds }: LabSpec): string {
-  return createHash('sha256')
-    .update(JSON.stringify([ownStack?.plan ?? stack.name, edition, settings, maxStallSeconds]))
-    .digest('hex')
-    .slice(0, 12);
+  return shortHash(JSON.stringify([ownStack?.plan ?? stack.name, edition, settings, maxStallSeconds]), 12);
 }
 
 /** The tries of two hunts can be combined only if all these values are equal. A missing cluster hash (older hunts) is ignored. */

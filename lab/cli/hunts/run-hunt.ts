@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { headlineOf } from '../../../reports/hunt/words.ts';
@@ -23,6 +22,7 @@ import { stepsFileText } from '../../campaigns/hunt/steps-file.ts';
 import { saveHunt, writeFindings } from './hunt-folder.ts';
 import type { Runner } from '../workers/runner.ts';
 import { awaitAll } from '../../util/concurrent.ts';
+import { shortHash } from '../../util/short-hash.ts';
 
 interface HuntedCluster {
   spec: LabSpec;
@@ -108,13 +108,10 @@ export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
   hunt.isComplete = true;
 }
 
-const keyOf = (variant: string, steps: readonly Step[]): string =>
-  createHash('sha256')
-    .update(
-      JSON.stringify([variant, steps.map((step) => [step.after, step.wait, step.do, step.on, step.with])]),
-    )
-    .digest('hex')
-    .slice(0, 12);
+function keyOf(variant: string, steps: readonly Step[]): string {
+  const fields = steps.map((step) => [step.after, step.wait, step.do, step.on, step.with]);
+  return shortHash(JSON.stringify([variant, fields]), 12);
+}
 
 /**
  * Returns a function that runs a sequence of steps, or returns the stored outcome if the sequence has run before.

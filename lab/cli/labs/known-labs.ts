@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join, dirname, isAbsolute } from 'node:path';
-import { createHash } from 'node:crypto';
 import { LabError, ignoring } from '../../util/errors.ts';
 import { labDirectory, readLabJson, readLabs, labsHome, type KnownLab } from '../../run/lab-folder.ts';
 import type { ProviderName } from '../../provider.ts';
@@ -10,6 +9,7 @@ import { stateFolder } from '../../machines/host/folders.ts';
 import { replaceFile } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import type { CliContext } from '../program.ts';
+import { shortHash } from '../../util/short-hash.ts';
 
 /** Returns the labs in `home`, a `.lab` folder, sorted by name and with their state. */
 export async function listLabs(home: string): Promise<KnownLab[]> {
@@ -51,7 +51,7 @@ function indexFolder(env: NodeJS.ProcessEnv): string {
 
 /** Adds a home (a `.lab` folder, which holds labs) to the index, so that `lab prune` finds it from any working folder. */
 export async function rememberHome({ env }: Pick<CliContext, 'env'>, home: string): Promise<void> {
-  const name = createHash('sha256').update(home).digest('hex').slice(0, 16);
+  const name = shortHash(home, 16);
   const file = join(indexFolder(env), name);
   try {
     if (existsSync(file)) return;

@@ -197,9 +197,7 @@ function resolveRequest(chosen: ChosenStack, asked: Asked, config: LabConfig): P
   const stackConfig = appliesTo(config, chosen) ? config : undefined;
   const edition = checkedEdition(stack, asked.edition ?? stackConfig?.edition ?? 'current');
   const configured =
-    stackConfig === undefined
-      ? {}
-      : checkedSettings(stack, stackConfig.settings ?? {}, stackConfig.lineOf, ['settings']);
+    stackConfig && checkedSettings(stack, stackConfig.settings ?? {}, stackConfig.lineOf, ['settings']);
   const recorded = Object.entries(asked.recorded ?? {}).filter(([name]) =>
     allSettingsOf(stack).some((each) => each.name === name),
   );

@@ -1,7 +1,7 @@
 import { askPacemakerAndCorosync } from '../../own-cluster/audit/ask/answers.ts';
 import { ensureHostPackages } from '../../machines/host/install.ts';
 import { cacheFolder } from '../../machines/host/folders.ts';
-import { missingRequirements, thisHost } from '../../machines/host/programs.ts';
+import { thisHost } from '../../machines/host/programs.ts';
 import type { OwnCluster } from '../../own-cluster/cluster.ts';
 import type { Collected } from '../../own-cluster/input/collect.ts';
 import { readCluster } from '../../own-cluster/read-cluster.ts';
@@ -56,9 +56,7 @@ export async function openCluster(collected: Collected, context: CliContext): Pr
 function installTools(context: CliContext, config: LabConfig): Promise<Tools> {
   const { env, signal } = context;
   return withProgress(context, { colour: true }, async (progress) => {
-    const host = thisHost(env);
-    if (missingRequirements(host).length > 0)
-      await ensureHostPackages({ host, env, folder: cacheFolder(env), progress, signal });
+    await ensureHostPackages({ host: thisHost(env), env, folder: cacheFolder(env), progress, signal });
     return toolsIn(await ensureTools(progress, signal, config.image), signal);
   });
 }

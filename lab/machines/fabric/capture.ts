@@ -1,11 +1,10 @@
 import { createWriteStream, type WriteStream } from 'node:fs';
 import { once } from 'node:events';
-import { HostError, messageOf } from '../../util/errors.ts';
+import { hostFailure } from '../../util/errors.ts';
 import { hasVirtualTime, labClock } from '../../util/lab-clock.ts';
 import { addTap, type Segment, type Tap } from './port.ts';
 
 export interface Capture {
-  readonly file: string;
   /** Flushes and closes the file. @throws HostError when it could not be written */
   stop(): Promise<{ file: string; frames: number; missed: number }>;
 }
@@ -26,11 +25,7 @@ export async function startCapture(segment: Segment, file: string): Promise<Capt
   try {
     await once(stream, 'open');
   } catch (cause) {
-    throw new HostError(
-      `cannot write the capture ${file}: ${messageOf(cause)}`,
-      'choose a file in an existing folder',
-      cause,
-    );
+    throw hostFailure(`cannot write the capture ${file}`, cause, 'choose a file in an existing folder');
   }
   let failure: Error | undefined;
   stream.on('error', (error) => {
@@ -54,12 +49,10 @@ export async function startCapture(segment: Segment, file: string): Promise<Capt
   const removeTap = addTap(segment, tap);
   let stopped: Promise<void> | undefined;
   return {
-    file,
     stop: async () => {
       removeTap();
       await (stopped ??= finish(stream));
-      if (failure !== undefined)
-        throw new HostError(`the capture ${file} is incomplete: ${failure.message}`, undefined, failure);
+      if (failure !== undefined) throw hostFailure(`the capture ${file} is incomplete`, failure);
       return { file, frames, missed };
     },
   };

@@ -27,7 +27,11 @@ async function main(configPath: string | undefined): Promise<void> {
   const config = await readFabricConfig(configPath);
   const { directory } = config;
   const log = (line: string): void => {
-    appendLog(directory, line);
+    try {
+      appendFileSync(join(directory, logFile), `${new Date().toISOString()} ${line}\n`, { mode: 0o600 });
+    } catch {
+      // The folder is gone; the next check ends the process.
+    }
   };
   const pidText = await claim(directory);
   const time = config.gates === undefined ? undefined : startVirtualTime(config, config.gates, log);
@@ -167,14 +171,6 @@ function owns(directory: string, pidText: string): boolean {
 async function removeFiles(config: FabricConfig): Promise<void> {
   for (const name of [...socketsOf(config), clockFile, pidFile])
     await rm(join(config.directory, name), { force: true });
-}
-
-function appendLog(directory: string, line: string): void {
-  try {
-    appendFileSync(join(directory, logFile), `${new Date().toISOString()} ${line}\n`, { mode: 0o600 });
-  } catch {
-    // The folder is gone; the next check ends the process.
-  }
 }
 
 try {

@@ -1,8 +1,8 @@
 import { bestProvider, type Candidate, type ProviderChoice } from './candidates.ts';
 import { imageSpaceMib, labSpaceMib } from './capacity.ts';
 import type { Findings } from './findings.ts';
-import { isAtLeast, type FoundRequirement } from './programs.ts';
-import { installRequirementsCommand, packageManagerOf, type Requirement } from './requirements.ts';
+import { installCommandFor, isAtLeast, type FoundRequirement } from './programs.ts';
+import { type Requirement } from './requirements.ts';
 import { sizeInWords } from '../../util/disk-usage.ts';
 
 /** One row of the table that `lab doctor` prints. */
@@ -96,8 +96,7 @@ function requirementRow(found: FoundRequirement, { host }: Findings): Diagnosed 
   const { requirement, where, version } = found;
   const what = requirement.name.split('/').at(-1) ?? requirement.name;
   if (!isUnusable(found)) return row(what, version ?? where ?? '', 'ok');
-  const manager = packageManagerOf(host.osRelease, host.platform);
-  const mend = installRequirementsCommand([requirement], manager, host);
+  const mend = installCommandFor([requirement], host);
   if (where === undefined) return row(what, 'not installed', 'missing', `it ${requirement.why}`, mend);
   return row(
     what,

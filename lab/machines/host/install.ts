@@ -6,13 +6,8 @@ import type { Progress } from '../../util/progress.ts';
 import { lastLines, runProgram } from '../../util/run-program.ts';
 import { pause } from '../../util/wait.ts';
 import { combinedHostError, type Warning } from './candidates.ts';
-import { missingRequirements, type HostKind } from './programs.ts';
-import {
-  installRequirementsCommand,
-  packageManagerOf,
-  packagesOf,
-  type Requirement,
-} from './requirements.ts';
+import { installCommandFor, missingRequirements, type HostKind } from './programs.ts';
+import { packageManagerOf, packagesOf, type Requirement } from './requirements.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import pRetry from 'p-retry';
 
@@ -62,7 +57,7 @@ export function canInstall({ root, osRelease, platform }: HostKind): boolean {
 export function missingPackagesWarning(missing: readonly Requirement[], host: HostKind): Warning {
   return {
     why: `lab needs ${missing.map((each) => each.name).join(', ')}, which this host does not have`,
-    hint: installRequirementsCommand(missing, packageManagerOf(host.osRelease, host.platform), host),
+    hint: installCommandFor(missing, host),
   };
 }
 

@@ -2,7 +2,12 @@ import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { execa } from 'execa';
 import { readOrEmpty } from '../../util/files.ts';
-import { requirements, type Requirement } from './requirements.ts';
+import {
+  installRequirementsCommand,
+  packageManagerOf,
+  requirements,
+  type Requirement,
+} from './requirements.ts';
 
 /** Debian keeps mke2fs here, and leaves these folders out of the PATH of ordinary users. */
 const sbinFolders = ['/usr/local/sbin', '/usr/sbin', '/sbin'];
@@ -41,6 +46,10 @@ export function missingRequirements(
   wanted: readonly Requirement[] = requirements,
 ): Requirement[] {
   return wanted.filter((each) => isNeeded(each, host) && whereIs(each, host) === undefined);
+}
+
+export function installCommandFor(missing: readonly Requirement[], host: HostKind): string {
+  return installRequirementsCommand(missing, packageManagerOf(host.osRelease, host.platform), host);
 }
 
 function isNeeded(requirement: Requirement, host: Pick<HostKind, 'root'>): boolean {

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
@@ -26,6 +25,7 @@ import { endMachine } from './process.ts';
 import { qemuVersion, savedStateVersion } from '../../machines/host/qemu-versions.ts';
 import { untilTakesCommands } from '../../machines/wake.ts';
 import { lastConsoleLines } from '../../machines/console-file.ts';
+import { shortHash } from '../../util/short-hash.ts';
 
 /** The files of a base machine, which was booted once and then saved. Every node is a clone of such a machine. */
 export interface Base {
@@ -49,12 +49,8 @@ export async function ensureBase(
   const time = timeKindOf(accelerator) === 'real' ? {} : { firstDate: guestBootDate, flushMs: 0 };
   // With KVM, the saved state depends on the host's CPU.
   const host = accelerator.name === 'kvm' ? [processorId()] : [];
-  const id = createHash('sha256')
-    .update(
-      JSON.stringify([savedStateVersion, image.id, hardware, { ...accelerator, ...time }, qemuId, ...host]),
-    )
-    .digest('hex')
-    .slice(0, 16);
+  const definition = [savedStateVersion, image.id, hardware, { ...accelerator, ...time }, qemuId, ...host];
+  const id = shortHash(JSON.stringify(definition), 16);
   const bases = join(cacheDirectory(), 'bases');
   await makePrivateFolder(bases);
   const base = { disk: join(bases, id, 'disk.qcow2'), memory: join(bases, id, 'memory') };

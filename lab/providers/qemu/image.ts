@@ -1,5 +1,6 @@
-import { createHash, randomBytes } from 'node:crypto';
-import { access, mkdir, readFile, readdir, writeFile } from 'node:fs/promises';
+import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { generateKeyPair } from '../../machines/ssh.ts';
@@ -15,6 +16,8 @@ import { publicSources } from './package-archive.ts';
 import { cacheDirectory, makePrivateFolder } from './paths.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import { ownPackageHooks } from './own-packages.ts';
+import { shortHash } from '../../util/short-hash.ts';
+import { readJson } from '../../util/strict-schema.ts';
 
 /** Increase this to force a rebuild after a change that the hash in `imageId` does not cover. */
 const builderVersion = 2;
@@ -55,7 +58,7 @@ export function imageId({ image }: Platform): string {
     leftOut,
     setup: guestSetup(),
   };
-  return createHash('sha256').update(JSON.stringify(definition)).digest('hex').slice(0, 16);
+  return shortHash(JSON.stringify(definition), 16);
 }
 
 /** Returns the image of a platform, and builds it when the cache does not have it. */
@@ -97,13 +100,9 @@ async function newestBuild(images: string, id: string): Promise<Image | undefine
     kernel: join(directory, 'vmlinuz'),
     initrd: join(directory, 'initrd'),
   };
-  try {
-    const keys = ImageJson.parse(JSON.parse(await readFile(join(directory, 'image.json'), 'utf8')));
-    for (const file of Object.values(files)) await access(file);
-    return { id: newest, directory, ...files, ...keys };
-  } catch {
-    return undefined;
-  }
+  const keys = await readJson(join(directory, 'image.json'), ImageJson);
+  if (keys === undefined || !Object.values(files).every(existsSync)) return undefined;
+  return { id: newest, directory, ...files, ...keys };
 }
 
 async function build(

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { existsSync, lstatSync, readFileSync } from 'node:fs';
 import { chmod } from 'node:fs/promises';
 import { tmpdir, userInfo } from 'node:os';
@@ -6,6 +5,7 @@ import { basename, dirname, join, resolve } from 'node:path';
 import { HostError } from '../../util/errors.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import { cacheFolder } from '../../machines/host/folders.ts';
+import { shortHash } from '../../util/short-hash.ts';
 
 export function cacheDirectory(): string {
   return cacheFolder(process.env);
@@ -32,7 +32,7 @@ export function runtimePointerFile(stateDirectory: string): string {
 
 /** The runtime folder in which a cluster was started, or else the one in which this process would start it. */
 export function runtimeDirectory(stateDirectory: string): string {
-  const name = createHash('sha256').update(resolve(stateDirectory)).digest('hex').slice(0, 12);
+  const name = shortHash(resolve(stateDirectory), 12);
   const note = runtimePointerFile(stateDirectory);
   const noted = existsSync(note) ? readFileSync(note, 'utf8') : '';
   // Ignore the note in a copied state folder: it points to the original cluster, whose path has a different hash.

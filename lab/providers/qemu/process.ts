@@ -33,15 +33,8 @@ export async function startQemu(
 export async function runningPid(pidFile: string, mark: string): Promise<number | undefined> {
   const pid = Number(await readFile(pidFile, 'utf8').catch(() => ''));
   if (!Number.isInteger(pid) || pid <= 1) return undefined;
-  return (await hasMark(pid, mark)) ? pid : undefined;
-}
-
-async function hasMark(pid: number, mark: string): Promise<boolean> {
-  const commandLine = await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => undefined);
-  if (commandLine !== undefined) return containsPath(commandLine, mark);
-  if (process.platform === 'linux') return false;
-  const { stdout } = await runProgram('ps', ['-ww', '-o', 'args=', '-p', String(pid)], { timeoutMs: 10_000 });
-  return containsPath(stdout, mark);
+  const commandLine = await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '');
+  return containsPath(commandLine, mark) ? pid : undefined;
 }
 
 /** Also looks for the path with its commas doubled, which is how QEMU's options escape them. */
@@ -60,14 +53,8 @@ export async function killNow(pid: number): Promise<void> {
     `process ${pid} to end`,
     async () => {
       const stat = await readFile(`/proc/${pid}/stat`, 'utf8').catch(() => undefined);
-      if (stat !== undefined)
-        return hasEnded(stat) ? { done: true, value: true } : { done: false, state: stat.trimEnd() };
-      try {
-        process.kill(pid, 0);
-        return process.platform === 'linux' ? { done: true, value: true } : { done: false, state: 'alive' };
-      } catch {
-        return { done: true, value: true };
-      }
+      if (stat === undefined || hasEnded(stat)) return { done: true, value: true };
+      return { done: false, state: stat.trimEnd() };
     },
     { timeoutMs: 15_000, everyMs: 20, clock: hostClock },
   );

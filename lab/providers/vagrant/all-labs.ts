@@ -1,10 +1,10 @@
-import { createHash } from 'node:crypto';
 import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { stateFolder } from '../../machines/host/folders.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import { readJson } from '../../util/strict-schema.ts';
+import { shortHash } from '../../util/short-hash.ts';
 
 /** Returns the folder that lists all of this user's Vagrant labs. Like their machines, it must survive a reboot of the host. */
 function indexDirectory(): string {
@@ -15,7 +15,7 @@ const Entry = z.strictObject({ directory: z.string(), provider: z.enum(['virtual
 export type VagrantLabEntry = z.infer<typeof Entry>;
 
 function entryFile(directory: string): string {
-  const hash = createHash('sha256').update(resolve(directory)).digest('hex').slice(0, 16);
+  const hash = shortHash(resolve(directory), 16);
   return join(indexDirectory(), `${hash}.json`);
 }
 

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { vagrantfile } from '../../../Vagrantfile.ts';
 import type { Box } from '../../machines/platforms/box.ts';
-import { CommandError, HostError, InfrastructureError, messageOf } from '../../util/errors.ts';
+import { hostFailure, CommandError, HostError, InfrastructureError } from '../../util/errors.ts';
 import { generateKeyPair, SshMachine } from '../../machines/ssh.ts';
 import type { Progress } from '../../util/progress.ts';
 import type { LabRequest } from '../../provider.ts';
@@ -128,11 +128,8 @@ async function setUpNode(
       await machine.exec(guestSetupCommand(publicKey, { emulated }), { timeoutMs: 120_000, signal });
     } catch (error) {
       if (!(error instanceof CommandError)) throw error;
-      throw new HostError(
-        `${node.name}: ${user} cannot become root: ${messageOf(error)}`,
-        'use a box whose Vagrant user may run sudo without a password',
-        error,
-      );
+      const hint = 'use a box whose Vagrant user may run sudo without a password';
+      throw hostFailure(`${node.name}: ${user} cannot become root`, error, hint);
     }
     const { stdout } = await machine.exec(macsCommand(node.nics.map((nic) => nic.name)), { signal });
     const macs = parseMacs(stdout);

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { vagrantfile } from '../../../Vagrantfile.ts';
@@ -16,6 +15,7 @@ import type { BoxProvider } from './box/formats.ts';
 import { hasBox, vagrant } from './command.ts';
 import { preparationScripts } from './preparation.ts';
 import { removeScratchMachine, withScratchMachine } from './scratch-machine.ts';
+import { shortHash } from '../../util/short-hash.ts';
 
 export interface Preparation {
   platform: Platform;
@@ -58,7 +58,7 @@ export async function preparedBox(
   const own = platform.image?.own;
   const contents = own === undefined ? [] : [own.debs.map(({ sha256 }) => sha256), own.apt];
   const definition = JSON.stringify([source, preparationScripts(platform, process.arch, false), ...contents]);
-  const id = `${platform.name}-${createHash('sha256').update(definition).digest('hex').slice(0, 8)}`;
+  const id = `${platform.name}-${shortHash(definition, 8)}`;
   const name = `lab/${id}`;
   const folder = join(cacheDirectory(), 'preparing');
   await makeFolder(folder);

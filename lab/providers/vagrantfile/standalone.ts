@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { fenceDevice } from '../../machines/fabric/fencing.ts';
 import { addressOf, clientsOf, serversOf, type Node } from '../../machines/topology.ts';
 import type { Plan } from '../../stack/plans/plan.ts';
@@ -25,6 +24,7 @@ import { withRealDisks } from './standalone/real-disks.ts';
 import { scriptsOf } from './standalone/scripts.ts';
 import { stagesOf, type Stage } from './standalone/stages.ts';
 import { variablesOf, withPlaceholders, type Variable } from './standalone/variables.ts';
+import { shortHash } from '../../util/short-hash.ts';
 
 export interface StandaloneCluster {
   plan: (secrets: Secrets) => Plan;
@@ -84,7 +84,7 @@ export function standaloneFolder(
 
 /** Returns a dummy secret in the format that plans require. In the finished scripts, it is replaced with a {{placeholder}}. */
 function markerOf(name: string): string {
-  return createHash('sha256').update(name).digest('hex').slice(0, 32);
+  return shortHash(name, 32);
 }
 
 /** Returns lib/plan.rb: the constants that describe this cluster to the other Ruby files. */

@@ -34,7 +34,6 @@ export interface ClockScheduler {
   /** Call this after `clockUsers` has changed, so that the scheduler queries it again. */
   noteChange(): void;
   end: () => void;
-  readonly counts: { rounds: number };
 }
 
 interface Timer {
@@ -96,7 +95,6 @@ export function startClockScheduler({
     return queue;
   };
   const timers = createHeap<Timer>((a, b) => a.atNs - b.atNs);
-  const counts = { rounds: 0 };
   let nowNs = 0;
   let hasEnded = false;
   /** Incremented whenever `clockUsers` or a machine changes. */
@@ -173,7 +171,6 @@ export function startClockScheduler({
     const runs = busy.map((guest) => run(guest, untilNs, soloRounds(guest)));
     nowNs = untilNs;
     await awaitBatch(runs);
-    counts.rounds++;
     // Poll again, because Node may have read the report that ends this round before data that the guest sent on another socket.
     await pollAgain();
     changesAtQuietRound = (await collect()) ? undefined : seen;
@@ -265,6 +262,5 @@ export function startClockScheduler({
       for (const { gate } of guests.values()) gate.close();
       noteChange();
     },
-    counts,
   };
 }

@@ -33,7 +33,7 @@ export function createGuestClock(
   socket: Socket,
   queue: Heap<QueuedDelivery>,
   nowNs: () => number,
-  onChange: (guest: GuestClock) => void,
+  onChange: () => void,
   onSolo: (rounds: number) => void,
 ): GuestClock {
   const gate = openGate(name, socket, {
@@ -41,13 +41,13 @@ export function createGuestClock(
       guest.state = report.state;
       guest.offsetNs = nowNs() - report.nowNs;
       applyReport(guest, report);
-      onChange(guest);
+      onChange();
     },
     onSolo,
     onEnd: () => {
       guest.state = 'paused';
       for (let each = guest.queue.take(); each !== undefined; each = guest.queue.take()) each.taken();
-      onChange(guest);
+      onChange();
     },
   });
   const guest: GuestClock = {

@@ -3,7 +3,6 @@ export interface Heap<T> {
   add(item: T): void;
   first(): T | undefined;
   take(): T | undefined;
-  readonly size: number;
 }
 
 export function createHeap<T>(compare: (a: T, b: T) => number): Heap<T> {
@@ -44,9 +43,6 @@ export function createHeap<T>(compare: (a: T, b: T) => number): Heap<T> {
         at = child;
       }
       return first.item;
-    },
-    get size() {
-      return entries.length;
     },
   };
 }

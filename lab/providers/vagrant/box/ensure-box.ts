@@ -1,16 +1,11 @@
-import { createHash } from 'node:crypto';
 import { stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { HostError } from '../../../util/errors.ts';
 import { capacityOf, imageSpaceMib } from '../../../machines/host/capacity.ts';
 import { imageIsBuilt } from '../../../machines/host/findings.ts';
-import { missingRequirements, thisHost } from '../../../machines/host/programs.ts';
-import {
-  boxRequirements,
-  installRequirementsCommand,
-  packageManagerOf,
-} from '../../../machines/host/requirements.ts';
+import { installCommandFor, missingRequirements, thisHost } from '../../../machines/host/programs.ts';
+import { boxRequirements } from '../../../machines/host/requirements.ts';
 import { cachedBuild } from '../../../util/cached-build.ts';
 import type { PackageSource } from '../../../machines/platforms/package-source.ts';
 import type { Platform } from '../../../machines/platforms/platform.ts';
@@ -21,6 +16,7 @@ import { boxChanges } from './changes.ts';
 import { boxFormat, type BoxProvider } from './formats.ts';
 import { packBox } from './pack.ts';
 import { readJson } from '../../../util/strict-schema.ts';
+import { shortHash } from '../../../util/short-hash.ts';
 
 /** Increase this to force repacking after a change outside `boxChanges` and `boxFormat`, which are hashed. */
 const packerVersion = 1;
@@ -58,8 +54,7 @@ export async function ensureBox(
 /** Returns the name of a box. It has a hash of the image, the changes to the image, and the version of the packer. */
 export function boxName(image: Pick<Image, 'id'>, platform: Pick<Platform, 'name'>): string {
   const definition = [packerVersion, image.id, boxChanges(platform.name)];
-  const hash = createHash('sha256').update(JSON.stringify(definition)).digest('hex');
-  return `lab/${platform.name}-${hash.slice(0, 8)}`;
+  return `lab/${platform.name}-${shortHash(JSON.stringify(definition), 8)}`;
 }
 
 /**
@@ -120,7 +115,7 @@ function fileOf(provider: BoxProvider): string {
 /** Hashes the disk format and metadata. The hash goes into the cache path but not the box name, as the guest is the same. */
 function formatHash(provider: BoxProvider, hostName: string): string {
   const definition = boxFormat(provider, hostName, 2 ** 30);
-  return createHash('sha256').update(JSON.stringify(definition)).digest('hex').slice(0, 8);
+  return shortHash(JSON.stringify(definition), 8);
 }
 
 function requirePrograms(): void {
@@ -129,7 +124,7 @@ function requirePrograms(): void {
   if (missing.length === 0) return;
   throw new HostError(
     `this host lacks ${missing.map((each) => `${each.name} (${each.why})`).join('; ')}`,
-    installRequirementsCommand(missing, packageManagerOf(host.osRelease, host.platform), { root: host.root }),
+    installCommandFor(missing, host),
   );
 }
 

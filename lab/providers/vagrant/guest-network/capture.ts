@@ -78,12 +78,10 @@ async function openStream(
   { machine, nic, expression, peers, onFrame }: CaptureRequest,
   reportMissed: CaptureRequest['onMissed'],
 ): Promise<RunningCommand> {
-  let onReady: () => void = () => undefined;
+  let onReady: (isReady: true) => void = () => undefined;
   let lastLine = '';
   const ready = new Promise<true>((resolve) => {
-    onReady = () => {
-      resolve(true);
-    };
+    onReady = resolve;
   });
   const program = guestProgram(new URL('capture.pl', import.meta.url));
   const command = `exec ${perlCommand(program, nic, expression, ...peers)}`;
@@ -92,7 +90,7 @@ async function openStream(
     if (frame !== undefined) {
       const hostMs = machine.wallClock.toHost(frame.guestMs, arrivedMs)?.hostMs ?? arrivedMs;
       onFrame(frame.hex, Math.min(hostMs, arrivedMs), arrivedMs);
-    } else if (line === 'ready') onReady();
+    } else if (line === 'ready') onReady(true);
     else if (line.startsWith('dropped '))
       reportMissed(Number(line.slice(8)) || 1, 'the kernel had no room for frames');
     else lastLine = line.replace(/^failed /, '');

@@ -11,7 +11,7 @@ import {
   type NetworkRule,
 } from '../../../machines/fabric/network.ts';
 import { shellQuote } from '../../../util/shell-quote.ts';
-import { schemaProblems } from '../../../util/strict-schema.ts';
+import { validJson, schemaProblems } from '../../../util/strict-schema.ts';
 import type { Node } from '../../../machines/topology.ts';
 import { macsOn, nicsOn, type Guests } from './guests.ts';
 import { groupBy } from '../../../util/group-by.ts';
@@ -217,13 +217,10 @@ export function parseList(stdout: string): ActiveRule[] {
     .filter((line) => line !== '')
     .map((line) => {
       const [id = '', expiresInMs, hits, text = ''] = line.split(' ');
-      try {
-        const rule = ruleSchema.parse(JSON.parse(Buffer.from(text, 'base64url').toString()));
-        const figures = { expiresInMs: Number(expiresInMs), hits: Number(hits) };
-        if (Object.values(figures).every(Number.isSafeInteger)) return { ...rule, id, ...figures };
-      } catch {
-        // Reported below.
-      }
+      const rule = validJson(ruleSchema, Buffer.from(text, 'base64url').toString());
+      const figures = { expiresInMs: Number(expiresInMs), hits: Number(hits) };
+      if (rule !== undefined && Object.values(figures).every(Number.isSafeInteger))
+        return { ...rule, id, ...figures };
       throw new InfrastructureError(`a node reported an invalid rule: ${line.slice(0, 200)}`);
     });
 }

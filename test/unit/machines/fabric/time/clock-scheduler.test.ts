@@ -54,14 +54,19 @@ describe('the watch on machines that hang', () => {
 
 describe('the clock scheduler of virtual time', () => {
   let scheduler: ClockScheduler;
+  let rounds = 0;
   let clockUsers: ReturnType<typeof listener>;
 
   const start = (options?: Parameters<typeof listener>[0], isTalking = false) => {
+    rounds = 0;
     clockUsers = listener(options);
     scheduler = startClockScheduler({
       quantumNs,
       clockUsers,
-      collect: () => Promise.resolve(isTalking),
+      collect: () => {
+        rounds++;
+        return Promise.resolve(isTalking);
+      },
       log: () => undefined,
     });
   };
@@ -121,7 +126,7 @@ describe('the clock scheduler of virtual time', () => {
     const other = await add('b', { wakesNs: [1e9 + 100_000] });
     await clockUsers.until(2e9, scheduler);
     expect(machine.orders).to.include('run');
-    expect(scheduler.counts.rounds).to.be.within(1, 3);
+    expect(rounds).to.be.within(1, 3);
     expect(other.nowNs()).to.be.at.least(1e9 + 100_000);
   });
 

@@ -16,7 +16,6 @@ describe('a priority queue', () => {
     const rest = [...early.slice(100), ...items.slice(300)].sort(
       (a, b) => a.key - b.key || a.number - b.number,
     );
-    expect(heap.size).to.equal(400);
     expect(heap.first()).to.equal(rest[0]);
     expect(Array.from({ length: 400 }, () => heap.take())).to.deep.equal(rest);
     expect(heap.take()).to.equal(undefined);
