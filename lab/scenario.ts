@@ -3,7 +3,7 @@ import type { Check } from './check.ts';
 import type { Fault } from './fault.ts';
 import type { Capability, Lab } from './provider.ts';
 import type { Edition } from './stack/plans/plan.ts';
-import type { Sign } from './results/event-details.ts';
+import type { EventLabel } from './results/event-details.ts';
 import type { EventKind } from './results/event-kinds.ts';
 import type { ClusterState } from './results/state/cluster-state.ts';
 import type { Timeouts, Settings, Stack } from './stack.ts';
@@ -158,7 +158,7 @@ export interface AwaitedState {
   what: string;
   state: (state: ClusterState) => boolean;
   /** A machine-readable label for the event that records this wait. Checks use the label to find the event. */
-  shows?: Sign;
+  shows?: EventLabel;
 }
 
 /** A poll for `Stage.see`: a command that is repeated on a node until its output matches `prints`. */

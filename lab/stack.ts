@@ -141,8 +141,8 @@ export interface Waits {
   faultyMs: number;
   /** How long a server waits for the others after its cluster manager has started. */
   startMs: number;
-  /** How long a healthy server waits after its return before it takes the service back, e.g. keepalived's `preempt_delay`. */
-  failbackDelayMs?: number;
+  /** A delayed failback to `server`: after its return (keepalived's `preempt_delay`), or after a ban for a failure (`failure-timeout`). */
+  failback?: { server: string; nameInLog?: string; afterReturnMs?: number; afterBanMs?: number };
   /** Delays after which the cluster manager retries a failed resource, or failed fencing. */
   retryMs: { resource: readonly number[]; fencing: readonly number[] };
   /** By phase name, the settings that reports cite for the phases after a boot: `wait-for-peer` and `form` (a cluster). */

@@ -7,15 +7,15 @@ export type Details = Omit<
 
 /**
  * Patterns for notable cluster and kernel log lines. The key of the first match is stored in the event's `shows` field, and the named
- * groups become fields too. Reports can also quote lines that match none of these patterns.
+ * groups become fields too. Reports can also quote lines that match none of these patterns. Pacemaker 3 capitalises its results.
  */
 const logPatterns = {
   'monitor-failed':
     /Unexpected result \(.*\) was recorded for monitor of (?<resource>[^\s:]+)\S* on (?<server>\S+)/,
   'monitor-result':
-    /Result of monitor operation for (?<resource>\S+) on (?<server>[^\s:]+): (?!ok|promoted$|master$|Cancelled)/,
+    /Result of monitor operation for (?<resource>\S+) on (?<server>[^\s:]+): (?!ok|promoted$|master$|Cancelled)/i,
   'probe-failed':
-    /Result of probe operation for (?<resource>\S+) on \S+: (?:not (?:installed|configured)|invalid|error)/,
+    /Result of probe operation for (?<resource>\S+) on \S+: (?:not (?:installed|configured)|invalid|error)/i,
   'script-failed': /Return code \d+ from \S*\/(?<resource>[^/\s]+)/,
   'resource-group': /(?:Acquiring|Releasing) resource group: \S+ (?<value>.*)/,
   barred: /(?<resource>[^\s:]+)(?::\d+)? cannot run on (?<server>\S+) due to reaching migration threshold/,
@@ -55,9 +55,9 @@ const logPatterns = {
 } as const;
 
 /** The values of `shows` for events that `lab` itself creates. */
-type OwnSign = 'rest' | 'step-skipped' | 'event-missed' | 'ended-by-cluster' | 'only-slow';
+type OwnLabel = 'rest' | 'step-skipped' | 'event-missed' | 'ended-by-cluster' | 'only-slow';
 /** A value of an event's `shows` field: a label that is more specific than the event's `kind`. */
-export type Sign = keyof typeof logPatterns | OwnSign;
+export type EventLabel = keyof typeof logPatterns | OwnLabel;
 
 export const msPerUnit: Readonly<Record<string, number>> = { h: 3_600_000, m: 60_000, s: 1000, ms: 1 };
 
@@ -84,7 +84,7 @@ export function withDetails<E extends Pick<TimelineEvent, 'source' | 'kind' | 't
   return {
     ...event,
     ...(pattern && {
-      shows: label as Sign,
+      shows: label as EventLabel,
       ...Object.fromEntries(Object.entries(pattern.exec(text)?.groups ?? {}).filter(([, each]) => each)),
     }),
     ...(action !== undefined && { action }),
@@ -93,4 +93,18 @@ export function withDetails<E extends Pick<TimelineEvent, 'source' | 'kind' | 't
       ms: parts.reduce((ms, [, amount, unit = '']) => ms + Number(amount) * (msPerUnit[unit] ?? 0), 0),
     }),
   };
+}
+
+/** Replaces Pacemaker's names for servers, e.g. `nfs1-hb.example.org`, with the names of their machines, where the log shows both. */
+export function withMachineNames(events: readonly TimelineEvent[]): TimelineEvent[] {
+  const machines = new Map<string | undefined, string>();
+  for (const { text, node, subject } of events) {
+    const own = /(?:Result|local execution) of \w+ operation for \S+ on ([^\s:]+)/.exec(text)?.[1];
+    const peer = /\b(?:Node|Peer) (\S+) (?:state is now|was (?:not )?terminated)/.exec(text)?.[1];
+    if (own !== undefined && node !== undefined) machines.set(own, node);
+    if (peer !== undefined && subject !== undefined) machines.set(peer, subject);
+  }
+  return events.map((each) =>
+    machines.has(each.server) ? { ...each, server: machines.get(each.server) } : each,
+  );
 }

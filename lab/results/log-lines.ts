@@ -63,7 +63,7 @@ const noise = anyOf(
   /Result of \w+ operation (?:[^(]*$|.*(?:Timed Out|inactive|\(failed\)$))|Unexpected result \(|is implicit|is unclean$/,
   /unexpectedly down|Stonith\/shutdown of|Failed to receive the leave|hung_task_timeout|: DRBD_CONF=/,
   /Called drbdadm|Exit code \d+$|Command (?:output|stderr): *$|\bMSG[[:]|Generic error$|callbacks suppressed|helper command: /,
-  /^(?:block )?drbd\S* ?\S*: (?:\w+\( |sock_|short read|meta connection|error receiving)/,
+  /^(?:block )?drbd\S*(?: \S+){0,2}: (?:\w+\( |sock_|short read|meta connection|error receiving)/,
 );
 
 function anyOf(...patterns: RegExp[]): RegExp {
@@ -74,7 +74,8 @@ function anyOf(...patterns: RegExp[]): RegExp {
 const managerLine = /^(?:pacemaker|corosync|heartbeat|ResourceManager|Keepalived|notice|warning|error)/;
 
 export function reportsTrouble({ text }: Pick<LogLine, 'text'>): boolean {
-  return trouble.test(text) && !noise.test(text);
+  // An agent's line begins with the id of its resource, which may be any word.
+  return trouble.test(text.replace(/^\S+\(\S+\): /, '')) && !noise.test(text);
 }
 
 /** Returns true if a line is from an agent or a service, whose progress may explain a wait. */

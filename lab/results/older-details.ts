@@ -1,9 +1,9 @@
-import { withDetails, type Sign } from './event-details.ts';
+import { withDetails, type EventLabel } from './event-details.ts';
 import type { Phase, RunRecord } from './record.ts';
 import type { TimelineEvent } from './timeline.ts';
 
 /** Before record version 10, lab's own events had no `shows` field. These patterns derive it from the event's text. */
-const legacyLabels: readonly [kind: string, text: RegExp, shows: Sign][] = [
+const legacyLabels: readonly [kind: string, text: RegExp, shows: EventLabel][] = [
   ['step', /^wait for the cluster to come to rest$/, 'rest'],
   ['step', /^wait for a sign that the server went down during the step$/, 'step-skipped'],
   ['not-recovered', /the event /, 'event-missed'],

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Sign } from './event-details.ts';
+import type { EventLabel } from './event-details.ts';
 import type { EventKind } from './event-kinds.ts';
 
 export type Period = Record<'startMs' | 'endMs', number>;
@@ -22,7 +22,7 @@ export const TimelineEvent = z.strictObject({
   /** What was seen. */
   text: z.string(),
   /** A label that is more specific than `kind`, e.g. `monitor-failed` or `split-brain`. */
-  shows: (z.string() as unknown as z.ZodType<Sign>).optional(),
+  shows: (z.string() as unknown as z.ZodType<EventLabel>).optional(),
   /** For an event from a log line: the resource, script or device mentioned in it. */
   resource: z.string().optional(),
   /** For an event from a log line: the server mentioned in it. */

@@ -23,13 +23,13 @@ export interface ClusterWatch {
   /** Returns how many times a server has booted in this run. */
   bootsOf(server: string): number;
   nowMs(): number;
-  /** Returns when a server that has come back may take the service back after its delay; -Infinity if there is no such delay. */
+  /** Returns when the preferred server may take the service back after a delay; -Infinity if there is no such delay. */
   failbackDueMs(): number;
   /**
    * Returns when the cluster will have come to rest if nothing more happens; Infinity if it is busy, or if that is not known.
    * @param repeatsSinceMs changes after this time are treated as repeats of earlier changes, and do not restart any timer
    */
-  settlesAtMs(deadlineMs: number, repeatsSinceMs?: number): number;
+  settlesAtMs(deadlineMs?: number, repeatsSinceMs?: number): number;
   /** Waits for the next event, but at most until `untilMs`. @throws InterruptedError */
   next(untilMs: number, signal: AbortSignal): Promise<void>;
 }
@@ -46,6 +46,8 @@ export function watchCluster(
 ): ClusterWatch {
   let state = initialState(servers);
   const at = { changedMs: 0, startedMs: -Infinity, failedMs: -Infinity };
+  const { server: preferred = '', nameInLog, afterReturnMs, afterBanMs = 0 } = waits?.failback ?? {};
+  const ofPreferred = { rejoinedMs: -Infinity, banEndsMs: -Infinity };
   const waiting = new Set<AbortController>();
   const boots: string[] = [];
   let resets: string[] = [];
@@ -65,6 +67,11 @@ export function watchCluster(
     if (['manager-started', 'fault-healed', 'order'].includes(event.kind) || booted.length > 0)
       at.startedMs = nowMs;
     if (event.kind === 'resource-failed' || event.kind === 'fence-failed') at.failedMs = nowMs;
+    if (event.node === preferred && event.kind === 'became-backup') ofPreferred.rejoinedMs = nowMs;
+    // Pacemaker repeats the message about a ban with each decision, also with the one that ends it.
+    if (event.shows === 'barred' && event.server === nameInLog && nowMs > ofPreferred.banEndsMs + reactionMs)
+      ofPreferred.banEndsMs = nowMs + afterBanMs;
+    if (booted.includes(preferred)) ofPreferred.banEndsMs = -Infinity;
     if (event.kind === 'reset-itself') resets.push(event.subject ?? '');
     if (event.source === 'lab' && isActivity(event, servers)) resets = [];
     for (const waiter of waiting) waiter.abort();
@@ -90,8 +97,12 @@ export function watchCluster(
     },
     bootsOf: (server) => boots.filter((each) => each === server).length,
     nowMs: () => journal.nowMs(),
-    failbackDueMs: () => at.startedMs + (waits?.failbackDelayMs ?? -Infinity),
-    settlesAtMs: (deadlineMs, repeatsSinceMs = Infinity) => {
+    failbackDueMs: () => {
+      if (afterReturnMs !== undefined) return Math.max(at.startedMs, ofPreferred.rejoinedMs) + afterReturnMs;
+      // While a fault lasts, the resource may fail again after each ban, so there is no last failback to wait for.
+      return serversThat(state, hasFault).includes(preferred) ? -Infinity : ofPreferred.banEndsMs;
+    },
+    settlesAtMs: (deadlineMs = Infinity, repeatsSinceMs = Infinity) => {
       if (looping() !== undefined) return at.changedMs;
       const times = { ...at, changedMs: Math.min(at.changedMs, repeatsSinceMs) };
       return waits === undefined || !isFullyObserved() ? Infinity : restMsOf(state, times, waits, deadlineMs);

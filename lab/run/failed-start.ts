@@ -130,7 +130,7 @@ function quotesOf(lines: readonly LogLine[], resource: string | undefined): stri
         ({ node, text }, i) =>
           i >= n - 1 && node === line.node && text.includes('Result of') && text.includes(` for ${id} on `),
       );
-    return !/Result of probe .*: (?:not running|ok)/.test(result ? result.text : line.text);
+    return !/Result of probe .*: (?:not running|ok)/i.test(result ? result.text : line.text);
   });
   // A cluster manager repeats an agent's error in several forms, so prefer the original message.
   const last = resource === undefined ? lastLinesOfUnit(relevant, lines) : [];

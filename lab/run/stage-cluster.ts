@@ -64,6 +64,23 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
     return waitForCluster({ what, timeoutMs, look, dueMs, eventsSuggestDone }, waiting);
   };
 
+  /** Waits until one server has been the only active one for `forMs`, counted from when a delayed failback is due. */
+  const untilHeld = (forMs: number, timeoutMs: number): Promise<string> => {
+    let held: { by: string; sinceMs: number } | undefined;
+    const fromMs = Math.max(watch.nowMs(), watch.failbackDueMs());
+    const dueMs = (): number | undefined => held && Math.max(held.sinceMs, fromMs) + forMs;
+    const accept = ([by, ...others]: string[]): string | undefined => {
+      if (by === undefined || others.length > 0) held = undefined;
+      else if (held?.by !== by) held = { by, sinceMs: watch.nowMs() };
+      return watch.nowMs() >= (dueMs() ?? Infinity) ? held?.by : undefined;
+    };
+    const what = `a single server to be active for ${forMs / 1000} s`;
+    return untilActive(what, Math.max(0, fromMs - watch.nowMs()) + timeoutMs, accept, {
+      isWorthPolling: (holders) => (held === undefined ? holders.length === 1 : holders.join() !== held.by),
+      dueMs,
+    });
+  };
+
   const runCommand: Stage['runCommand'] = async (given) => {
     const { node, title, command, timeoutMs = commandTimeoutMs, before, mayFail = false } = given;
     if (before !== undefined) await runCommand(before);
@@ -107,21 +124,11 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       );
     },
     settled: async ({ timeoutMs = failbackMs, forMs = settledForMs } = {}) => {
-      let held: { by: string; sinceMs: number } | undefined;
-      const dueMs = (): number | undefined => held && Math.max(held.sinceMs, watch.failbackDueMs()) + forMs;
-      const delayMs = Math.max(0, watch.failbackDueMs() - watch.nowMs());
-      const accept = ([by, ...others]: string[]): string | undefined => {
-        if (by === undefined || others.length > 0) held = undefined;
-        else if (held?.by !== by) held = { by, sinceMs: watch.nowMs() };
-        return watch.nowMs() >= (dueMs() ?? Infinity) ? held?.by : undefined;
-      };
-      const node = await log.step('wait until a single server is active', () =>
-        untilActive(`a single server to be active for ${forMs / 1000} s`, delayMs + timeoutMs, accept, {
-          isWorthPolling: (holders) =>
-            held === undefined ? holders.length === 1 : holders.join() !== held.by,
-          dueMs,
-        }),
-      );
+      const node = await log.step('wait until a single server is active', async () => {
+        const first = await untilHeld(forMs, timeoutMs);
+        // The delay of a failback may have begun during that wait.
+        return watch.failbackDueMs() > watch.nowMs() ? await untilHeld(forMs, timeoutMs) : first;
+      });
       expectActive(node);
       log.note(`${node} is active`, 'step', node);
       return node;

@@ -1,5 +1,5 @@
 import { labClock } from '../util/lab-clock.ts';
-import type { Details, Sign } from '../results/event-details.ts';
+import type { Details, EventLabel } from '../results/event-details.ts';
 import type { EventKind } from '../results/event-kinds.ts';
 import { InterruptedError } from '../util/errors.ts';
 import type { Progress } from '../util/progress.ts';
@@ -8,7 +8,7 @@ import type { Journal } from './journal.ts';
 /** Records what a scenario does as events, and shows it as progress. */
 export interface StageLog {
   /** Runs a step. `label` lets checks find its event. @throws InterruptedError if the run has been interrupted */
-  step<T>(text: string, work: () => Promise<T>, label?: Sign): Promise<T>;
+  step<T>(text: string, work: () => Promise<T>, label?: EventLabel): Promise<T>;
   /** Returns the number of steps in progress. */
   running(): number;
   note(text: string, kind?: EventKind, node?: string, subject?: string, details?: Details): void;

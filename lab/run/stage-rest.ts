@@ -23,9 +23,7 @@ export function isMoving({ watch }: WaitContext): boolean {
     (server) => isPrimary(server) && server.busy.length > 0 && !server.busy.includes('takeover'),
   );
   return (
-    watch.isFullyObserved &&
-    (active.length === 0 || busy.length > 0) &&
-    watch.nowMs() < watch.settlesAtMs(Infinity)
+    watch.isFullyObserved && (active.length === 0 || busy.length > 0) && watch.nowMs() < watch.settlesAtMs()
   );
 }
 
@@ -44,11 +42,13 @@ export async function untilRest(
   timeoutMs: number,
   noteCleared: StageFaults['noteCleared'],
 ): Promise<boolean> {
-  const deadlineMs = Math.max(watch.nowMs(), watch.failbackDueMs()) + timeoutMs;
+  const usualDeadlineMs = watch.nowMs() + timeoutMs;
+  let deadlineMs = usualDeadlineMs;
   const seenStates = new Set<string>();
   let lastNewStateMs = Infinity;
   const checkedBoots = new Map<string, number>();
   for (;;) {
+    if (watch.nowMs() < usualDeadlineMs) deadlineMs = Math.max(deadlineMs, watch.failbackDueMs() + timeoutMs);
     for (const node of serversThat(watch.state, ({ joining, watched }) => watched && joining === null)) {
       const boots = watch.bootsOf(node);
       if (boots > (checkedBoots.get(node) ?? 0)) await noteCleared(node);
@@ -58,9 +58,10 @@ export async function untilRest(
     const isFlapping = Object.values(watch.state.servers).some(({ faults }) => faults.includes('flap'));
     if (isFlapping && !seenStates.has(state)) lastNewStateMs = watch.nowMs();
     seenStates.add(state);
+    const ignoreChangesAfterMs = isFlapping ? lastNewStateMs : Infinity;
     const settlesAtMs = isHealthy(watch.state)
       ? Math.max(watch.changedMs, watch.failbackDueMs()) + healthyForMs
-      : watch.settlesAtMs(deadlineMs, isFlapping ? lastNewStateMs : Infinity);
+      : watch.settlesAtMs(deadlineMs, ignoreChangesAfterMs);
     if (watch.nowMs() >= settlesAtMs) return true;
     // Not every cluster manager logs the end of each action, so count the cluster as at rest if nothing changed for half the timeout.
     if (watch.nowMs() >= deadlineMs) return watch.changedMs < deadlineMs - timeoutMs / 2;

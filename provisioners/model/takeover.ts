@@ -29,13 +29,13 @@ export function takeoverBudget(
   service = services[0],
 ): Budget {
   const serviceTerms = service.terms?.(takeover) ?? [];
-  // A budget is a sum of allowances ("terms"), each of which lists the phases that it covers. If a term of the service
-  // covers a phase, do not list that phase in the manager's term too.
-  const starts = service
+  // A budget is a sum of time allowances, called terms. The cluster manager adds one general allowance for starting resources.
+  // It applies only to the startup phases for which the service has no allowance of its own.
+  const remainingPhases = service
     .starts(takeover.to)
     .map(({ name }) => name)
     .filter((name) => !serviceTerms.some(({ phases }) => phases?.includes(name)));
-  const downtimeTerms = [...termsOf(manager.delays(takeover, starts)), ...serviceTerms];
+  const downtimeTerms = [...termsOf(manager.delays(takeover, remainingPhases)), ...serviceTerms];
   return budgetOf([...downtimeTerms, ...service.clients.terms(sum(downtimeTerms), takeover)]);
 }
 

@@ -118,9 +118,9 @@ function addSystemCaveats({ configuration, options, system, mainFile, addCaveat 
   if (secret !== undefined) addCaveat(secret.at, 'Passwords and shared secrets are replaced.');
 }
 
-/** Throws if twins cannot run this kind of cluster. Called early, so that users are not asked for missing files in vain. */
-function ensureSupported({ configurations: [configuration], unchecked }: OwnCluster): void {
-  const reactor = unchecked.find(({ text }) => text === reactorWarning);
+/** Throws if twins cannot run this kind of cluster. */
+function ensureSupported({ configurations: [configuration], unchecked: warnings }: OwnCluster): void {
+  const reactor = warnings.find(({ text }) => text === reactorWarning);
   if (reactor !== undefined && managerOf(configuration) === undefined)
     throw new NoTwinError(
       reactor.at,

@@ -35,15 +35,20 @@ export function serversOf({ configurations }: OwnCluster, input: Input): Servers
     return entries.find((each) => each.some(({ value }) => value === address || refersTo(value, host)));
   });
   const unmatchedEntries = entries.filter((each) => !matching.includes(each));
+  // A folder belongs to the server in its hostname file, or else to the longest name that it contains: `nfs-2` also contains `nfs`.
+  const matchScore = ({ folder, sources }: Configuration, host: string): number => {
+    const hasHostName = sources.some(({ kind, text }) => kind === 'hostname' && refersTo(text.trim(), host));
+    const isInFolderName = (name: string): boolean =>
+      new RegExp(`(?<![a-z0-9])${name}(?![a-z0-9])`, 'i').test(folder);
+    return (hasHostName ? 1000 : 0) + ([host, shortName(host)].find(isInFolderName)?.length ?? 0);
+  };
   const serverAt = (n: number): Server => {
     const host = hosts[n] ?? '';
     const entry = matching[n] ?? unmatchedEntries.shift() ?? [];
     const member =
       entryName(entry) ?? configuration.cib?.nodes.find(({ name }) => refersTo(name, host))?.name ?? host;
-    const own = configurations.find(
-      ({ folder, sources }) =>
-        new RegExp(`(?<![a-z0-9])${shortName(host)}(?![a-z0-9])`, 'i').test(folder) ||
-        sources.some(({ kind, text }) => kind === 'hostname' && refersTo(text.trim(), host)),
+    const own = configurations.find((files) =>
+      hosts.every((other) => other === host || matchScore(files, other) < matchScore(files, host)),
     );
     return {
       node: `${names[n] ?? ''}${new Set(names).size < names.length ? `-${n + 1}` : ''}`,

@@ -18,6 +18,7 @@ import { agentsSetting } from './corrections.ts';
 import { designOf, type Design } from './design.ts';
 import { modelOf } from './model.ts';
 import { sectionsOf } from './plan.ts';
+import { serverNamed } from './servers.ts';
 import { asWrittenSetting, tunablesOf, withDefault } from './tunables.ts';
 import { quotableScripts } from './own-scripts.ts';
 import { changedTunables, citableLines, settingLines } from './tuned-files.ts';
@@ -157,6 +158,8 @@ function auditFacts(
     .flatMap((each) => changedTunables(each.configuration, values))
     .flatMap(({ written }) => written.map(({ at }) => placeText(at)));
   const optionIn = (setting = ''): string => setting.replace(/=.*/, '').replace(/.*\./, '');
+  const aboutServers = ['no-fencing', 'fence-delay-eats-timeout', 'no-takeover'];
+  const machineName = (name: string): string => serverNamed(design.servers, name)?.node ?? name;
   const stillApplies = (each: AuditFinding): boolean =>
     each.isNotReproducedByTwin !== true &&
     !changedLines.includes(placeText(each)) &&
@@ -165,7 +168,7 @@ function auditFacts(
     set: changed.map(({ name }) => `${name}=${String(values[name])}`),
     findings: findings.filter(stillApplies).map(({ id, file, line, message, remedy, about, set }) => ({
       ...{ id, file, line, message, remedy },
-      ...(about && { about }),
+      ...(about && { about: aboutServers.includes(id) ? about.map(machineName) : about }),
       ...(set?.every(exists) && { set }),
     })),
   };

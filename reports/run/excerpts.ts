@@ -18,11 +18,11 @@ export function excerptLines(record: RunRecord, scripts: Script[], height: numbe
   const resources = story.flatMap(({ resource }) => resource ?? []);
   const definitions = [...new Set(resources.flatMap((each) => definitionOf(record, each) ?? []))];
   // Find the faults and operator's commands (category `trigger`) that led to the outage. Later commands are usually repairs.
-  const commands = story.filter(({ weight, atMs }) => weight === 'trigger' && atMs < startMs + 1000);
+  const triggers = story.filter(({ category, atMs }) => category === 'trigger' && atMs < startMs + 1000);
   const names = [
     ...story.flatMap(({ setting = '' }) => namesIn({ text: setting })),
     ...story.flatMap(({ quotes = [] }) => quotes.map(({ program }) => program.replace(/\(.*/, ''))),
-    ...[...commands.flatMap(({ quotes = [] }) => quotes), ...definitions].flatMap(namesIn),
+    ...[...triggers.flatMap(({ quotes = [] }) => quotes), ...definitions].flatMap(namesIn),
     ...resources,
     ...phases.flatMap(({ governedBy = '' }) => governedBy.match(/[\w.-]+(?=:\d+\))/g) ?? []),
   ];
@@ -51,7 +51,7 @@ function renderExcerpt(code: Script, story: readonly Happening[], height: number
   const notes = story.map(({ setting }) => setting).join();
   // Search the code for the first and last 15 characters of each logged message, because the middle is often a variable.
   const ends = story
-    .flatMap(({ quotes = [], weight }) => (weight === 'trigger' ? [] : quotes))
+    .flatMap(({ quotes = [], category }) => (category === 'trigger' ? [] : quotes))
     .flatMap(({ text }) => (text.length > 15 ? [text.slice(0, 15), text.slice(-15)] : []));
   const centre = code.findIndex(
     ({ text, file, line }) => notes.includes(`(${file}:${line})`) || ends.some((end) => text.includes(end)),

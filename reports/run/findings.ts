@@ -20,7 +20,7 @@ export interface ConfirmedFinding {
 }
 
 export function confirmedFindings(record: RunRecord): ConfirmedFinding[] {
-  const { twin, scenario, blow: faultDelay } = record;
+  const { twin, scenario } = record;
   if (twin?.findings === undefined) return [];
   const facts = factsOf(record);
   const confirmed = twin.findings.flatMap((each) => {
@@ -29,7 +29,8 @@ export function confirmedFindings(record: RunRecord): ConfirmedFinding[] {
   });
   const settings = new Set([twin, ...confirmed].flatMap(({ set = [] }) => set));
   const limit = maxStallIn(record);
-  const { seed, of: runCount = 1 } = faultDelay ?? {};
+  // The field `blow` has the options that timed the first fault: --seed, and --repeat (this was run k `of` n).
+  const { seed, of: runCount = 1 } = record.blow ?? {};
   // `split-brain` does not run on a cluster with fencing, so try that remedy with an ordinary partition.
   const preventsSplit =
     scenario === 'split-brain' && confirmed.some(({ id, set = [] }) => id === 'no-fencing' && set.length > 0);
@@ -69,13 +70,13 @@ export function preventionSentence(record: RunRecord): string {
   const idsWithSameAdvice =
     /^(?:no-fencing|stale-takeover|handler-never-called|forced-promotion|boots-alone|ignores-quorum)$/;
   if (confirmedFindings(record).some(({ id }) => idsWithSameAdvice.test(id))) return '';
+  // The advice for built-in stacks is to use pacemaker-nfs.
+  if (twin === undefined && record.stack === 'pacemaker-nfs') return '';
   const advice = preventionAdvice[twin === undefined ? 'builtIn' : (managerOf(record) ?? 'keepalived')];
   if (split !== undefined) return isFenced ? '' : advice.split;
   if (stale === undefined) return '';
-  const policyWouldNotHelp =
-    twin !== undefined &&
-    (stale.bootedWithoutPeer || (settings['drbd.fencing'] ?? 'dont-care') !== 'dont-care');
-  return policyWouldNotHelp ? '' : advice.stale;
+  const hasPolicy = (settings['drbd.fencing'] ?? 'dont-care') !== 'dont-care';
+  return hasPolicy || (twin !== undefined && stale.bootedWithoutPeer) ? '' : advice.stale;
 }
 
 const preventionAdvice = {

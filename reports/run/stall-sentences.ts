@@ -47,10 +47,12 @@ export function stallSentences(record: RunRecord): string[] {
   const others = outages.filter((each) => each !== main);
   const services = [...new Set(others.flatMap(({ service }) => service ?? []))];
   const toOthers = services.length === 0 ? '' : ` to ${services.join(' or ')}`;
+  // Do not say "when the service moves back, because the service moves back".
+  const causes = main.causes.filter((each) => !clauses([main]).endsWith(` when ${each}`));
   const sameCause =
-    main.causes.length > 0 && others.every(({ causes }) => causes.join() === main.causes.join());
+    main.causes.length > 0 && others.every((each) => each.causes.join() === main.causes.join());
   return [
-    `Writes${main.service === undefined ? '' : ` to ${main.service}`} stall for ${clauses([main])}${becauseClause(main)}.`,
+    `Writes${main.service === undefined ? '' : ` to ${main.service}`} stall for ${clauses([main])}${becauseClause({ ...main, causes })}.`,
     ...(main.open ? ['They are still stalled at the end of the run.'] : []),
     ...(others.length === 0
       ? []
@@ -71,8 +73,8 @@ function whenClause(
   const isSameNode = /\d$/.test(subject) && previous?.windows[0]?.title.startsWith(`${subject} `) === true;
   if (titleNamesMachine && window !== previous?.windows[0])
     return ` when ${[isSameNode ? 'it' : subject, ...rest].join(' ')}`;
-  const occasion = trigger ?? (isClean ? story.find(({ isFailback }) => isFailback) : undefined);
-  return occasion === undefined ? ` starting ${moment(startMs)} into the run` : ` when ${occasion.text}`;
+  const startEvent = trigger ?? (isClean ? story.find(({ isFailback }) => isFailback) : undefined);
+  return startEvent === undefined ? ` starting ${moment(startMs)} into the run` : ` when ${startEvent.text}`;
 }
 
 /** Returns a clause with the causes of an outage or, if none is known, with its longest phase; may be empty. */
@@ -104,13 +106,13 @@ export function limitSentence(record: RunRecord): string {
   const budget = main === undefined ? worstOf(record.windows)?.budget : budgetOf(main, record);
   const hasBudgetCheck = record.checks.some(({ name }) => name === 'stall-within-budget');
   const hasStallCheck = record.checks.some(({ name }) => stallChecks.includes(name));
-  if (record.windows.length === 0) return '';
+  if (record.windows.length === 0 || (main === undefined && budget === undefined)) return '';
   if (budget?.terms[0]?.name === 'max-stall' && hasStallCheck)
     return `The limit for a stall is ${shortSeconds(budget.seconds)} (--max-stall)${hasBudgetCheck ? '' : ', not counting time when no server could safely run the service'}.`;
   if (!hasBudgetCheck)
     return `This scenario has no limit for a stall${hasStallCheck ? '; --max-stall sets one' : '; to set one, add the check stallWithinBudget'}.`;
   if (budget === undefined)
-    return `The scenario did not expect this stall, so the limit is ${toleratedSeconds} s.`;
+    return `The scenario expected no stall at that point of the run, so the limit is ${toleratedSeconds} s.`;
   const source =
     budget.terms[0]?.name === 'no takeover'
       ? 'because the scenario expects no takeover'

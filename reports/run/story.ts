@@ -28,8 +28,8 @@ export interface StoryRow {
   note: string;
   /** What the software logged, or the operator's command. */
   quotes?: string[];
-  /** The row's category, which decides whether it is kept when space is short. `trigger` is a fault or an operator's command. */
-  weight?: Happening['weight'];
+  /** Decides whether the row is kept when space is short. `trigger` is a fault or an operator's command. */
+  category?: Happening['category'];
 }
 
 /** Returns the stories of the outages that phases alone do not explain, in order of time. */
@@ -81,15 +81,21 @@ export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] 
     return (source && `${source}: `) + text + note;
   };
   return story.flatMap((happening) => {
-    const { atMs, text, setting = '', quotes = [], weight } = happening;
+    const { atMs, text, setting = '', quotes = [], category } = happening;
     const same = story.filter((each) => isSame(each, happening));
     if (same.length > 2 && same[0] !== happening) return [];
     const count =
       same.length > 2 ? ` (${same.length} times, until ${at(same.at(-1)?.atMs ?? 0).toFixed(1)} s)` : '';
     const lines = withFirstTwoInTimeOrder(quotes)
-      .filter((each) => weight === 'trigger' || isNew(withoutNumbers(each.text)))
+      .filter((each) => category === 'trigger' || isNew(withoutNumbers(each.text)))
       .map((each) => quoted(each, happening));
-    return { at: at(atMs), event: text + count, note: isNew(setting) ? setting : '', quotes: lines, weight };
+    return {
+      at: at(atMs),
+      event: text + count,
+      note: isNew(setting) ? setting : '',
+      quotes: lines,
+      category,
+    };
   });
 }
 
@@ -117,10 +123,10 @@ export function timelineLines(
   );
   const dim = (lines: readonly string[]): string[] => lines.map((line) => paint('dim', line));
   const indent = ' '.repeat(13);
-  return rows.flatMap(({ at, event, note, quotes = [], weight }) => {
+  return rows.flatMap(({ at, event, note, quotes = [], category }) => {
     const time = `${`${(Math.abs(at) < 0.05 ? 0 : at).toFixed(1)} s`.padStart(9)}  `;
     const lead = `${time}${printable(event).padEnd(eventWidth)}   `;
-    const [command] = weight === 'trigger' ? quotes.map(printable) : [];
+    const [command] = category === 'trigger' ? quotes.map(printable) : [];
     if (command !== undefined && lead.length + command.length <= width) return lead + paint('dim', command);
     const quoteLines = quotes.flatMap((quote) => {
       const line = indent + printable(quote);
@@ -142,7 +148,7 @@ export function timelineLines(
 
 /** One way to shorten a story. The last row, and rows with quotes, are kept whatever their category. */
 interface DetailLevel {
-  omits: StoryRow['weight'][];
+  omits: StoryRow['category'][];
   keepsRowsWithNotes?: boolean;
   maxQuotes?: number;
   wraps?: boolean;
@@ -169,10 +175,10 @@ function linesAt(
   const kept = rows
     .map((row) => ({ ...row, quotes: row.quotes?.slice(0, maxQuotes) ?? [] }))
     .filter(
-      ({ quotes, weight, note }, n) =>
+      ({ quotes, category, note }, n) =>
         n === rows.length - 1 ||
         quotes.length > 0 ||
-        !omits.includes(weight) ||
+        !omits.includes(category) ||
         (note !== '' && keepsRowsWithNotes),
     );
   return timelineLines(kept, width, paint, wraps);
@@ -188,11 +194,11 @@ export function storyLines({ title, rows }: Story, maxLines: number, width: numb
   const room = Math.max(maxLines - 1, Math.min(6, linesAt(rows, essentials, width, paint).length));
   const shortest = versions.at(-1) ?? [];
   // If the cut would remove the last command, append that command, because it may be what ended the outage.
-  const command = rows.findLast(({ weight, quotes = [] }) => weight === 'trigger' && quotes.length > 0);
+  const command = rows.findLast(({ category, quotes = [] }) => category === 'trigger' && quotes.length > 0);
   const commandLines = timelineLines(command ? [command] : [], width, paint, false);
   const appended = shortest.lastIndexOf(commandLines.at(-1) ?? '') < room - 1 ? [] : commandLines;
   // Do not cut in the middle of a wrapped event, whose continuation lines are indented by 11 spaces.
-  const cutAt = shortest.findLastIndex((line, n) => n < room - appended.length && !/^ {11}\w/.test(line));
+  const cutAt = shortest.findLastIndex((line, n) => n < room - appended.length && !/^ {11}\S/.test(line));
   const lines = versions.find(({ length }) => length <= room) ?? [
     ...shortest.slice(0, cutAt),
     `${' '.repeat(11)}lab explain has the rest`,

@@ -139,7 +139,7 @@ function incidentSentences(record: RunRecord, summarySoFar: string): string[] {
   const first = needsFirstProblem ? happenings.find(isTrouble) : undefined;
   const shown = storiesOf(record).find(({ isMain }) => isMain)?.rows ?? [];
   const texts = [
-    ...happenings.filter((each) => each.weight === 'serious' || each === first),
+    ...happenings.filter((each) => each.category === 'serious' || each === first),
     ...happenings.filter(
       ({ endsRunningServer, text }) =>
         endsRunningServer && !shown.some(({ event }) => event.startsWith(text)),

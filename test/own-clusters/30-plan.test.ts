@@ -55,6 +55,21 @@ describe('the plan of a twin', () => {
     expect(file('south', 'ha.cf')).to.equal(nfs['ha.cf']?.replace('192.0.2.12', '192.0.2.11'));
   });
 
+  for (const [one, other, ...nodes] of [
+    ['nfs.dc1.org', 'nfs.dc2.org', 'nfs-1', 'nfs-2'],
+    ['nfs', 'b-nfs', 'nfs', 'b-nfs'],
+  ] as const)
+    it(`gives ${one} and ${other} each its own files`, async () => {
+      const files = [one, other].flatMap((host) =>
+        Object.entries(nfs).map(([name, text]): [string, string] => [
+          `${host}/${name}`,
+          `${text.replaceAll('north', one).replaceAll('south', other)}# from ${host}\n`,
+        ]),
+      );
+      const file = await planOf(Object.fromEntries(files));
+      expect(nodes.map((node) => /# from (.*)/.exec(file(node, 'ha.cf'))?.[1])).to.deep.equal([one, other]);
+    });
+
   it('changes the lines of settings, also from the lab.yaml among the files', async () => {
     const file = await planOf(
       { ...nfs, 'lab.yaml': 'settings: { warntime: 3 }' },
@@ -172,9 +187,31 @@ describe('the plan of a twin', () => {
       path,
       options: {},
     });
-    const delayMs = (given: object) => twin.waits?.(resolveSettings(twin, 'current', given)).failbackDelayMs;
+    const delayMs = (given: object) =>
+      twin.waits?.(resolveSettings(twin, 'current', given)).failback?.afterReturnMs;
     expect(delayMs({})).to.equal(undefined);
     expect(delayMs({ preempt_delay: '90' })).to.be.within(93_000, 94_000);
+  });
+
+  it('knows servers with long names in its findings and in a failback after a failure', async () => {
+    const files = Object.entries(filesOf('two-services')).map(([name, text]): [string, string] => [
+      name,
+      text
+        .replace(/(?<=: |on )(left|right)\b/g, '$1.example.org')
+        .replace('pcmk_host_list=left', 'pcmk_host_list=other')
+        .replace('resource-stickiness=100', 'failure-timeout=2min'),
+    ]);
+    const path = folderWith(Object.fromEntries(files));
+    const request = { name: 'web', path, options: { address: '192.0.2.100' } };
+    const twin = twinOf(await readCluster(await collect(path), await tools()), request);
+    const settings = resolveSettings(twin, 'current', {});
+    await twin.audit?.();
+    expect(twin.twin?.(settings).findings?.find(({ id }) => id === 'no-fencing')?.about).to.include('left');
+    expect(twin.waits?.(settings).failback).to.deep.equal({
+      server: 'left',
+      nameInLog: 'left.example.org',
+      afterBanMs: 120_000,
+    });
   });
 
   it('finds and changes an option in each volume', async () => {

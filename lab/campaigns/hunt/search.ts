@@ -9,7 +9,7 @@ const maxSteps = 4;
 const randomEvery = 5;
 
 type Planned = Omit<Try, 'outcome'>;
-/** The options of a search, as stored in hunt.json. `lag` is the maximum number of tries that run at once. */
+/** The options of a search, as stored in hunt.json. `lag` is how many tries the results may lag behind the planning. */
 export type Setup = Pick<Hunt, 'seed' | 'actions' | 'lag' | 'shard' | 'isRandom' | 'suspects'>;
 
 interface SearchWork {
@@ -31,10 +31,9 @@ export async function search(
   const planned: Planned[] = [];
   const running: Promise<unknown>[] = [];
   const failures: unknown[] = [];
-  const maxRunning = setup.lag;
   // To be repeatable, choose the next try only from the results of the first `awaitedCount` tries, even if later ones have ended too.
   for (let awaitedCount = 0; ;) {
-    awaitedCount = Math.max(awaitedCount, planned.length - maxRunning + 1);
+    awaitedCount = Math.max(awaitedCount, planned.length - setup.lag + 1);
     await Promise.all(running.slice(0, awaitedCount));
     const next = nextTry(setup, tries.slice(0, awaitedCount), planned);
     if (next === undefined && awaitedCount < planned.length) {

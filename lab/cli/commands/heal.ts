@@ -29,7 +29,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           }),
         ),
       );
-      const text = healed.length === 0 ? 'nothing was broken' : healed.join('\n');
+      const text = healed.length === 0 ? 'found no fault to heal' : healed.join('\n');
       printResult(context, options, { healed }, text);
     });
 }

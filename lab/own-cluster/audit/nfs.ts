@@ -152,7 +152,7 @@ function isStateShared(configuration: Configuration, server?: Resource): boolean
     );
 }
 
-/** Returns false if a portblock resource names another address. A block for a network or a host name is assumed to apply. */
+/** Returns true if a portblock resource covers this address. If its `ip` is a subnet or a host name, assumes that it does. */
 function appliesTo(block: Resource, address: Resource): boolean {
   const [blocked = '', served = ''] = [block, address].map(({ params }) => valueOf(params, 'ip'));
   return !isIPv4(blocked) || !isIPv4(served) || blocked === served;

@@ -55,7 +55,7 @@ export function withProvenPhases(record: RunRecord): RunRecord {
       .flatMap((phase) => splitOffDowntime(phase, window.worst, record))
       .flatMap((phase) => splitOffTimerExcess(phase, record, storyWaits))
       .flatMap((phase) => withClientEvidence(phase, window.worst, record))
-      .map((phase) => withAllStarts(withDecisiveSetting(phase, window, record), record));
+      .map((phase) => citeAllStartedResources(correctCitedSetting(phase, window, record), record));
     return { ...window, phases: corrected.flatMap((phase) => relabelAsTrouble(phase, storyWaits)) };
   });
   return { ...record, windows, phases: windows[0]?.phases ?? record.phases };
@@ -82,7 +82,7 @@ function splitOffTimerExcess(phase: Phase, { settings, events }: RunRecord, wait
  * - The setting is `token`, but `consensus` is more than twice `token` and the phase lasted longer than `consensus`: cites both.
  * - keepalived has a new master: cites that server's files rather than its peer's.
  */
-function withDecisiveSetting(phase: Phase, { startMs, endMs }: Window, record: RunRecord): Phase {
+function correctCitedSetting(phase: Phase, { startMs, endMs }: Window, record: RunRecord): Phase {
   if (phase.setting !== undefined && differsBetweenFiles(record.settings, phase.setting))
     return { ...bare(phase), governedBy: settingOf(record, [phase.setting]) ?? '' };
   const { token, consensus } = record.settings;
@@ -102,7 +102,7 @@ function withDecisiveSetting(phase: Phase, { startMs, endMs }: Window, record: R
 }
 
 /** Makes `other-resources` cite every resource started during it, not just the last, if the earlier ones took 5 s or more. */
-function withAllStarts(phase: Phase, record: RunRecord): Phase {
+function citeAllStartedResources(phase: Phase, record: RunRecord): Phase {
   const [fromMs, toMs] = [phase.startMs ?? 0, phase.endMs ?? 0];
   const starts = record.events.filter(
     ({ kind, atMs }) => kind === 'resource-starting' && atMs >= fromMs && atMs < toMs,
@@ -145,7 +145,7 @@ function withClientEvidence(phase: Phase, client: string | null, { events, clien
   const lastError = error.findLast(
     (each, n) => each !== null && (ends[n] ?? 0) < endMs && (ends[n] ?? 0) > startMs - 1000,
   );
-  // The timer 'timeo' is only a guess. If packets were captured and did not confirm the guess, do not blame `timeo`.
+  // `withDecidingTimer` has replaced 'timeo' wherever packets showed which timer fired. If there were packets and it has not, blame no timer.
   const isUnconfirmedGuess = timer === 'timeo' && segments.length > 0;
   const isTooBrief = timer === undefined && endMs - startMs < 500;
   // In these cases, keep the phase, but do not name a setting as its cause.
@@ -233,11 +233,12 @@ function relabelIfUnconfirmed(
   // If a demotion ended the phase, the takeover was rolled back, so a phase such as `mount` may contain no mount at all.
   const isRolledBack = eventSince(endMs - 1, ({ kind }) => kind === 'demoted');
   if (isRolledBack && actionPhases.includes(name)) return [unexplained];
-  // The phase named `outage` means that writes were blocked without a takeover, by DRBD waiting for its peer or by the fault itself.
-  // If the address was removed, the writes never reached DRBD, so keep the label only if the phase ended when the fault did.
+  // Without a takeover, writes can be blocked by DRBD waiting for its peer, or by the fault itself. If the service address was
+  // removed, DRBD cannot be the cause. That leaves the fault, which is blamed only if the phase ended when the fault did.
+  const isBlockedWithoutTakeover = name === 'outage';
   const lostAddress = eventSince(startMs - 1000, ({ kind }) => kind === 'address-removed');
   const endedWithFault = eventSince(endMs, ({ kind }) => kind === 'fault-lifted');
-  if (name === 'outage' && lostAddress && !endedWithFault) return [unexplained];
+  if (isBlockedWithoutTakeover && lostAddress && !endedWithFault) return [unexplained];
   // If the phase ended just after an operator command or the end of a fault, no timer or cluster action explains its length.
   const endedByScenario = eventSince(endMs - 1500, ({ kind }) => kind === 'order' || kind === 'fault-lifted');
   if (endedByScenario && (actionPhases.includes(name) || isClientPhase(name))) return [unexplained];

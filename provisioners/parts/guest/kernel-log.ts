@@ -3,15 +3,15 @@ import { isKernelCrash, syslogLine } from '../../../lab/results/log-lines.ts';
 import type { MonitorEvent } from '../../../lab/stack.ts';
 import { eventIn, type Meanings } from './logging.ts';
 
-/** Maps kernel messages to events. The patterns match Linux 6.1 and DRBD 8.4. */
+/** Maps kernel messages to events. The patterns match Linux 6.1 and 6.12, with DRBD 8.4. */
 const meanings: Meanings = [
   { pattern: /^EXT4-fs \((?<subject>\w+)\): mounted filesystem\b/, kind: 'mounted' },
   { pattern: /^EXT4-fs \((?<subject>\w+)\): unmounting filesystem\b/, kind: 'unmounted' },
   { pattern: /^XFS \((?<subject>\w+)\): Ending (?:clean mount|recovery)\b/, kind: 'mounted' },
   { pattern: /^XFS \((?<subject>\w+)\): Unmounting Filesystem\b/, kind: 'unmounted' },
-  { pattern: /^block (?<subject>drbd\d+): Resync done\b/, kind: 'resync-finished' },
-  { pattern: /^block (?<subject>drbd\d+): Online verify +done\b/, kind: 'verify-finished' },
-  { pattern: /^drbd (?<subject>[\w-]+): PingAck did not arrive in time/, kind: 'replication-silent' },
+  { pattern: /^(?:block|drbd \S+) (?<subject>drbd\d+): Resync done\b/, kind: 'resync-finished' },
+  { pattern: /^(?:block|drbd \S+) (?<subject>drbd\d+): Online verify +done\b/, kind: 'verify-finished' },
+  { pattern: /^drbd (?<subject>[^\s:]+): PingAck did not arrive in time/, kind: 'replication-silent' },
   { pattern: /^NFSD: .*(?:starting|Starting) \d+-second grace period/, kind: 'grace-begun' },
   { pattern: /^NFSD: .*(?:ending|skipping) NFSv4 (?:recovery|grace) period/, kind: 'grace-ended' },
   { pattern: /^lockd: failed to reclaim lock for pid \d+/, kind: 'lock-not-reclaimed' },

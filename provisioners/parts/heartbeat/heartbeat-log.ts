@@ -16,7 +16,7 @@ const meanings: Meanings = [
   { pattern: /\bRunning \S*\/(?<subject>[^/\s]+) .*\bstop$/, kind: 'resource-stopping' },
   { pattern: /\b(?<subject>nfs-kernel-server|apache2|iscsi-target|vm|unit) serving$/, kind: 'serving' },
   { pattern: /\bGiving up resources due to failure of (?<subject>\S+)/, kind: 'takeover-failed' },
-  { pattern: /\bmach_down takeover complete for node (?<subject>[^\s.]+)\.$/, kind: 'takeover-complete' },
+  { pattern: /\bmach_down takeover complete for node (?<subject>\S+)\.$/, kind: 'takeover-complete' },
   { pattern: /\b(?:local|foreign|all) HA resource acquisition completed/, kind: 'takeover-complete' },
   { pattern: /\b(?<subject>\S+) wants to go standby/, kind: 'standby-requested' },
   { pattern: /\bHeartbeat shutdown in progress\b/, kind: 'shutdown-begun' },

@@ -57,7 +57,7 @@ interface CorosyncStart {
 export function corosyncSteps(
   machines: Topology,
   settings: Settings,
-  { logFile, atBoot, bootDelaySeconds, ...remark }: CorosyncStart,
+  { logFile, atBoot, bootDelaySeconds, why }: CorosyncStart,
 ): PlanStep[] {
   const tokenMs = numberSetting(settings, 'token');
   const members = nodes.map((node) => ({
@@ -66,7 +66,7 @@ export function corosyncSteps(
   }));
   const conf = corosyncConf({ tokenMs, nodes: members, logFile, facility: 'local0' });
   return [
-    file(servers, '/etc/corosync/corosync.conf', conf, remark),
+    file(servers, '/etc/corosync/corosync.conf', conf, why === undefined ? {} : { why }),
     file(servers, '/etc/default/pacemaker', 'PCMK_logfacility=local0\n'),
     atBoot
       ? run(servers, 'Start Pacemaker, now and at every boot', enableAndStart('pacemaker.service'))

@@ -68,7 +68,8 @@ export function givenUp(layout: Layout, node: string): Hopeless {
 }
 
 function modelOf(layout: Layout, settings: Settings): Manager {
-  const options = masterOf(layout).configuration.keepalived?.instances[0]?.options;
+  const { node: server, configuration } = masterOf(layout);
+  const options = configuration.keepalived?.instances[0]?.options;
   const interval = Number(settings['advert_int'] ?? 1);
   // The backup takes over after three intervals plus a skew of less than one interval (RFC 5798, 6.1).
   const deadSeconds = 4 * interval;
@@ -87,6 +88,7 @@ function modelOf(layout: Layout, settings: Settings): Manager {
     phases: ['promote'],
   };
   const preemptSeconds = Number(settings['preempt_delay'] ?? valueOf(options, 'preempt_delay') ?? 0);
+  const startMs = 1000 * (deadSeconds + preemptSeconds);
   const preempts =
     optionOf(options, 'nopreempt') === undefined
       ? !isOn(String(settings['nopreempt']))
@@ -136,8 +138,8 @@ function modelOf(layout: Layout, settings: Settings): Manager {
     waits: {
       quietMs: 1000 * deadSeconds + drbdSilenceMs,
       faultyMs: 60_000,
-      ...(failsBack && preemptSeconds > 0 && { failbackDelayMs: 1000 * (deadSeconds + preemptSeconds) }),
-      startMs: 1000 * (deadSeconds + preemptSeconds),
+      ...(failsBack && preemptSeconds > 0 && { failback: { server, afterReturnMs: startMs } }),
+      startMs,
       retryMs: { resource: [], fencing: [] },
       governedBy: {},
     },

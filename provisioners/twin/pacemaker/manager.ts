@@ -26,6 +26,8 @@ import { sbdSettingProblems, sbdSteps, sbdTargets } from './sbd.ts';
 
 const cibFile = '/root/lab-cib.xml';
 const startTimeoutSeconds = 180;
+/** Runs do not wait for a failback that is due later than this. */
+const latestFailbackMs = 15 * 60_000;
 
 /** Commands that upgrade the CIB. It was read with Pacemaker 2.1, and has elements that 3.0 accepts only after an upgrade. */
 const upgrade = [
@@ -98,8 +100,11 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
         timerSettings: 'consensus' in settings ? ['consensus'] : [],
         memberOf,
       });
+      const afterBanMs = Math.max(0, ...base.waits.retryMs.resource.filter((ms) => ms <= latestFailbackMs));
+      const failback = { server: preferred.node, nameInLog: preferred.member, afterBanMs };
       return {
         ...base,
+        waits: { ...base.waits, ...(base.failsBack && { failback }) },
         networks: { ...base.networks, ...(quorumHelper && { quorum: quorumHelper.network }) },
         targets: {
           ...base.targets,

@@ -115,12 +115,38 @@ describe('a wait for the cluster', () => {
 
   it('is neither settled nor at rest before a delayed failback is due', async () => {
     const patience = () => ({ takeoverMs: 30_000, redundancyMs: 1, failbackMs: 30_000 });
-    const stack = { patience, waits: () => ({ ...waits, failbackDelayMs: 90_000 }) };
+    const stack = {
+      patience,
+      waits: () => ({ ...waits, failback: { server: 'nfs02', afterReturnMs: 90_000 } }),
+    };
     const returned = [...healthy, event(0, 'nfs02', 'manager-started')];
     const settled = (stage: Stage) => stage.settled();
     expect(await run(returned, settled, { stack, activeFrom: 90 })).to.include({ value: 'nfs02' });
     expect((await run(returned, (stage) => stage.rest(), { stack })).seconds).to.equal(105);
     expect((await run(healthy, settled, { stack })).seconds, 'no server has returned').to.equal(10);
+    const late = [...returned, event(5, 'nfs02', 'became-backup')];
+    expect((await run(late, (stage) => stage.rest(), { stack })).seconds).to.equal(110);
+  });
+
+  it('waits for the end of a ban from the preferred server, unless its fault lasts', async () => {
+    const failback = { server: 'nfs02', nameInLog: 'nfs02.example.org', afterBanMs: 120_000 };
+    const patience = () => ({ takeoverMs: 30_000, redundancyMs: 1, failbackMs: 30_000 });
+    const stack = { patience, waits: () => ({ ...waits, failback }) };
+    const ban = (at: number, server: string) => ({
+      ...event(at, 'nfs01', 'log'),
+      source: 'cluster' as const,
+      text: `warning: web cannot run on ${server}.example.org due to reaching migration threshold`,
+    });
+    const secondsAfter = async (...events: TimelineEvent[]) =>
+      (await run([...healthy, ...events], (stage) => stage.settled(), { stack })).seconds;
+    expect((await run([...healthy, ban(1, 'nfs02')], (stage) => stage.rest(), { stack })).seconds).to.equal(
+      136,
+    );
+    expect(await secondsAfter(ban(1, 'nfs02'), ban(60, 'nfs02'), ban(122, 'nfs02'))).to.equal(131);
+    expect(await secondsAfter(ban(1, 'nfs01'))).to.equal(10);
+    expect(await secondsAfter(event(1, 'nfs02', 'fault-injected', 'disk-error'), ban(2, 'nfs02'))).to.equal(
+      10,
+    );
   });
 
   it('says what it sees, and ends when the cluster has come to rest', async () => {

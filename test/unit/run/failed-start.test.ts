@@ -55,6 +55,14 @@ describe('a cluster that does not start', () => {
     expect(files.get('last-status.txt')).to.equal(status.stdout);
   });
 
+  it('leaves out the complaints of probes with Pacemaker 3 too', async () => {
+    const quoted = async (log: string) =>
+      (await start(serviceRuns(undefined, 20), logging(log))).lines.slice(1);
+    expect(await quoted(noFsid.replaceAll(': not running', ': Not running'))).to.deep.equal(
+      await quoted(noFsid),
+    );
+  });
+
   it('quotes the last errors of a unit that failed, and not its earlier complaints', async () => {
     const log = [
       "14.5+00:00 a sbd[725]:  warning: crm_get_msec: 'no' is not a valid time duration",

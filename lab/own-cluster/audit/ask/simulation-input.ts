@@ -21,10 +21,10 @@ export function nodesToSimulate(configuration: Configuration): string[] {
   const mentioned = descendantsOf(configuration.cib?.configuration, 'rsc_location', 'expression').flatMap(
     ({ attributes: { node, attribute: name, value } }) => (name === '#uname' ? value : node) ?? [],
   );
-  const drbdHosts = nodeLists(configuration)[0]?.map(({ name }) => name) ?? [];
+  const listedNodes = nodeLists(configuration)[0]?.map(({ name }) => name) ?? [];
   const known = [
     members,
-    mentioned.every((name) => drbdHosts.includes(name)) ? drbdHosts : [],
+    mentioned.every((name) => listedNodes.includes(name)) ? listedNodes : [],
     mentioned.length === 0 ? ringAddresses(configuration) : [],
   ].find(({ length }) => length > 1) ?? [...new Set([...members, ...mentioned])];
   if (known.length > 1) return known;

@@ -49,20 +49,20 @@ const addressRemoved: Teller = (event, run) => {
     newHolder !== node && hadAddressBefore && serverOfCause === newHolder && !isCausedByScenario;
   if (!isFailback)
     return [
-      { text: `${node} no longer has the service address`, weight: 'detail' },
+      { text: `${node} no longer has the service address`, category: 'detail' },
       ...(holders.length > 1 ? staleArp(event, run) : []),
     ];
   // Name the settings behind the failback: locations and stickiness (Pacemaker), auto_failback (heartbeat) or the priority (keepalived).
   const setting =
     managerOf(run) === 'pacemaker'
       ? joinNotes(
-          citeLines(run, new RegExp(`location.*\\b${newHolder}\\b`)),
+          citeLines(run, new RegExp(`location.*\\b${newHolder}\\b`, 'i')),
           settingsOf(run, settingNames(run, '*.resource-stickiness')),
         )
       : (settingOf(run, ['autoFailback']) ??
         joinNotes('priority, without nopreempt', citeLines(run, 'preempt_delay', newHolder)));
   const text = `the service moves back to ${newHolder}`;
-  return [{ text, weight: 'step', setting, stopsService: true, isFailback }];
+  return [{ text, category: 'step', setting, stopsService: true, isFailback }];
 };
 
 /**
@@ -87,7 +87,7 @@ const staleArp: Teller = ({ node, subject, atMs }, run) => {
     const toMs = nextMs(run, arpReply.atMs - 1000, { kind: 'address-asked', node: client });
     return toMs === Infinity ? [] : [{ fromMs: atMs, toMs, because, phase: 'arp', client }];
   });
-  return [{ text: `${because}; no server announces the address`, weight: 'trouble', waits }];
+  return [{ text: `${because}; no server announces the address`, category: 'trouble', waits }];
 };
 
 /**
@@ -114,14 +114,14 @@ const addressAdded: Teller = ({ node, subject, atMs }, run) => {
       ? [{ fromMs: atMs, toMs, because, phase: 'arp', client }]
       : [];
   });
-  const addressLine = { text: `${node} has the address ${subject}`, weight: 'detail' } as const;
+  const addressLine = { text: `${node} has the address ${subject}`, category: 'detail' } as const;
   const setting =
     managerOf(run) === 'keepalived'
       ? (citeLines(run, /garp_/, node) ?? 'garp_master_refresh, garp_master_delay')
       : 'the ARP options of the agent';
   return waits.length === 0
     ? [addressLine]
-    : [addressLine, { text: because, weight: 'trouble', setting, waits }];
+    : [addressLine, { text: because, category: 'trouble', setting, waits }];
 };
 
 /** The story lines for moves of the service address, keyed by an event's `kind`. */

@@ -64,7 +64,7 @@ function reportRestart(all: readonly TimelineEvent[], run: Run): Happening[] {
     {
       atMs: first.atMs,
       text,
-      weight: 'step',
+      category: 'step',
       setting,
       quotes: reasonsOf(first, run),
       stopsService: !isRecovery && all.every(({ action }) => action !== 'promote'),
@@ -117,7 +117,7 @@ function reportStop(all: readonly TimelineEvent[], run: Run): Happening[] {
   // End the wait early if Pacemaker restarts on the node that made the decision.
   span.toMs = Math.min(span.toMs, nextMs(run, atMs, { shows: 'manager-begun', node: first.node }));
   const waits = [{ ...span, because: text, isVague }];
-  return [{ atMs, text, weight: 'trouble', setting, quotes: reasonsOf(first, run), waits, resource }];
+  return [{ atMs, text, category: 'trouble', setting, quotes: reasonsOf(first, run), waits, resource }];
 }
 
 /** Cites all settings that may have made the scheduler stop resources, because it does not log the actual reason. */
@@ -209,7 +209,7 @@ const attributeChanged: Teller = ({ atMs, resource = '', server = '', value = ''
   const stopsService = next.kind === 'resource-stopping' && hadService(run, server, atMs);
   const because = `Pacemaker does not react at once to the attribute ${resource}`;
   const waits = isDelayed ? [{ fromMs: atMs, toMs: next.atMs, because, isVague: true }] : [];
-  return [{ text, weight: stopsService ? 'trouble' : 'step', setting, stopsService, waits }];
+  return [{ text, category: stopsService ? 'trouble' : 'step', setting, stopsService, waits }];
 };
 
 /** Reports an unmanaged resource once. Pacemaker repeats the message with each decision, and only logs it for promoted resources. */
@@ -219,7 +219,7 @@ const unmanaged: Teller = ({ atMs, shows, resource = '' }, run) => {
   const toMs = nextMs(run, atMs, managerActivity, { shows: 'monitor-failed' });
   const setting = 'maintenance-mode, maintenance or is-managed; others may be unmanaged too';
   const because = `${text}, and does not react to failures`;
-  return [{ text, weight: 'step', setting, waits: [{ fromMs: atMs, toMs, because, isVague: true }] }];
+  return [{ text, category: 'step', setting, waits: [{ fromMs: atMs, toMs, because, isVague: true }] }];
 };
 
 /** Reports that Pacemaker keeps a resource off a server, until an operator or failure-timeout clears its failures. */
@@ -244,7 +244,7 @@ const barred: Teller = ({ resource = '', server = '', atMs, shows }, run) => {
   const text = `Pacemaker bans ${resource} from ${server} after its failure${also}`;
   const toMs = blamedUntilMs(restartedMs(resource, atMs, run), atMs, run);
   const waits = [{ fromMs: atMs, toMs, because: text }];
-  return [{ text, weight: 'trouble', setting, waits }];
+  return [{ text, category: 'trouble', setting, waits }];
 };
 
 /** Reports a deadlocked transition, in which every remaining action waits for another one. */
@@ -252,7 +252,7 @@ const transitionFailed: Teller = (event, run) => {
   const text = 'Pacemaker cannot carry out its plan';
   const setting = joinNotes('possibly a loop in the order of resources', citeLines(run, /^(?:group|order) /));
   const waits = [{ fromMs: event.atMs, toMs: nextMs(run, event.atMs, managerActivity), because: text }];
-  return [{ text, weight: 'trouble', setting, quotes: [reasonOf(event)], waits }];
+  return [{ text, category: 'trouble', setting, quotes: [reasonOf(event)], waits }];
 };
 
 /** The story lines for Pacemaker's decisions and their reasons, keyed by an event's `shows`. */
@@ -263,12 +263,12 @@ export const decisionTellers: Record<string, Teller> = {
   barred,
   'transition-failed': transitionFailed,
   'joins-in-standby': ({ node }) => [
-    { text: `${node} joins in standby mode`, weight: 'step', setting: 'PCMK_node_start_state' },
+    { text: `${node} joins in standby mode`, category: 'step', setting: 'PCMK_node_start_state' },
   ],
   'failure-expired': ({ resource = '', server = '' }, run) => [
     {
       text: `the failure of ${resource} on ${server} expires`,
-      weight: 'step',
+      category: 'step',
       setting: metaOf(run, resource, 'failure-timeout'),
     },
   ],

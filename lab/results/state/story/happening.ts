@@ -13,7 +13,7 @@ export interface Happening {
    * `trigger`: the scenario injects a fault or runs a command. `repair`: it heals a fault. `trouble`: does not occur in a clean takeover.
    * `serious`: trouble worth reporting even if the run passes. `step` and `detail`: normal; details are omitted first.
    */
-  weight: 'trigger' | 'repair' | 'serious' | 'trouble' | 'step' | 'detail';
+  category: 'trigger' | 'repair' | 'serious' | 'trouble' | 'step' | 'detail';
   /** The timer or setting responsible, with its location in the user's files. */
   setting?: string | undefined;
   /** The resource that was slow or has failed. */
@@ -64,9 +64,9 @@ export type Teller = (
 /** The story tries to explain waits of at least this length. */
 export const longWaitMs = 5000;
 
-export const isTrouble = ({ weight }: Pick<Happening, 'weight'>): boolean =>
-  weight === 'trouble' || weight === 'serious';
+export const isTrouble = ({ category }: Pick<Happening, 'category'>): boolean =>
+  category === 'trouble' || category === 'serious';
 
 /** Returns true if two story lines are duplicates. For operator commands, the quoted command lines must match too. */
 export const isSame = (a: Happening, b: Happening): boolean =>
-  a.text === b.text && (a.weight !== 'trigger' || a.quotes?.[0]?.text === b.quotes?.[0]?.text);
+  a.text === b.text && (a.category !== 'trigger' || a.quotes?.[0]?.text === b.quotes?.[0]?.text);

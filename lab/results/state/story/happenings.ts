@@ -1,3 +1,4 @@
+import { withMachineNames } from '../../event-details.ts';
 import type { RunRecord } from '../../record.ts';
 import { historyOf } from '../history.ts';
 import { addressTellers } from './addresses.ts';
@@ -32,7 +33,7 @@ export function happeningsOf(record: RunRecord): RunWithStory {
 }
 
 function buildStory(record: RunRecord): RunWithStory {
-  const events = [...record.events, ...(record.logs ?? [])].sort((a, b) => a.atMs - b.atMs);
+  const events = withMachineNames([...record.events, ...(record.logs ?? [])]).sort((a, b) => a.atMs - b.atMs);
   const run = { ...record, events, history: historyOf(record) };
   const eventLines = events.flatMap((event) => {
     const { kind, shows = '', node = 'a server', subject = 'a resource', atMs } = event;
@@ -42,7 +43,7 @@ function buildStory(record: RunRecord): RunWithStory {
   const boots = run.history.flatMap(({ event: { atMs }, before, state }) =>
     Object.entries(state.servers)
       .filter(([name, { power }]) => power === 'up' && before.servers[name]?.power === 'booting')
-      .map(([name]): Happening => ({ atMs, text: `${name} has booted`, weight: 'detail' })),
+      .map(([name]): Happening => ({ atMs, text: `${name} has booted`, category: 'detail' })),
   );
   const all = [...eventLines, ...boots].sort((a, b) => a.atMs - b.atMs);
   // Several observers may report the same thing, so drop duplicates.
@@ -59,7 +60,7 @@ function buildStory(record: RunRecord): RunWithStory {
 function withCommandMerged(story: Happening[], next: Happening): Happening[] {
   const last = story.at(-1);
   const [[one] = [], [other] = []] = [last?.quotes, next.quotes];
-  const isAtOnce = next.weight === 'trigger' && last !== undefined && next.atMs - last.atMs < 500;
+  const isAtOnce = next.category === 'trigger' && last !== undefined && next.atMs - last.atMs < 500;
   if (isAtOnce && one && one.text === other?.text && last.text.endsWith(` on ${one.node}`))
     last.text += ` and ${other.node}`;
   else story.push(next);

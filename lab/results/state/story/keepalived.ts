@@ -50,9 +50,9 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
     const untilMs = nextMs(run, atMs + 1000, { kind: 'address-removed' }, otherAnnounces);
     const waits = [{ fromMs: atMs, toMs: untilMs, because: text }];
     const hint = `check the network, the firewall, virtual_router_id, version, authentication and ${setting ?? 'advert_int'}`;
-    return [{ text, weight: 'serious', setting: hint, quotes, waits }];
+    return [{ text, category: 'serious', setting: hint, quotes, waits }];
   }
-  const master = { text: `${node} becomes master`, weight: 'step', setting } as const;
+  const master = { text: `${node} becomes master`, category: 'step', setting } as const;
   // Blame the service only if it refuses connections or its disk is not mounted. Otherwise the network may be at fault.
   const isUnready =
     nextMs(run, atMs, { kind: 'connection-refused', node }) < toMs ||
@@ -67,7 +67,7 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
   const promotedMs = nextMs(run, atMs, { kind: 'promoted', node });
   const fromMs = promotedMs < atMs + longWaitMs ? promotedMs : atMs - 2 * longWaitMs;
   const quotes = quotesOf(run, holder ?? node, [fromMs, toMs - 100], holder ? {} : { resource: 'any' });
-  const weight = toMs - atMs > 3 * longWaitMs || holder !== undefined ? 'trouble' : 'step';
+  const category = toMs - atMs > 3 * longWaitMs || holder !== undefined ? 'trouble' : 'step';
   const startScript = citeLines(run, /^notify(?:_master)? /, node) ?? 'the notify_master script';
   const script =
     holder === undefined
@@ -83,10 +83,17 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
   return [
     master,
     ...(mountedMs < toMs
-      ? [{ atMs: mountedMs, text: `${node} mounts the disk`, weight: 'step' } as const]
+      ? [{ atMs: mountedMs, text: `${node} mounts the disk`, category: 'step' } as const]
       : []),
-    ...(isLate && isNewRole ? [{ atMs: demoted.atMs, text: demotionText, weight } as const] : []),
-    { atMs: atMs + 1, text, weight, setting: script, quotes, waits: [{ fromMs: atMs, toMs, because: text }] },
+    ...(isLate && isNewRole ? [{ atMs: demoted.atMs, text: demotionText, category } as const] : []),
+    {
+      atMs: atMs + 1,
+      text,
+      category,
+      setting: script,
+      quotes,
+      waits: [{ fromMs: atMs, toMs, because: text }],
+    },
   ];
 };
 
@@ -132,21 +139,21 @@ const faultState: Teller = ({ node, atMs, shows }, run) => {
   const waits = fromMs < toMs ? [{ fromMs, toMs, because }] : [];
   const quotes = quotesOf(run, node, [atMs - longWaitMs, atMs - 0.001]);
   const stopsService = waits.length === 0 && hadService(run, node, atMs);
-  const entry = { text, weight: 'trouble', setting, quotes, waits, stopsService } as const;
+  const entry = { text, category: 'trouble', setting, quotes, waits, stopsService } as const;
   const rise = Number(run.settings[`${script ?? ''}.rise`]);
   const leftMs = nextMs(run, atMs, { kind: 'became-backup', node });
   const hasRecovered = leftMs < nextMs(run, atMs, { shows: 'manager-begun', node });
   if (script === undefined || !(rise > 1) || !hasRecovered || waits.length === 0) return [entry];
   const exit = `${node} leaves the FAULT state, once ${script} has succeeded ${rise} times`;
   const timers = settingsOf(run, [`${script}.rise`, `${script}.interval`]);
-  return [entry, { atMs: leftMs, text: exit, weight: 'step', setting: timers }];
+  return [entry, { atMs: leftMs, text: exit, category: 'step', setting: timers }];
 };
 
 /** Reports that keepalived declares a vrrp_script failed, which it does after `fall` consecutive failures. */
 const checkFailed: Teller = ({ node, resource = '', atMs, timedOut }, run) => {
   const text = `the vrrp_script ${resource} ${timedOut === true ? 'times out' : 'fails'} on ${node}`;
   const quotes = quotesOf(run, node, [atMs - 30_000, atMs], { resource });
-  const failure = { text, weight: 'trouble', quotes } as const;
+  const failure = { text, category: 'trouble', quotes } as const;
   // Cite the `script` line only if there is a single vrrp_script: the record does not show which block a line belongs to.
   const isOnlyCheck = settingNames(run, '*.interval').join() === `${resource}.interval`;
   const script = isOnlyCheck ? citeLines(run, /^(?:script|user) /, node) : undefined;

@@ -74,13 +74,17 @@ export function citeLines(
   const all = (twin?.statements ?? []).filter(({ text }) =>
     typeof word === 'string' ? text.split(/[\s="]+/).includes(word) : word.test(text),
   );
-  const own = all.filter(({ file }) => file.startsWith(`${server}/`));
+  const own = all.filter(({ file }) => withShortFolder(file).startsWith(`${server}/`));
   const distinct = all.filter((each) => all.find(({ text }) => text === each.text) === each);
   const cited = (own.length > 0 ? own : distinct).slice(0, 3);
   return joinNotes(
     ...cited.map(({ text, file, line }) => `${text.replace(/ ?[{;]$/, '')} (${file}:${line})`),
   );
 }
+
+/** Shortens the name of a server's folder to that of its machine: `NFS1.example.org/ha.cf` becomes `nfs1/ha.cf`. */
+const withShortFolder = (file: string): string =>
+  file.replace(/^([^./]+)[^/]*(?=\/)/, (_, name: string) => name.toLowerCase());
 
 /** Returns the line of the user's files that defines a resource. */
 export const definitionOf = ({ twin }: RunSettings, resource: string): Statement | undefined =>
@@ -157,7 +161,7 @@ export function inFilesOf({ twin }: RunSettings, server: string, note: string): 
   const statements = twin?.statements ?? [];
   return note.replace(/\([^/()]+(\/[^:()]+):(\d+)\)/g, (place, path: string) => {
     const { text } = statements.find(({ file, line }) => place === `(${file}:${line})`) ?? {};
-    const own = statements.find((each) => each.file === server + path && each.text === text);
+    const own = statements.find((each) => withShortFolder(each.file) === server + path && each.text === text);
     return own === undefined ? place : `(${own.file}:${own.line})`;
   });
 }

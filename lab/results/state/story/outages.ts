@@ -52,7 +52,8 @@ export function becauseIn(record: RunRecord, fromMs = 0, toMs = Infinity): strin
   return isKnown ? `, because ${longest.causes.join(', and ')}` : '';
 }
 
-const isScenarioAction = ({ weight }: Happening): boolean => weight === 'trigger' || weight === 'repair';
+const isScenarioAction = ({ category }: Happening): boolean =>
+  category === 'trigger' || category === 'repair';
 
 type Gap = Stall & Pick<Outage, 'client' | 'service'>;
 
@@ -113,8 +114,8 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   // Returns where one outage's story ends and the next begins: at the next fault or command, or 5 s before the next outage.
   const borderAfter = (one: Gap, other: Gap | undefined): number =>
     Math.min(
-      run.happenings.find(({ atMs, weight }) => atMs > one.endMs && weight === 'trigger' && other)?.atMs ??
-        Infinity,
+      run.happenings.find(({ atMs, category }) => atMs > one.endMs && category === 'trigger' && other)
+        ?.atMs ?? Infinity,
       Math.max(one.endMs, (other?.startMs ?? Infinity) - longWaitMs),
     );
   const [fromMs, toMs] = [previous ? borderAfter(previous, gap) : 0, borderAfter(gap, next)];
@@ -126,10 +127,10 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
     (each) => earlier.includes(each) || delaysClients(each) || (each.atMs >= fromMs && each.atMs < toMs),
   );
   const lastTroubleMs = near.findLast(isTrouble)?.atMs ?? 0;
-  const relevant = near.filter(({ atMs, weight }) =>
+  const relevant = near.filter(({ atMs, category }) =>
     atMs > endMs
-      ? atMs <= lastTroubleMs && weight !== 'detail'
-      : atMs > startMs - longWaitMs || weight !== 'detail',
+      ? atMs <= lastTroubleMs && category !== 'detail'
+      : atMs > startMs - longWaitMs || category !== 'detail',
   );
   const waits = waitsIn(gap, run, phases);
   const last = phases.at(-1);
@@ -146,7 +147,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
       : nextGap === undefined
         ? `${who} ${write} again${where}`
         : `the clients write briefly${where}, and then wait for another ${nextGap.seconds.toFixed(1)} s`,
-    weight: 'step',
+    category: 'step',
     setting:
       !open && last !== undefined && isClientPhase(last.name) && (last.seconds ?? 0) > 1
         ? last.governedBy
@@ -157,7 +158,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
     if (name !== 'outage' || from === null || to === null || to - from < longWaitMs || waits.length > 0)
       return [];
     const line = silentWait(run, gap, { startMs: from, endMs: to }, to - from);
-    return line.waits === undefined ? [] : [{ ...line, weight: 'step' }];
+    return line.waits === undefined ? [] : [{ ...line, category: 'step' }];
   });
   const { story, unexplainedMs } = withSilentWaits(
     withPhaseEnds([...relevant, ...noReactionLines, end], phases, run),
@@ -168,12 +169,12 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   );
   const actions = relevant.filter((each) => isScenarioAction(each) && each.atMs > startMs - longWaitMs);
   const isInterrupted = actions.some(
-    ({ weight, atMs }) => weight === 'trigger' && atMs > startMs + shortestMs && atMs < endMs,
+    ({ category, atMs }) => category === 'trigger' && atMs > startMs + shortestMs && atMs < endMs,
   );
   // An action is not the trigger if another stall came in between, or if it is a repair in the outage's last second.
-  const isTrigger = ({ atMs, weight }: Happening): boolean =>
+  const isTrigger = ({ atMs, category }: Happening): boolean =>
     atMs <= startMs + shortestMs &&
-    (weight === 'trigger' || atMs < endMs - shortestMs) &&
+    (category === 'trigger' || atMs < endMs - shortestMs) &&
     !allGaps.some((each) => each.startMs > atMs - shortestMs && each.endMs > atMs && each.endMs <= startMs);
   // If writes were lost, never call the first outage clean, so that a story is printed. It is not known which outage lost them.
   const hasLostWrites = previous === undefined && hasLoss(record.clients);
@@ -243,10 +244,10 @@ function withPhaseEnds(relevant: readonly Happening[], phases: readonly Phase[],
     // Skip a phase that was interrupted, i.e. whose usual end event did not occur.
     if (ends[0] && nextMs(run, endMs - 300, { kind: ends.map(([kind]) => kind) }) > endMs + 100) continue;
     const near = lines.filter(({ atMs }) => Math.abs(atMs - endMs) < 300);
-    const steps = near.filter(({ weight }) => weight === 'step');
+    const steps = near.filter(({ category }) => category === 'step');
     const step = highest(steps, ({ atMs }) => -Math.abs(atMs - endMs));
     if (near.length === 0 && (ends.length > 0 || governedBy !== undefined))
-      lines.push({ atMs: endMs, text: endsWhen, weight: 'step', setting: governedBy });
+      lines.push({ atMs: endMs, text: endsWhen, category: 'step', setting: governedBy });
     else if (step !== undefined && near.every(({ setting }) => setting === undefined))
       lines[lines.indexOf(step)] = { ...step, setting: governedBy };
   }
@@ -285,8 +286,8 @@ function withSilentWaits(
       inOrder
         .slice(n)
         .some(
-          ({ setting, weight, atMs }) =>
-            setting !== undefined && weight === 'step' && atMs < gap.endMs && atMs - line.atMs < lateMs,
+          ({ setting, category, atMs }) =>
+            setting !== undefined && category === 'step' && atMs < gap.endMs && atMs - line.atMs < lateMs,
         );
     if (restMs < longWaitMs || line.atMs > gap.endMs || endsWithTimer) return [line];
     const silent = silentWait(run, gap, time, restMs);

@@ -37,7 +37,7 @@ const replicationLost: Teller = (event, run) => {
   const isSilent = near.some((each) => each.kind === 'replication-silent' && each.node === node);
   const isByScenario = lastTriggerMs(run, atMs) > atMs - sameMs;
   if (!own.primary || !(isSlow || isSilent))
-    return [{ text: `DRBD on ${node} is disconnected`, weight: isByScenario ? 'step' : 'detail' }];
+    return [{ text: `DRBD on ${node} is disconnected`, category: isByScenario ? 'step' : 'detail' }];
   const timers = isSlow ? { 'ko-count': 7, timeout: 60 } : { 'ping-int': 10 };
   const names = Object.entries(timers).map(
     ([name, defaultValue]) => settingOf(run, [`drbd.${name}`], String(defaultValue)) ?? `${name} of DRBD`,
@@ -51,7 +51,7 @@ const replicationLost: Teller = (event, run) => {
   return [
     {
       text: `DRBD on ${node} gives up on its peer`,
-      weight: isSlow ? 'trouble' : 'step',
+      category: isSlow ? 'trouble' : 'step',
       setting: [names.join(' × '), isSlow ? [] : (settingOf(run, ['drbd.ping-timeout']) ?? [])]
         .flat()
         .join(' + '),
@@ -85,7 +85,7 @@ const diskFailed: Teller = ({ node, subject, atMs }, run) => {
   });
   const setting = settingsOf(run, ['drbd.on-io-error', 'drbd.disk-timeout']);
   const quotes = quotesOf(run, node, [atMs - sameMs, atMs + 100], { source: 'kernel' });
-  return [{ text, weight: 'trouble', setting, quotes, waits }];
+  return [{ text, category: 'trouble', setting, quotes, waits }];
 };
 
 /** Reports an outdated standby if its peer is then demoted, and no server is promoted for 5 s or more. */
@@ -96,7 +96,9 @@ const outdated: Teller = ({ node, subject, atMs }, run) => {
   const toMs = nextMs(run, atMs, isNewState, { kind: 'promoted', subject });
   if (demoted === undefined || demoted.node === node || toMs - demoted.atMs < longWaitMs) return [];
   const text = `the disk of ${node} is outdated, so DRBD cannot be promoted there`;
-  return [{ text, weight: 'trouble', waits: [{ fromMs: demoted.atMs, toMs, because: text, isVague: true }] }];
+  return [
+    { text, category: 'trouble', waits: [{ fromMs: demoted.atMs, toMs, because: text, isVague: true }] },
+  ];
 };
 
 /** Reports a failed or outdated disk, or suspended I/O. They have no event kinds, so they are read from DRBD's state fields. */
@@ -116,7 +118,7 @@ export const drbdChange: Teller = (event, run) => {
     settingOf(run, [isFencing ? 'drbd.fencing' : 'drbd.on-no-data-accessible']) ??
     (isFencing ? 'fencing resource-and-stonith' : undefined);
   const quotes = quotesOf(run, node, [atMs + 1, toMs], { program: /drbd|fence/i });
-  return [{ text, weight: 'step', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
+  return [{ text, category: 'step', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
 };
 
 /** Reports a resync if it is aborted, if its target cannot take over until it ends, or if writes stall when it starts. */
@@ -127,11 +129,11 @@ const resync: Teller = ({ node, subject, atMs, drbd }, run) => {
   if (drbd?.['replication'] !== 'SyncTarget' || end === undefined) return [];
   const setting =
     settingsOf(run, ['drbd.resync-rate', 'drbd.c-max-rate', 'drbd.c-min-rate']) ?? 'resync-rate of DRBD';
-  const begins = { text: `a resync to ${node} begins`, weight: 'step', setting } as const;
+  const begins = { text: `a resync to ${node} begins`, category: 'step', setting } as const;
   if (end.drbd?.['replication'] !== 'Established')
     return [
       begins,
-      { atMs: end.atMs, text: `the resync is aborted and leaves ${node} inconsistent`, weight: 'step' },
+      { atMs: end.atMs, text: `the resync is aborted and leaves ${node} inconsistent`, category: 'step' },
     ];
   const delaysTakeover =
     serversThat(stateAt(run, end.atMs), isPrimary).length === 0 &&
@@ -143,7 +145,7 @@ const resync: Teller = ({ node, subject, atMs, drbd }, run) => {
   ];
   return [
     { ...begins, waits },
-    { atMs: end.atMs, text: 'the resync ends', weight: 'step' },
+    { atMs: end.atMs, text: 'the resync ends', category: 'step' },
   ];
 };
 
@@ -157,9 +159,11 @@ const promoted: Teller = ({ node, subject, atMs, drbd, source }, run) => {
   if (source === 'kernel') {
     const what = subject.startsWith('/') ? `mounts ${subject}` : `takes ${subject}`;
     if (other !== undefined)
-      return [{ text: `${node} ${what} while ${other[0]} still has it`, weight: 'trouble', risksData: true }];
+      return [
+        { text: `${node} ${what} while ${other[0]} still has it`, category: 'trouble', risksData: true },
+      ];
     return subject.startsWith('/') && change.before.servers[node]?.replicas[subject] !== undefined
-      ? [{ text: `${node} ${what}`, weight: 'step' }]
+      ? [{ text: `${node} ${what}`, category: 'step' }]
       : [];
   }
   const text = `DRBD on ${node} becomes primary`;
@@ -169,21 +173,21 @@ const promoted: Teller = ({ node, subject, atMs, drbd, source }, run) => {
     run.clients.some(({ samples }) =>
       samples.endMs.some((ms, n) => samples.error[n] === null && ms > behindMs && ms < atMs),
     );
-  if (other === undefined && !hasOldData) return [{ text, weight: 'step' }];
+  if (other === undefined && !hasOldData) return [{ text, category: 'step' }];
   const how = other === undefined ? 'with old data' : `while ${other[0]} is still primary`;
   const isUnfenced = other !== undefined && isOff(run, 'property.stonith-enabled');
   const setting = settingOf(run, [isUnfenced ? 'property.stonith-enabled' : 'drbd.fencing'], 'dont-care');
-  const promotion = { text: `${text} ${how}`, weight: 'trouble', setting, risksData: true } as const;
+  const promotion = { text: `${text} ${how}`, category: 'trouble', setting, risksData: true } as const;
   if (other !== undefined || serverAt(run, node, behindMs)?.replicas[subject]?.primary) return [promotion];
   const quotes = quotesOf(run, undefined, [behindMs - sameMs, atMs], { program: /drbd/, source: 'kernel' });
-  return [{ atMs: behindMs, text: `writes no longer reach ${node}`, weight: 'step', quotes }, promotion];
+  return [{ atMs: behindMs, text: `writes no longer reach ${node}`, category: 'step', quotes }, promotion];
 };
 
 const splitBrain: Teller = ({ node, atMs, shows }, run) => {
   if (atMs - lastEventMs(run, atMs, { shows }) < longWaitMs) return [];
   const text = 'the replicas refuse each other after a split brain';
   const setting = settingOf(run, ['drbd.after-sb-1pri'], 'disconnect');
-  return [{ text, weight: 'trouble', setting, quotes: quotesOf(run, node, [atMs, atMs]) }];
+  return [{ text, category: 'trouble', setting, quotes: quotesOf(run, node, [atMs, atMs]) }];
 };
 
 const handlerCalled: Teller = ({ node, resource = '', atMs }, run) => {
@@ -194,7 +198,7 @@ const handlerCalled: Teller = ({ node, resource = '', atMs }, run) => {
   const text = `DRBD on ${node} runs its handler ${resource}, which ${toMs < Infinity && toMs === endedMs ? `takes ${inSeconds(toMs - atMs)}` : 'does not return'}`;
   const quotes = quotesOf(run, node, [atMs, toMs - 1000], { resource });
   const setting = citeLines(run, resource, node) ?? `${resource} in DRBD's handlers section`;
-  return [{ text, weight: 'trouble', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
+  return [{ text, category: 'trouble', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
 };
 
 /** Reports a constraint placed by the fence-peer handler. It only keeps clients waiting once the allowed server has been demoted. */
@@ -213,13 +217,13 @@ const constraintPlaced: Teller = ({ node, atMs }, run) => {
   const setting = isStale
     ? 'no unfence-peer handler removes the constraint after the resync'
     : settingOf(run, ['drbd.fencing']);
-  return [{ text, weight: 'step', setting, waits }];
+  return [{ text, category: 'step', setting, waits }];
 };
 
 /** The story lines for DRBD events, keyed by an event's `shows` or `kind`. */
 export const replicaTellers: Record<string, Teller> = {
   'replication-lost': replicationLost,
-  'replication-connected': () => [{ text: 'the replicas connect', weight: 'detail' }],
+  'replication-connected': () => [{ text: 'the replicas connect', category: 'detail' }],
   'resync-started': resync,
   promoted,
   // A demotion is only reported if it comes just after a promotion, i.e. a takeover was rolled back.
@@ -230,14 +234,14 @@ export const replicaTellers: Record<string, Teller> = {
       (each) => matches(each, { kind: 'promoted', node, subject }) && each.drbd?.['change'] !== 'exists',
     );
     return source !== 'kernel' && atMs - promotedMs < longWaitMs
-      ? [{ text: `DRBD on ${node} becomes secondary again`, weight: 'step' }]
+      ? [{ text: `DRBD on ${node} becomes secondary again`, category: 'step' }]
       : [];
   },
   'split-brain': splitBrain,
   'split-brain-solved': ({ node }, run) => [
     {
       text: `DRBD ends a split brain by discarding what ${node} has written`,
-      weight: 'trouble',
+      category: 'trouble',
       setting: settingsOf(run, settingNames(run, 'drbd.after-sb-*')),
       risksData: true,
     },
@@ -245,9 +249,9 @@ export const replicaTellers: Record<string, Teller> = {
   'handler-called': handlerCalled,
   'constraint-placed': constraintPlaced,
   'constraint-removed': () => [
-    { text: 'DRBD unfences its peer', weight: 'step', setting: 'crm-unfence-peer.sh' },
+    { text: 'DRBD unfences its peer', category: 'step', setting: 'crm-unfence-peer.sh' },
   ],
   'handler-hung': ({ node }) => [
-    { text: `the kernel of ${node} reports that a DRBD handler is hung`, weight: 'trouble' },
+    { text: `the kernel of ${node} reports that a DRBD handler is hung`, category: 'trouble' },
   ],
 };

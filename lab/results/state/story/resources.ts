@@ -127,11 +127,11 @@ const action: Teller = (begun, run) => {
   if (!isFailed) {
     const took = end === undefined ? 'does not end' : `takes ${inSeconds(endMs - atMs)}`;
     const waits = [{ fromMs: atMs, toMs: end ? endMs : downMs, because: `${what} ${took}${reason}` }];
-    const weight = endMs - atMs >= verySlowMs || end === undefined ? 'trouble' : 'step';
+    const category = endMs - atMs >= verySlowMs || end === undefined ? 'trouble' : 'step';
     const setting = timerOfWait(run, atMs, endMs, node);
     return [
-      { ...start, weight, waits, resource: action === 'promote' ? undefined : subject },
-      ...(end ? [{ atMs: endMs, text: `${what} ends`, weight: 'step' as const, setting }] : []),
+      { ...start, category, waits, resource: action === 'promote' ? undefined : subject },
+      ...(end ? [{ atMs: endMs, text: `${what} ends`, category: 'step' as const, setting }] : []),
     ];
   }
   const text = `${what} ${end?.timedOut === true ? 'times out' : 'fails'}`;
@@ -163,13 +163,13 @@ const action: Teller = (begun, run) => {
   const failure = {
     atMs: endMs,
     text,
-    weight: isStop ? 'serious' : 'trouble',
+    category: isStop ? 'serious' : 'trouble',
     waits,
     resource: subject,
   } as const;
   return isSlow
     ? [
-        { ...start, weight: 'step', quotes: early.length > 0 ? quotes : [] },
+        { ...start, category: 'step', quotes: early.length > 0 ? quotes : [] },
         { ...failure, setting, quotes: early.length > 0 ? [] : quotes },
       ]
     : [{ ...failure, quotes, setting: setting ?? joinNotes(start.setting, group) }];
@@ -212,7 +212,7 @@ const monitorFailed: Teller = (event, run) => {
   const setting = joinNotes(timer, onFailOf(run, resource, 'monitor'));
   const failedMs = result?.shows === 'monitor-result' ? result.atMs : atMs;
   const lines: Happening[] = [
-    { atMs: failedMs, text, weight: 'trouble', setting, quotes, stopsService, waits, resource },
+    { atMs: failedMs, text, category: 'trouble', setting, quotes, stopsService, waits, resource },
   ];
   if (isLate) lines.push(lateReaction(run, atMs, decidedMs));
   const again = after(run, atMs, { kind: 'resource-starting', subject: resource });
@@ -223,7 +223,7 @@ const monitorFailed: Teller = (event, run) => {
   if (!isInPlace) return lines;
   const restart = `Pacemaker restarts ${resource} on the same server`;
   const threshold = metaOf(run, resource, 'migration-threshold');
-  return [...lines, { atMs: again.atMs, text: restart, weight: 'step', setting: threshold }];
+  return [...lines, { atMs: again.atMs, text: restart, category: 'step', setting: threshold }];
 };
 
 /** Reports a late reaction to a failed monitor. Pacemaker waits for all running actions first, even of unrelated resources. */
@@ -233,7 +233,7 @@ function lateReaction(run: Run, fromMs: number, toMs: number): Happening {
   const text = `Pacemaker does not react ${isBusy ? `while it is busy with ${ended.subject ?? ''}` : 'at once'}`;
   const setting = isBusy ? undefined : timerOfWait(run, fromMs, toMs);
   const waits: Wait[] = [{ fromMs, toMs, because: text, phase: 'decide', isVague: !isBusy }];
-  return { atMs: fromMs, text, weight: 'trouble', setting, waits };
+  return { atMs: fromMs, text, category: 'trouble', setting, waits };
 }
 
 /** Reports that haresources differs between the servers: the group taken over has extra or reordered entries. */
@@ -244,7 +244,7 @@ const differentGroup: Teller = ({ node, subject, atMs, value = '' }, run) => {
   const isReordered = value !== released && value.length === released.length;
   const difference = entries.join(' ') || (isReordered && `the order ${value.replace(/::\S*/g, '')}`);
   if (!difference || peer === node) return [];
-  return [{ text: `haresources of ${node} has ${difference}, unlike that of ${peer}`, weight: 'step' }];
+  return [{ text: `haresources of ${node} has ${difference}, unlike that of ${peer}`, category: 'step' }];
 };
 
 /** Reports a resource that heartbeat does not start during a takeover, although it was not running on that server. */
@@ -272,7 +272,7 @@ const skippedResources: Teller = ({ node, subject, atMs, value }, run) => {
       return {
         atMs: end.atMs,
         text,
-        weight: isRefusing || !isComplete ? 'trouble' : 'detail',
+        category: isRefusing || !isComplete ? 'trouble' : 'detail',
         setting: placeOf(run, script),
         resource: script,
         waits,
@@ -293,12 +293,12 @@ const fileSystem: Teller = (event, run) => {
     (each) => ({ ...each, times: 1 }),
   );
   if (shows === 'fs-errors')
-    return [{ text: `the file system on ${resource} of ${node} has errors`, weight: 'serious', quotes }];
+    return [{ text: `the file system on ${resource} of ${node} has errors`, category: 'serious', quotes }];
   const text = `the file system on ${resource} of ${node} refuses writes after an error`;
   const toMs = nextMs(run, atMs, { kind: ['unmounted', 'mounted'] });
   const isUnnoticed = managerOf(run) === 'pacemaker' && nextMs(run, atMs, { shows: 'monitor-failed' }) > toMs;
   const setting = isUnnoticed ? 'a monitor only tests writes with OCF_CHECK_LEVEL=20' : undefined;
-  return [{ text, weight: 'serious', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
+  return [{ text, category: 'serious', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
 };
 
 /** The story lines for resources and their agents, keyed by an event's `shows` or `kind`. */
@@ -309,19 +309,19 @@ export const resourceTellers: Record<string, Teller> = {
   'probe-failed': ({ resource = '', ...event }) => [
     {
       text: `the probe of ${resource} on ${event.node} fails`,
-      weight: 'step',
+      category: 'step',
       quotes: [reasonOf(event)],
       resource,
     },
   ],
   'takeover-begun': (event, run) => [...differentGroup(event, run), ...skippedResources(event, run)],
-  'takeover-failed': ({ node }) => [{ text: `${node} gives up its takeover`, weight: 'trouble' }],
+  'takeover-failed': ({ node }) => [{ text: `${node} gives up its takeover`, category: 'trouble' }],
   'standby-requested': ({ node, subject, atMs, kind }, run) => {
     const last = before(run, atMs, { kind: ['takeover-failed', kind], node });
     const stoppedMs = lastEventMs(run, atMs, { kind: ['takeover-failed', 'resource-stopping'], node });
     const isAutomatic = last?.kind === 'takeover-failed' && Math.abs(atMs - stoppedMs - 32_000) < 2000;
     const [text, setting] = [`${node} asks to go standby`, 'heartbeat waits 30 s after its last stop'];
-    return isAutomatic && subject === node ? [{ text, weight: 'step', setting }] : [];
+    return isAutomatic && subject === node ? [{ text, category: 'step', setting }] : [];
   },
   'fs-errors': fileSystem,
   'fs-stopped': fileSystem,

@@ -53,7 +53,7 @@ const fault: Teller = ({ kind, node, subject, shows, atMs, text }, run) => {
   return [
     {
       text: words === undefined ? `the fault ${other}` : `${node} ${words}`,
-      weight: isInjected ? 'trigger' : 'repair',
+      category: isInjected ? 'trigger' : 'repair',
     },
   ];
 };
@@ -70,7 +70,7 @@ const operatorCommand: Teller = (event, run) => {
   const waits = unblocksCluster
     ? [{ fromMs, toMs: atMs, because: 'the cluster starts nothing until an operator acts', isVague: true }]
     : [];
-  return [{ atMs, text: title, weight: 'trigger', quotes, waits }];
+  return [{ atMs, text: title, category: 'trigger', quotes, waits }];
 };
 
 /** Estimates when a server fell silent: at the last fault, command, fencing or self-reset, or else at the start of the run. */
@@ -87,7 +87,7 @@ const peerDead: Teller = ({ node, subject, atMs }, run) => {
     lastEventMs(run, atMs, { kind: 'shutdown-begun', node: subject }) >
     lastEventMs(run, atMs, { kind: 'manager-started', node: subject });
   const hasLeft = hasShutDown && hadService(run, node, atMs);
-  if (!isTimeout || hasLeft) return [{ text: `${subject} has left the cluster`, weight: 'detail' }];
+  if (!isTimeout || hasLeft) return [{ text: `${subject} has left the cluster`, category: 'detail' }];
   // Different timers apply to a peer that has not been seen since startup, so no timer is cited in that case.
   const begunMs = lastEventMs(run, atMs, { shows: 'manager-begun', node }, { kind: 'manager-started', node });
   const neverSawPeer =
@@ -104,7 +104,7 @@ const peerDead: Teller = ({ node, subject, atMs }, run) => {
   return [
     {
       text: `${node} declares ${subject} dead${isAlive ? `, although ${subject} runs` : ''}`,
-      weight: 'step',
+      category: 'step',
       setting,
       stopsService: isAlive && isActive(peer),
       quotes: isAlive ? quotesOf(run, node, [fromMs, atMs]) : [],
@@ -127,7 +127,7 @@ const managerBegun: Teller = ({ node, atMs, resource = '' }, run) => {
     nextMs(run, atMs, { shows: 'no-dc-found' }) < toMs
       ? (settingOf(run, ['property.dc-deadtime'], '20s') ?? 'dc-deadtime')
       : (citeLines(run, 'vrrp_startup_delay', node) ?? timerOfWait(run, atMs, toMs, node));
-  return [{ text, weight: 'trouble', setting, waits }];
+  return [{ text, category: 'trouble', setting, waits }];
 };
 
 /** Names the delays of the fence device that acted on a server, and `fence.actSeconds` if the device is set to be slow. */
@@ -153,7 +153,7 @@ const fenced: Teller = ({ node, subject, atMs }, run) => {
   return [
     {
       text: `${node} fences ${subject}${isHealthy ? ', which has no fault' : ''}`,
-      weight: isHealthy ? 'serious' : 'step',
+      category: isHealthy ? 'serious' : 'step',
       setting: fenceDelaysOf(run, subject, atMs),
       quotes: [
         ...(victim?.power === 'up' ? quotesOf(run, decided?.node ?? node, [fromMs, fromMs]) : []),
@@ -166,7 +166,7 @@ const fenced: Teller = ({ node, subject, atMs }, run) => {
   ];
 };
 
-const fenceFailed: Teller = ({ node, subject, atMs, timedOut }, run) => {
+const fenceFailed: Teller = ({ node, subject, atMs, timedOut, text: logged }, run) => {
   const text = `fencing of ${subject} ${timedOut === true ? 'times out' : 'fails'}`;
   const fromMs = before(run, atMs, { shows: 'to-be-fenced', server: subject })?.atMs ?? atMs;
   const toMs = nextMs(run, atMs, { kind: ['fence-confirmed', 'peer-active'], subject });
@@ -178,11 +178,14 @@ const fenceFailed: Teller = ({ node, subject, atMs, timedOut }, run) => {
   );
   // Blame the host lists only if the audit found `no-fencing` too, because a device without a list may cover the server.
   const hasNoDevice = run.twin?.findings?.some(({ id }) => id === 'no-fencing') === true;
-  const isUnlisted = hasNoDevice && hosts.length > 0 && !hosts.join().includes(subject);
-  const unlisted = isUnlisted ? `${subject} is not in ${[...new Set(hosts)].join(' or ')}` : undefined;
+  const name = /Peer (\S+) was/.exec(logged)?.[1];
+  const listed = hosts.flatMap((each) => each.toLowerCase().split(/[^\w.-]+/));
+  const isUnlisted =
+    hasNoDevice && hosts.length > 0 && name !== undefined && !listed.includes(name.toLowerCase());
+  const unlisted = isUnlisted ? `${name} is not in ${[...new Set(hosts)].join(' or ')}` : undefined;
   const setting = joinNotes(limit, fenceDelaysOf(run, subject, atMs), unlisted);
   const quotes = quotesOf(run, node, [fromMs + 1, atMs], { program: /fence|stonith/i });
-  return [{ text, weight: 'serious', setting, quotes, waits: [{ fromMs, toMs, because: text }] }];
+  return [{ text, category: 'serious', setting, quotes, waits: [{ fromMs, toMs, because: text }] }];
 };
 
 /** Reports that Pacemaker considers a server fenced. With SBD, this is the only evidence: there is no `fenced` event. */
@@ -190,9 +193,9 @@ const fenceConfirmed: Teller = ({ subject, atMs }, run) => {
   const last = before(run, atMs, { kind: ['fenced', 'fence-confirmed'], subject });
   if (last !== undefined && atMs - last.atMs < 1000) return [];
   if (last?.kind === 'fenced')
-    return [{ text: `Pacemaker confirms the fencing of ${subject}`, weight: 'detail' }];
+    return [{ text: `Pacemaker confirms the fencing of ${subject}`, category: 'detail' }];
   const setting = settingOf(run, ['sbd.msgwait', 'property.stonith-watchdog-timeout']);
-  return [{ text: `the cluster regards ${subject} as fenced`, weight: 'step', setting }];
+  return [{ text: `the cluster regards ${subject} as fenced`, category: 'step', setting }];
 };
 
 /** Reports that a server crashed, halted or reset itself, or that its Pacemaker exited, and quotes its last log lines. */
@@ -203,7 +206,7 @@ const stoppedItself =
     const setting = kind === 'reset-itself' ? settingOf(run, ['sbd.watchdogTimeout']) : undefined;
     const quotes = quotesOf(run, node, [kind === 'log' ? atMs : silentSince(run, atMs), atMs]);
     return [
-      { text: words(node), weight: 'serious', setting, quotes, stopsService: hadService(run, node, atMs) },
+      { text: words(node), category: 'serious', setting, quotes, stopsService: hadService(run, node, atMs) },
     ];
   };
 
@@ -231,7 +234,7 @@ const withoutQuorum: Teller = ({ node, atMs, shows }, run) => {
     : `${node} loses quorum`;
   const waits = [{ fromMs: atMs, toMs, because: text }];
   const quotes = quotesOf(run, node, [atMs, atMs + 1]);
-  return [{ text, weight: 'trouble', setting, quotes, stopsService: hadService(run, node, atMs), waits }];
+  return [{ text, category: 'trouble', setting, quotes, stopsService: hadService(run, node, atMs), waits }];
 };
 
 /** The story lines for faults, commands, membership and fencing, keyed by an event's `shows` or `kind`. */
@@ -251,7 +254,7 @@ export const serverTellers: Record<string, Teller> = {
   'manager-restarting': ({ node, atMs }, run) => [
     {
       text: `heartbeat on ${node} restarts itself`,
-      weight: 'trouble',
+      category: 'trouble',
       quotes: quotesOf(run, node, [atMs - 30_000, atMs], { program: /^heartbeat/ }),
     },
   ],

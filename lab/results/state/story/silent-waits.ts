@@ -180,7 +180,7 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
     logged.length > 0 || previous === undefined || previous.atMs < startMs - 6 * longWaitMs
       ? logged
       : quotesOf(run, previous.node, [begunMsOf(run, previous), previous.atMs + 1000]);
-  const line = { atMs: startMs, weight: 'trouble', quotes } as const;
+  const line = { atMs: startMs, category: 'trouble', quotes } as const;
   const explained = (text: string, toMs = endMs): Happening => ({
     ...line,
     text,
@@ -188,7 +188,7 @@ export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplaine
   });
   const actions = actionsIn(run, time);
   if (actions !== undefined)
-    return { ...explained(`Pacemaker takes ${length} to ${actions}`), weight: 'step', quotes: [] };
+    return { ...explained(`Pacemaker takes ${length} to ${actions}`), category: 'step', quotes: [] };
 
   const state = stateAt(run, endMs - 1000);
   const [server, other] = serversThat(

@@ -402,6 +402,11 @@ describe('the advice against lost writes', () => {
     expect(preventionSentence({ ...alone, twin })).to.equal('');
   });
 
+  it('does not suggest what the cluster has already', () => {
+    expect(preventionSentence({ ...split, stack: 'pacemaker-nfs' })).to.equal('');
+    expect(preventionSentence({ ...stale, settings: { 'drbd.fencing': 'resource-only' } })).to.equal('');
+  });
+
   it('is left to a confirmed finding', () => {
     expect(preventionSentence(audited(split, { id: 'no-fencing' }))).to.equal('');
   });

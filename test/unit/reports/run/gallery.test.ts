@@ -1,5 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { expect } from 'chai';
+import { withDetails } from '../../../../lab/results/event-details.ts';
+import { reportsTrouble } from '../../../../lab/results/log-lines.ts';
 import { inFilesOf } from '../../../../lab/results/state/story/name-settings.ts';
 import { outagesOf } from '../../../../lab/results/state/story/outages.ts';
 import { withProvenPhases } from '../../../../lab/run/analysis/proven-phases.ts';
@@ -51,6 +53,51 @@ describe('the gallery of real failures', () => {
       expect(withProvenPhases(record).windows).to.deep.equal(record.windows);
     });
 
+  const reworded = (name: string, change: (text: string) => string) => {
+    const record = galleryRun(name);
+    const again = (events = record.events) =>
+      events.map((each) =>
+        each.source === 'cluster'
+          ? withDetails({ ...each, shows: undefined, text: change(each.text) })
+          : each,
+      );
+    return { ...record, events: again(), logs: again(record.logs) };
+  };
+
+  for (const name of ['kdump-first', 'busy-transition', 'silent-ping-target'])
+    it(`finds the cause of ${name} if Pacemaker has other names for the servers`, () => {
+      const record = reworded(name, (text) => text.replace(/\bash(\d)/g, 'ring$1.example.org'));
+      expect(verdictSentences(record)[0]).to.equal(verdictSentences(galleryRun(name))[0]);
+    });
+
+  it("looks for Pacemaker's own name of a server in the host lists, in any case", () => {
+    const toldWith = (name: string) =>
+      JSON.stringify(
+        explain(reworded('banned-fence-device', (text) => text.replace(/\bash1/g, name))).outages,
+      );
+    expect(toldWith('ASH1')).not.to.contain('is not in');
+    expect(toldWith('ash1.example.org')).to.contain('ash1.example.org is not in pcmk_host_list=ash1');
+  });
+
+  it('does not take the id of a resource for an error', () => {
+    const record = reworded('lease-wait', (text) => text.replace('(share)', '(share-error)'));
+    const lines = [...record.events, ...record.logs].filter(({ text }) => text.includes('Un-exporting'));
+    expect(lines[0]?.text).to.contain('share-error');
+    expect(lines.filter(reportsTrouble)).to.deep.equal([]);
+  });
+
+  it('reads results as Pacemaker 3 writes them', () => {
+    const labelOf = (action: string, result: string) =>
+      withDetails({
+        source: 'cluster',
+        kind: 'log',
+        text: `Result of ${action} operation for web on a: ${result}`,
+      }).shows;
+    expect(labelOf('probe', 'Not installed')).to.equal('probe-failed');
+    expect(labelOf('monitor', 'Not running')).to.equal('monitor-result');
+    expect(labelOf('monitor', 'OK') ?? labelOf('monitor', 'Promoted')).to.equal(undefined);
+  });
+
   it('tells an outage that spans two windows once, and one outside all windows too', () => {
     const told = (name: string) =>
       explain(galleryRun(name)).outages.map(({ seconds, windows }) => [Math.round(seconds), ...windows]);
@@ -100,7 +147,7 @@ describe('the gallery of real failures', () => {
 
   it('cites the files of the server that becomes master', () => {
     const statements = [18, 21].map((line, n) => ({
-      file: `web${n + 1}/keepalived.conf`,
+      file: `${n === 0 ? 'web1' : 'WEB2.example.org'}/keepalived.conf`,
       line,
       text: 'advert_int 1',
     }));
@@ -108,7 +155,10 @@ describe('the gallery of real failures', () => {
     const run = { ...record, twin: { ...(record.twin ?? expect.fail('no twin')), statements } };
     expect(
       ['web2', 'web3'].map((server) => inFilesOf(run, server, 'advert_int=1 (web1/keepalived.conf:18)')),
-    ).to.deep.equal(['advert_int=1 (web2/keepalived.conf:21)', 'advert_int=1 (web1/keepalived.conf:18)']);
+    ).to.deep.equal([
+      'advert_int=1 (WEB2.example.org/keepalived.conf:21)',
+      'advert_int=1 (web1/keepalived.conf:18)',
+    ]);
   });
 
   it('does not say that a server serves the clients of another service', () => {

@@ -63,8 +63,8 @@ const troubles = (events: TimelineEvent[], settings?: RunRecord['settings']) =>
   happeningsOf(runOf(events, settings))
     .happenings.filter(isTrouble)
     .map(
-      ({ text, weight, setting }) =>
-        `${text}${weight === 'serious' ? '!' : ''}${setting ? ` [${setting}]` : ''}`,
+      ({ text, category, setting }) =>
+        `${text}${category === 'serious' ? '!' : ''}${setting ? ` [${setting}]` : ''}`,
     );
 const outage = (events: TimelineEvent[], settings?: RunRecord['settings']) =>
   outagesOf(runOf(events, settings))[0] ?? expect.fail('no outage');
@@ -90,7 +90,7 @@ describe('the facts behind a story', () => {
     const events = ['cut of eth1', 'cut of eth2', 'cut of eth2 ends', 'cut of eth1 ends'].map((text, n) =>
       event(11 + n, 'nfs01', n < 2 ? 'fault-injected' : 'fault-lifted', 'link-cut', text),
     );
-    const repairs = happeningsOf(runOf(events)).happenings.filter(({ weight }) => weight === 'repair');
+    const repairs = happeningsOf(runOf(events)).happenings.filter(({ category }) => category === 'repair');
     expect(repairs.map(({ text }) => text)).to.deep.equal([
       'the fault “cut of eth2” ends',
       'the fault “cut of eth1” ends',
@@ -99,7 +99,7 @@ describe('the facts behind a story', () => {
 
   it('cite each setting once, even if two differ only in their numbers', () => {
     const story = ['timeout=20 (crm.txt:5)', 'timeout=60 (crm.txt:9)', 'timeout=20 (crm.txt:5)'].map(
-      (setting, atMs) => ({ atMs, text: `step ${atMs}`, weight: 'trouble', setting }) as const,
+      (setting, atMs) => ({ atMs, text: `step ${atMs}`, category: 'trouble', setting }) as const,
     );
     expect(rowsOf(story, 0).map(({ note }) => note)).to.deep.equal([
       'timeout=20 (crm.txt:5)',

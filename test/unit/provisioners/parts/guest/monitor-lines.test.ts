@@ -81,6 +81,11 @@ describe('lines of heartbeat', () => {
       undefined,
     ],
     [
+      'mach_down(default)[8]: info: mach_down takeover complete for node a.example.org.',
+      'takeover-complete',
+      'a.example.org',
+    ],
+    [
       'mach_down(default)[880]: info: mach_down takeover complete for node nfs01.',
       'takeover-complete',
       'nfs01',
@@ -135,6 +140,8 @@ describe('lines of the kernel', () => {
     ['EXT4-fs (drbd0): unmounting filesystem.', 'unmounted', 'drbd0'],
     ['block drbd0: Resync done (total 2 sec; paused 0 sec; 10240 K/sec)', 'resync-finished', 'drbd0'],
     ['block drbd0: Online verify  done (total 9 sec; paused 0 sec; 58254 K/sec)', 'verify-finished', 'drbd0'],
+    ['drbd r0/0 drbd0: Resync done (total 2 sec; paused 0 sec; 10240 K/sec)', 'resync-finished', 'drbd0'],
+    ['drbd web.data: PingAck did not arrive in time.', 'replication-silent', 'web.data'],
     ['drbd r0: PingAck did not arrive in time.', 'replication-silent', 'r0'],
     ['nfs: server 192.168.33.20 not responding, still trying', 'server-silent', '192.168.33.20'],
     ['lockd: failed to reclaim lock for pid 812 (errno 0, status 4)', 'lock-not-reclaimed', undefined],
