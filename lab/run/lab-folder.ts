@@ -36,7 +36,7 @@ export interface KnownLab {
   state: 'running' | 'stopped' | 'damaged';
   /** What another process is doing with the lab, if one holds its lock. */
   busyWith: string | null;
-  /** A scenario ran on it since it was last healthy: the next use restores it. */
+  /** A scenario or `lab inject` ran on it since it was last healthy: the next use restores it. */
   dirty: boolean;
 }
 

@@ -3,7 +3,7 @@ import type { WaitContext } from './cluster-waits.ts';
 import { isRedundant } from './stage-cluster.ts';
 import type { StageFaults } from './stage-faults.ts';
 
-/** A healthy cluster counts as at rest this long after its last change, or after a delayed failback was due. */
+/** How long a healthy cluster must stay unchanged to count as at rest. If a failback is delayed, this time starts when it is due. */
 const healthyForMs = 15_000;
 
 function isHealthy(state: ClusterState): boolean {

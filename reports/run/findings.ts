@@ -29,7 +29,7 @@ export function confirmedFindings(record: RunRecord): ConfirmedFinding[] {
   });
   const settings = new Set([twin, ...confirmed].flatMap(({ set = [] }) => set));
   const limit = maxStallIn(record);
-  // The field `blow` has the options that timed the first fault: --seed, and --repeat (this was run k `of` n).
+  // `blow` is the stored name for the timing of the first fault. Its `seed` is --seed, and its `of` is the count of --repeat.
   const { seed, of: runCount = 1 } = record.blow ?? {};
   // `split-brain` does not run on a cluster with fencing, so try that remedy with an ordinary partition.
   const preventsSplit =

@@ -193,11 +193,11 @@ export function storyLines({ title, rows }: Story, maxLines: number, width: numb
   const versions = detailLevels.map((level) => linesAt(rows, level, width, paint));
   const room = Math.max(maxLines - 1, Math.min(6, linesAt(rows, essentials, width, paint).length));
   const shortest = versions.at(-1) ?? [];
-  // If the cut would remove the last command, append that command, because it may be what ended the outage.
+  // If truncating the story would drop the last command, append that command, because it may be what ended the outage.
   const command = rows.findLast(({ category, quotes = [] }) => category === 'trigger' && quotes.length > 0);
   const commandLines = timelineLines(command ? [command] : [], width, paint, false);
   const appended = shortest.lastIndexOf(commandLines.at(-1) ?? '') < room - 1 ? [] : commandLines;
-  // Do not cut in the middle of a wrapped event, whose continuation lines are indented by 11 spaces.
+  // Do not truncate in the middle of a wrapped event, whose continuation lines are indented by 11 spaces.
   const cutAt = shortest.findLastIndex((line, n) => n < room - appended.length && !/^ {11}\S/.test(line));
   const lines = versions.find(({ length }) => length <= room) ?? [
     ...shortest.slice(0, cutAt),

@@ -10,7 +10,12 @@ describe('examples/keepalived', () => {
   after(() => lab('down', 'keepalived', '--purge'));
 
   it('passes hard-halt, and reads back what the clients uploaded through the web server', async () => {
-    const record = await runOnTwin('hard-halt', example('keepalived'), 'drbd.size=32');
+    const record = await runOnTwin(
+      'hard-halt',
+      example('keepalived'),
+      'drbd.size=32',
+      'probe.intervalMs=500',
+    );
     expect(notPassed(record)).to.deep.equal([]);
     expect(record.phases[0]?.governedBy).to.equal('advert_int=1 (keepalived.conf:12)');
     for (const { acknowledged, readBacks } of record.clients)

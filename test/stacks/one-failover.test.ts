@@ -12,6 +12,13 @@ const shorterWaits: Record<string, string[]> = {
   'heartbeat-etch-apache': ['deadtime=15', 'initdead=30', 'probe.intervalMs=500'],
   'heartbeat-etch-iscsi': ['probe.intervalMs=500'],
   'heartbeat-lenny-vm': ['deadtime=10', 'probe.intervalMs=500'],
+  // It has no setting for the grace period, in which the monitors take most of the CPU time.
+  'pacemaker-centos7': [
+    'monitorInterval=120',
+    'drbd.monitorInterval=120',
+    'drbd.monitorDelay=0',
+    'probe.intervalMs=1000',
+  ],
   'pacemaker-nfs': ['nfs.leaseTime=15', 'nfs.graceTime=15', 'probe.intervalMs=500'],
 };
 

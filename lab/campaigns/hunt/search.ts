@@ -9,7 +9,7 @@ const maxSteps = 4;
 const randomEvery = 5;
 
 type Planned = Omit<Try, 'outcome'>;
-/** The options of a search, as stored in hunt.json. `lag` is how many tries the results may lag behind the planning. */
+/** The options of a search, as stored in hunt.json. At most `lag` tries are unfinished at any time. */
 export type Setup = Pick<Hunt, 'seed' | 'actions' | 'lag' | 'shard' | 'isRandom' | 'suspects'>;
 
 interface SearchWork {

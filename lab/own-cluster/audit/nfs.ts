@@ -111,7 +111,7 @@ const lockState = [
   { version: 'vers4', option: 'nfsdcld.storagedir', folders: ['nfsdcld', 'nfsdcltrack', 'v4recovery'] },
 ];
 
-/** Returns true if the state of every enabled NFS version fails over. @param server omit it to ask about NFS-Ganesha */
+/** Returns true if the state of every enabled NFS version fails over. Without `server` (an nfsserver resource), checks NFS-Ganesha. */
 function isStateShared(configuration: Configuration, server?: Resource): boolean {
   const { nfsConf, sources, haresources } = configuration;
   const fileSystems = resourcesOf(configuration, 'filesystem');

@@ -145,7 +145,8 @@ function withClientEvidence(phase: Phase, client: string | null, { events, clien
   const lastError = error.findLast(
     (each, n) => each !== null && (ends[n] ?? 0) < endMs && (ends[n] ?? 0) > startMs - 1000,
   );
-  // `withDecidingTimer` has replaced 'timeo' wherever packets showed which timer fired. If there were packets and it has not, blame no timer.
+  // 'timeo' is the stack's first guess, which `withDecidingTimer` replaces when packets identify the timer. If the guess is still here
+  // although packets were captured, it is unconfirmed.
   const isUnconfirmedGuess = timer === 'timeo' && segments.length > 0;
   const isTooBrief = timer === undefined && endMs - startMs < 500;
   // In these cases, keep the phase, but do not name a setting as its cause.
@@ -228,7 +229,7 @@ function relabelIfUnconfirmed(
   if (name === 'reconnect' && history.length > 0 && hasNoPrimary && endMs - startMs >= 1000)
     return [unexplained];
   if (endMs - startMs < longWaitMs || name === 'open') return [phase];
-  // `includes` lists earlier phases whose end was not observed. If one of them is a server-side phase, the time may have been spent there.
+  // `includes` lists earlier phases whose end was not observed. If one of them is a server-side phase, the delay may belong to that phase.
   if (includes.some((each) => !isClientPhase(each))) return [unexplained];
   // If a demotion ended the phase, the takeover was rolled back, so a phase such as `mount` may contain no mount at all.
   const isRolledBack = eventSince(endMs - 1, ({ kind }) => kind === 'demoted');
@@ -308,7 +309,7 @@ function insertPhase(all: Phase[], { phase: name, fromMs, toMs, evidence, govern
   const [first, last] = [overlapped[0], overlapped.at(-1)];
   if (name === undefined || first === undefined || last === undefined) return all;
   const [startMs, endMs] = [Math.max(fromMs, first.startMs ?? 0), Math.min(toMs, last.endMs ?? 0)];
-  // Ignore a span that outlasted the stall: the clients cannot have been waiting for it. (`open`: the stall never ended.)
+  // Ignore a span that outlasted the stall: the clients cannot have been waiting for it. Keep it if the stall never ended (`open`).
   const isAwaited = toMs <= endMs + 1 || all.at(-1)?.name === 'open';
   if (!isAwaited || endMs - startMs < 1000 || overlapped.every((each) => each.name === name)) return all;
   const [head, tail] = [part(first, -Infinity, fromMs), part(last, toMs, Infinity)];
