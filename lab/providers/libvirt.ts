@@ -5,15 +5,14 @@ import { libvirtHypervisor } from './libvirt/hypervisor.ts';
 import { detectAccelerator } from './qemu/accelerator.ts';
 import { ensureImage } from './qemu/image.ts';
 import { vagrantProvider, type BoxProviderOptions } from './vagrant.ts';
-import { sourceBox, thisBoxHost } from './vagrant/source-box.ts';
+import { boxOfNodes, sourceBox, thisBoxHost } from './vagrant/source-box.ts';
 import { kernelOfCachedImage } from '../machines/host/findings.ts';
 import { cacheDirectory } from './qemu/paths.ts';
 
 /** libvirt through Vagrant and its plugin vagrant-libvirt. */
-export function libvirtProvider(options: BoxProviderOptions): Provider {
-  const { boxFor, packages } = options;
+export function libvirtProvider({ home, boxFor, packages }: BoxProviderOptions): Provider {
   return vagrantProvider({
-    ...options,
+    home,
     hypervisor: libvirtHypervisor(),
     emulated: async (platform, progress, signal) => {
       const { LAB_KVM: chosen } = process.env;
@@ -32,5 +31,11 @@ export function libvirtProvider(options: BoxProviderOptions): Provider {
       progress.note(accelerator.why);
       return accelerator.name === 'tcg';
     },
+    box: (platform, progress, signal, emulated) =>
+      boxOfNodes(
+        { platform, provider: 'libvirt', emulated, configured: boxFor(platform), packages },
+        progress,
+        signal,
+      ),
   });
 }

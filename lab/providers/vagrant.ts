@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { cpuFacts } from '../machines/host/processor.ts';
 import type { Box } from '../machines/platforms/box.ts';
 import { InfrastructureError } from '../util/errors.ts';
 import type { Platform } from '../machines/platforms/platform.ts';
@@ -18,26 +19,26 @@ import { makeMachines } from './vagrant/make.ts';
 import { machineId, readState } from './vagrant/state.ts';
 import { destroyMachines, existingMachines } from './vagrant/unmake.ts';
 import { rememberStart } from '../machines/host/started.ts';
-import { boxOfNodes } from './vagrant/source-box.ts';
-import { cpuFacts } from '../machines/host/processor.ts';
 
 /** The options of the libvirt and VirtualBox providers. */
 export interface BoxProviderOptions {
-  /** Folder that holds the labs' folders. */
   home: string;
   boxFor: (platform: Platform) => Box | undefined;
   packages?: PackageSource;
 }
 
-export interface VagrantProviderOptions extends BoxProviderOptions {
+export interface VagrantProviderOptions {
+  /** Folder that holds the labs' folders. */
+  home: string;
   hypervisor: Hypervisor;
   /** Whether the guests will run on software emulation. */
   emulated: (platform: Platform, progress: Progress, signal: AbortSignal) => Promise<boolean>;
+  /** Returns the box from which the nodes are cloned, after making it available to Vagrant. */
+  box: (platform: Platform, progress: Progress, signal: AbortSignal, emulated: boolean) => Promise<Box>;
 }
 
 /** Runs labs on machines that Vagrant makes. Power, cables and snapshots are controlled through virsh or VBoxManage. */
-export function vagrantProvider(options: VagrantProviderOptions): Provider {
-  const { home, hypervisor, boxFor, packages } = options;
+export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProviderOptions): Provider {
   const idsOf = async ({ name, topology }: LabRequest): Promise<MachineId[]> => {
     const found = await Promise.all(
       topology.nodes.map(async (node) => ({
@@ -110,17 +111,16 @@ export function vagrantProvider(options: VagrantProviderOptions): Provider {
           destroyMachines(directory, { progress: inner, signal }),
         );
       await rememberLab({ directory, provider: hypervisor.name });
-      const { platform } = request;
-      const emulated = await options.emulated(platform, progress, signal);
-      const wanted = {
-        platform,
-        provider: hypervisor.name,
-        emulated,
-        configured: boxFor(platform),
-        packages,
-      };
-      const box = await boxOfNodes(wanted, progress, signal);
-      await makeMachines({ request, directory, hypervisor, emulated, box, progress, signal });
+      const isEmulated = await emulated(request.platform, progress, signal);
+      await makeMachines({
+        request,
+        directory,
+        hypervisor,
+        emulated: isEmulated,
+        box: await box(request.platform, progress, signal, isEmulated),
+        progress,
+        signal,
+      });
       const setup = await loadSetup(request);
       if (setup === undefined)
         throw new InfrastructureError(
@@ -129,7 +129,11 @@ export function vagrantProvider(options: VagrantProviderOptions): Provider {
         );
       if (request.fences === true) await makeFolder(fencingFiles(directory).folder, { mode: 0o700 });
       await rememberStart(hypervisor.name, process.env);
-      return await openAndWait(setup, signal, platform.init === 'systemd' ? keepRulesOverReboots : undefined);
+      return await openAndWait(
+        setup,
+        signal,
+        request.platform.init === 'systemd' ? keepRulesOverReboots : undefined,
+      );
     },
     attach: async (request, _signal, { evenBroken = false } = {}) => {
       const setup = await loadSetup(request);

@@ -82,7 +82,7 @@ describe('the provider through Vagrant', () => {
         home,
         hypervisor: fake.hypervisor,
         emulated: () => Promise.resolve(true),
-        boxFor: () => ({ name: 'lab/debian-12', version: '1.0' }),
+        box: () => Promise.resolve({ name: 'lab/debian-12', version: '1.0' }),
       });
       let seen = 0;
       await work({
