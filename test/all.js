@@ -10,6 +10,7 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensureDependencies } from '../bin/dependencies.js';
+import { failuresIn } from './failures.js';
 import { unitTestsOf } from './portable-tests.js';
 import { staticChecks } from './static-checks.js';
 import { sweptFolder } from './swept-folder.js';
@@ -33,14 +34,6 @@ const headings = [];
 const { folder: scratch, remove } = sweptFolder(join(tmpdir(), 'lab'));
 // Some tests, and apt, run as other users.
 chmodSync(scratch, 0o1777);
-
-/** Returns Mocha's list of failures without stack frames, or else the last lines. */
-function failuresIn(output) {
-  const lines = output.split('\n').filter((line) => line.trim() !== '' && !/^\s+at /.test(line));
-  const first = lines.findIndex((line) => /^\s+\d+ failing/.test(line));
-  const shown = first === -1 ? lines.slice(-20) : lines.slice(first, first + 60);
-  return shown.map((line) => line.slice(0, 300)).join('\n');
-}
 
 /** Runs a program, and shows its output when it has ended or this one is stopped. @returns its status and output */
 function run(title, [program, ...args]) {

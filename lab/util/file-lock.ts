@@ -128,7 +128,7 @@ async function livingHolder(
     if (!claims.some((claim) => claim.socket === socket) && (await checkLiveness(socket)) === 'ended')
       await rm(socket, { force: true });
   for (const claim of claims) {
-    if (claim.file === mine?.file) continue;
+    if (claim.socket === mine?.socket) continue;
     const state = await stateOf(claim, here);
     if (state !== 'ended') return await describeHolder(claim, here, state);
     await rm(claim.file, { force: true });

@@ -97,7 +97,7 @@ function becauseClause({ causes, unexplainedSeconds, windows, seconds }: Outage)
   if (longest === undefined || unknown !== '' || /^(?:open|write|trouble)$/.test(longest.name))
     return unknown;
   const share = (longest.seconds ?? 0) > seconds / 2 ? 'most of it' : 'the longest part';
-  return `; ${share} is “${phaseLabel(longest.name)}”${longest.governedBy === undefined ? '' : `, ${longest.governedBy}`}`;
+  return `; ${share} is the phase “${phaseLabel(longest.name)}”${longest.governedBy ? `, which depends on ${longest.governedBy}` : ''}`;
 }
 
 /** States the longest stall that passes, and where that figure comes from. */

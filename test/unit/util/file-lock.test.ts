@@ -51,6 +51,13 @@ describe('a lock', () => {
     rmSync(folder, { recursive: true });
   });
 
+  it('is not blocked by its own claim when its path is not in normal form', async () => {
+    const lock = await holdLock(`${folder}//lock`, 'testing');
+    expect(await lockPurpose(file)).to.equal(`testing (process ${process.pid})`);
+    await lock.release();
+    expect(readdirSync(folder)).to.deep.equal([]);
+  });
+
   it('can be taken on a full disk, so that commands that free space work', () => {
     const program = `
       const { holdLock } = await import(${JSON.stringify(source)});
