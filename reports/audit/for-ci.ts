@@ -22,18 +22,12 @@ export function sarifOf(all: readonly AuditFinding[], locate: Locate): unknown {
   }));
   const results = findings.map((each) => {
     const { file, line } = locate(each);
+    const artifactLocation = { uri: file.split('/').map(encodeURIComponent).join('/') };
     return {
       ruleId: each.id,
       level: each.severity === 'serious' ? 'error' : each.severity,
       message: { text: textOf(each) },
-      locations: [
-        {
-          physicalLocation: {
-            artifactLocation: { uri: file.split('/').map(encodeURIComponent).join('/') },
-            region: { startLine: line },
-          },
-        },
-      ],
+      locations: [{ physicalLocation: { artifactLocation, region: { startLine: line } } }],
     };
   });
   return {

@@ -25,6 +25,7 @@ export function auditText(
   };
   const list = (some: readonly AuditFinding[], text = (each: AuditFinding) => each.message): string[] =>
     some.flatMap((each) => hanging('  - ', `${text(each)} (${each.file}:${each.line})`, width));
+  const hint = (remedy: string): string[] => hanging('  hint: ', remedy, width);
   const open = findings.filter(isOpen);
   const [gaps, problems] = [open.filter(isGap), open.filter((each) => !isGap(each))];
   const accepted = findings.filter((each) => each.accepted !== undefined);
@@ -39,7 +40,7 @@ export function auditText(
     ...problems.flatMap(({ id, severity, file, line, message, consequence, remedy, command }) => [
       `${file}:${line}: ${severity}: ${id}`,
       ...hanging('  ', `${message} ${consequence}`, width),
-      ...hanging('  hint: ', remedy, width),
+      ...hint(remedy),
       ...(command === undefined ? [] : [`  see it: ${command}`]),
       '',
     ]),
@@ -48,12 +49,7 @@ export function auditText(
       list(accepted, (each) => `${each.id}: ${each.accepted ?? ''}`),
     ),
     ...block('Stand-ins of the twin', list(standIns)),
-    ...block('Not checked', [
-      ...list(gaps),
-      ...[...new Set(gaps.map(({ remedy }) => remedy))].flatMap((remedy) =>
-        hanging('  hint: ', remedy, width),
-      ),
-    ]),
+    ...block('Not checked', [...list(gaps), ...[...new Set(gaps.map(({ remedy }) => remedy))].flatMap(hint)]),
     gaps.length === 0
       ? counts
       : `Incomplete: ${counted(gaps.length, 'part')} could not be checked. In the rest: ${counts}`,

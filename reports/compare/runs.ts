@@ -14,6 +14,7 @@ export interface ComparedRun {
 }
 
 type Value = string | number | boolean;
+type Table = Readonly<Record<string, Value>>;
 
 /** A value that differs; null if one side does not have it. */
 export interface Difference {
@@ -128,19 +129,15 @@ export function pairOf(a: number | null, b: number | null, comparable: boolean):
   return { a, b, difference: known ? thousandths(b - a) : null };
 }
 
+const namesIn = (a: Table, b: Table): string[] => Object.keys({ ...a, ...b }).sort();
+
 export function errorsOf(a: RunSummary['errors'], b: RunSummary['errors']): RunComparison['errors'] {
-  return [...new Set([...Object.keys(a), ...Object.keys(b)])]
-    .sort()
-    .map((error) => ({ error, a: a[error] ?? 0, b: b[error] ?? 0 }));
+  return namesIn(a, b).map((error) => ({ error, a: a[error] ?? 0, b: b[error] ?? 0 }));
 }
 
 /** Entries that differ between two tables, sorted by name. */
-export function differing(
-  a: Readonly<Record<string, Value>>,
-  b: Readonly<Record<string, Value>>,
-): Difference[] {
-  return [...new Set([...Object.keys(a), ...Object.keys(b)])]
-    .sort()
+export function differing(a: Table, b: Table): Difference[] {
+  return namesIn(a, b)
     .map((name) => ({ name, a: a[name] ?? null, b: b[name] ?? null }))
     .filter((each) => each.a !== each.b);
 }

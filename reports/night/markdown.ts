@@ -51,11 +51,10 @@ function matrix(view: NightView): string {
 
 function matrixCell({ judged, medianSeconds }: CellView): string {
   const { word, sign } = cellWords[judged.verdict];
-  const median = medianSeconds === null ? '' : `${shortSeconds(medianSeconds)} `;
-  const change =
-    judged.shift === null || medianSeconds === null ? '' : `(${signedPercent(judged.shift.share)}) `;
-  const text = `${sign} ${word}`;
-  return `${median}${change}${judged.verdict === 'regressed' ? `**${text}**` : text}`;
+  const text = judged.verdict === 'regressed' ? `**${sign} ${word}**` : `${sign} ${word}`;
+  if (medianSeconds === null) return text;
+  const change = judged.shift === null ? '' : `(${signedPercent(judged.shift.share)}) `;
+  return `${shortSeconds(medianSeconds)} ${change}${text}`;
 }
 
 function cellLines(cell: CellView): string[] {

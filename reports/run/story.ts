@@ -89,13 +89,8 @@ export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] 
     const lines = withFirstTwoInTimeOrder(quotes)
       .filter((each) => category === 'trigger' || isNew(withoutNumbers(each.text)))
       .map((each) => quoted(each, happening));
-    return {
-      at: at(atMs),
-      event: text + count,
-      note: isNew(setting) ? setting : '',
-      quotes: lines,
-      category,
-    };
+    const note = isNew(setting) ? setting : '';
+    return { at: at(atMs), event: text + count, note, quotes: lines, category };
   });
 }
 

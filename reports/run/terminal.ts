@@ -1,5 +1,5 @@
 import { phaseColour } from '../../lab/results/phases.ts';
-import { hasLoss, worstOf, type ClientResult, type RunRecord } from '../../lab/results/record.ts';
+import { hasLoss, worstOf, type RunRecord } from '../../lab/results/record.ts';
 import type { Script } from '../../lab/results/twin-facts.ts';
 import { count } from '../../lab/util/counted.ts';
 import { printable } from '../../lab/util/printable.ts';
@@ -81,7 +81,8 @@ function storyAndExcerpts(
 function headLines(record: RunRecord, width: number, paint: Paint): string[] {
   const verdict = shownVerdict(record);
   // In a broken run, omit the checks that the summary has already explained.
-  const checks = checksNotPassed(record).filter(({ isInSummary }) => !isInSummary || record.broken === null);
+  const checks = checksNotPassed(record);
+  const summarised = record.broken === null ? checks.filter(({ isInSummary }) => isInSummary) : [];
   const [first = '', ...rest] = verdictSentences(record);
   const name = printable(`${record.scenario} on ${record.stack}`);
   return [
@@ -89,9 +90,7 @@ function headLines(record: RunRecord, width: number, paint: Paint): string[] {
     ...[first, rest.join(' ')].filter(Boolean).flatMap((text) => wrap(text, width)),
     ...brokenDetail(record).flatMap((line) => hanging('  ', line, width)),
     ...(['fail', 'unknown'] as const).flatMap((each) => {
-      const names = checks
-        .filter((check) => check.isInSummary && check.verdict === each)
-        .map(({ name }) => name);
+      const names = summarised.filter((check) => check.verdict === each).map(({ name }) => name);
       return names.length === 0 ? [] : paint(verdictStyle[each], `${each}: `) + names.join(', ');
     }),
     ...checks
@@ -105,31 +104,20 @@ function headLines(record: RunRecord, width: number, paint: Paint): string[] {
   ];
 }
 
-interface Column {
-  title: string;
-  cell: (client: ClientResult) => string;
-}
-
-function columnsOf({ clients, windows, twin }: RunRecord): Column[] {
-  const countOrUnread = (writes: number | null): string => (writes === null ? 'unread' : count(writes));
-  const lostColumn: Column = { title: 'lost', cell: ({ lost }) => countOrUnread(lost) };
-  const damagedColumn: Column = { title: 'damaged', cell: ({ damaged }) => countOrUnread(damaged) };
-  return [
-    { title: 'client', cell: ({ name }) => name },
-    ...windows.map((window): Column => ({ title: window.name, cell: ({ name }) => stallIn(window, name) })),
-    { title: 'writes', cell: ({ operations }) => count(operations) },
-    { title: 'errors', cell: ({ errors }) => count(sum(Object.values(errors))) },
-    ...(twin?.writes === false ? [] : [lostColumn]),
-    ...(clients.some(({ damaged }) => (damaged ?? 0) > 0) ? [damagedColumn] : []),
-  ];
-}
-
-function clientLines(record: RunRecord, paint: Paint): string[] {
-  const { clients } = record;
+function clientLines({ clients, windows, twin }: RunRecord, paint: Paint): string[] {
   if (clients.length === 0) return [];
-  const columns = columnsOf(record);
-  const rows = clients.map((client) => columns.map(({ cell }) => cell(client)));
-  const [head = '', ...lines] = aligned([columns.map(({ title }) => title), ...rows]);
+  const countOrUnread = (writes: number | null): string => (writes === null ? 'unread' : count(writes));
+  const losses: ('lost' | 'damaged')[] = twin?.writes === false ? [] : ['lost'];
+  if (clients.some(({ damaged }) => (damaged ?? 0) > 0)) losses.push('damaged');
+  const titles = ['client', ...windows.map(({ name }) => name), 'writes', 'errors', ...losses];
+  const rows = clients.map((client) => [
+    client.name,
+    ...windows.map((window) => stallIn(window, client.name)),
+    count(client.operations),
+    count(sum(Object.values(client.errors))),
+    ...losses.map((kind) => countOrUnread(client[kind])),
+  ]);
+  const [head = '', ...lines] = aligned([titles, ...rows]);
   return [paint('dim', head), ...lines];
 }
 

@@ -36,24 +36,21 @@ ${summariseRepeats(runs.map(({ record }) => record)).map(distributionSection)}
 /** Renders a row for each run, with a bar for its longest stall, and the reasons if the run did not pass. */
 function runSection(runs: readonly ListedRun[]): Html {
   const longest = Math.max(...runs.map(({ record }) => worstOf(record.windows)?.stallSeconds ?? 0), 0.001);
-  return h`<section aria-labelledby="runs" class="stalls"><h2 id="runs">Longest stall of each run</h2>${table(
-    'Runs',
-    ['Run', 'Verdict', 'Longest stall'],
-    runs.map(({ record, page }, i) => {
-      const worst = worstOf(record.windows);
-      const reasons = reasonsOf(record);
-      return [
-        h`<a href="${relativeUrl(page)}">${count(i + 1)} ${record.scenario}</a> on ${record.stack}`,
-        verdictBadge(shownVerdict(record)),
-        [
-          worst !== undefined &&
-            h`<span class="stall-bar" style="${`width:${(((worst.stallSeconds ?? 0) / longest) * 100).toFixed(2)}%`}"></span>${nonBreaking(stallText(record))}`,
-          reasons.length > 0 && h`<ul>${reasons.map((reason) => h`<li>${reason}</li>`)}</ul>`,
-        ],
-      ];
-    }),
-    { stacked: true },
-  )}</section>`;
+  const rows = runs.map(({ record, page }, i) => {
+    const worst = worstOf(record.windows);
+    const reasons = reasonsOf(record);
+    return [
+      h`<a href="${relativeUrl(page)}">${count(i + 1)} ${record.scenario}</a> on ${record.stack}`,
+      verdictBadge(shownVerdict(record)),
+      [
+        worst !== undefined &&
+          h`<span class="stall-bar" style="${`width:${(((worst.stallSeconds ?? 0) / longest) * 100).toFixed(2)}%`}"></span>${nonBreaking(stallText(record))}`,
+        reasons.length > 0 && h`<ul>${reasons.map((reason) => h`<li>${reason}</li>`)}</ul>`,
+      ],
+    ];
+  });
+  const stalls = table('Runs', ['Run', 'Verdict', 'Longest stall'], rows, { stacked: true });
+  return h`<section aria-labelledby="runs" class="stalls"><h2 id="runs">Longest stall of each run</h2>${stalls}</section>`;
 }
 
 /** Renders the --set options that would shorten the stalls, each with the mean time that it would save. */
@@ -88,16 +85,11 @@ function distributionSection(summary: RepeatSummary, i: number): Html {
     found === null
       ? ['0', '–', '–', '–', '–']
       : [found.count, ...[found.median, found.worst, found.spread, found.least].map(shortSeconds)];
-  return h`<section aria-labelledby="${`repeats-${i}`}"><h2 id="${`repeats-${i}`}">${scenario} on ${stack}, ${counted(runs.length, 'run')}</h2>${windows.map(
-    (window) =>
-      table(
-        `Stalls in ${window.name}`,
-        [capitalised(window.name), 'Runs', 'Median', 'Worst', 'Spread', 'Best'],
-        [
-          ['stall', ...figures(window.stallSeconds)],
-          ...window.phases.map((phase) => [phaseLabel(phase.name), ...figures(phase.seconds)]),
-        ],
-        { numeric: [1, 2, 3, 4, 5] },
-      ),
-  )}</section>`;
+  const tables = windows.map(({ name, stallSeconds, phases }) => {
+    const head = [capitalised(name), 'Runs', 'Median', 'Worst', 'Spread', 'Best'];
+    const phaseRows = phases.map((phase) => [phaseLabel(phase.name), ...figures(phase.seconds)]);
+    const rows = [['stall', ...figures(stallSeconds)], ...phaseRows];
+    return table(`Stalls in ${name}`, head, rows, { numeric: [1, 2, 3, 4, 5] });
+  });
+  return h`<section aria-labelledby="repeats-${i}"><h2 id="repeats-${i}">${scenario} on ${stack}, ${counted(runs.length, 'run')}</h2>${tables}</section>`;
 }

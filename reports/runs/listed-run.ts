@@ -28,11 +28,9 @@ export function runsSentence(runs: readonly ListedRun[]): string {
     })),
   );
   const bound = stuck.length > 0 ? 'at least' : 'up to';
-  const stall =
-    worst === undefined || (worst.stallSeconds ?? 0) < 1
-      ? ''
-      : ` Writes stall for ${bound} ${shortSeconds(worst.stallSeconds ?? 0)}, in ${worst.record.scenario} on ${worst.record.stack}.`;
-  return `${counted(runs.length, 'run')}: ${tally.join(', ')}.${stall}`;
+  const verdicts = `${counted(runs.length, 'run')}: ${tally.join(', ')}.`;
+  if (worst === undefined || (worst.stallSeconds ?? 0) < 1) return verdicts;
+  return `${verdicts} Writes stall for ${bound} ${shortSeconds(worst.stallSeconds ?? 0)}, in ${worst.record.scenario} on ${worst.record.stack}.`;
 }
 
 const worstWindow = ({ windows }: RunRecord): Window | undefined =>
@@ -49,9 +47,8 @@ export function stallText({ windows }: RunRecord): string {
 
 /** Why a run did not pass, a line for each reason. */
 export function reasonsOf({ broken, checks }: RunRecord): string[] {
-  return broken === null
-    ? checks
-        .filter(({ verdict }) => verdict !== 'pass')
-        .map(({ name, verdict, message }) => `${name}: ${verdict}, ${message}`)
-    : [broken];
+  if (broken !== null) return [broken];
+  return checks
+    .filter(({ verdict }) => verdict !== 'pass')
+    .map(({ name, verdict, message }) => `${name}: ${verdict}, ${message}`);
 }

@@ -120,22 +120,18 @@ function chart(
   const x = (at: number): string => (at * chartWidth).toFixed(1);
   const y = (seconds: number): string => ((1 - seconds / top) * chartHeight).toFixed(2);
   const levels = timeTicks(top * 1000, 5).map((ms) => ms / 1000);
-  const line = (secondsOf: (point: Point) => number | null | undefined): string =>
-    points
-      .flatMap((point) => {
-        const seconds = secondsOf(point);
-        return seconds === null || seconds === undefined ? [] : [`${x(point.x)} ${y(seconds)}`];
-      })
-      .map((place, i) => `${i === 0 ? 'M' : 'L'}${place}`)
-      .join('');
-  const dots = (failed: boolean): string =>
-    points
-      .flatMap((point) =>
-        point.window.measured
-          .filter((each) => (each.verdict === 'fail') === failed)
-          .map((each) => `M${x(point.x)} ${y(each.seconds)}h0`),
-      )
-      .join('');
+  const line = (secondsOf: (point: Point) => number | null | undefined): string => {
+    const places = points.flatMap((point) => {
+      const seconds = secondsOf(point) ?? null;
+      return seconds === null ? [] : `${x(point.x)} ${y(seconds)}`;
+    });
+    return places.length === 0 ? '' : `M${places.join('L')}`;
+  };
+  const runs = points.flatMap((point) => point.window.measured.map((run) => ({ ...run, at: point.x })));
+  const dots = (failed: boolean): string[] =>
+    runs
+      .filter((run) => (run.verdict === 'fail') === failed)
+      .map((run) => `M${x(run.at)} ${y(run.seconds)}h0`);
   return h`<figure class="sweep">${series !== '' && h`<h3>${series}</h3>`}
 <div class="row panel"><div class="label">${levels.map(
     (seconds) => h`<span class="level" style="${`top:${y(seconds)}%`}">${roundSeconds(seconds)}</span>`,
@@ -144,10 +140,8 @@ function chart(
 <path class="grid" d="${levels.map((seconds) => `M0 ${y(seconds)}H${chartWidth}`).join('')}"/>
 ${points.map(({ x: at, window }) => {
   const band = window.predicted?.band ?? null;
-  return (
-    band !== null &&
-    h`<rect class="band" x="${(at * chartWidth - halfBar).toFixed(1)}" y="${y(band.toSeconds)}" width="${2 * halfBar}" height="${(((band.toSeconds - band.fromSeconds) / top) * chartHeight).toFixed(2)}"/>`
-  );
+  if (band === null) return null;
+  return h`<rect class="band" x="${(at * chartWidth - halfBar).toFixed(1)}" y="${y(band.toSeconds)}" width="${2 * halfBar}" height="${(((band.toSeconds - band.fromSeconds) / top) * chartHeight).toFixed(2)}"/>`;
 })}
 <path class="floor" d="${line(({ window }) => window.predicted?.floorSeconds)}"/>
 <path class="expected" d="${line(({ window }) => window.predicted?.expectedSeconds)}"/>

@@ -83,10 +83,8 @@ export async function concludeNight(
     note(`note: the night was not compared or accepted: baseline.json cannot be read: ${baselineProblem}`);
   else if (accept === 'unchanged' && judgement.verdict !== 'regressed')
     await noteIfFails('the night could not be added to the accepted history', async () => {
-      await changeBaseline(out, (baseline) => {
-        const { night, runs } = report;
-        return acceptNight({ baseline, night, runs, judgement, by: 'unchanged' }).baseline;
-      });
+      const passed = { night: report.night, runs: report.runs, judgement, by: 'unchanged' } as const;
+      await changeBaseline(out, (baseline) => acceptNight({ baseline, ...passed }).baseline);
     });
   if (notifyUrl !== undefined)
     await noteIfFails('the webhook could not be notified', async () => {

@@ -77,20 +77,13 @@ export function estimateOf(cell: CellToEstimate, known: MeasuredTimes): NightCel
   const frozen = known.isFrozen(cell);
   const lengths = (found?.runs ?? []).slice(-newestRuns).map((run) => run.durationMs / 1000);
   const wallTime = known.isVirtual ? seconds(durationKeys.virtualRun(cell.stack, cell.scenario)) : undefined;
-  const run =
-    wallTime !== undefined
-      ? 'last run'
-      : found === undefined
-        ? 'typical times'
-        : `${counted(lengths.length, 'earlier run')}${found.where}`;
+  const runSource = found ? `${counted(lengths.length, 'earlier run')}${found.where}` : 'typical times';
   const provisionSource = frozen
     ? 'lab already built'
     : `${lastProvisionSeconds === undefined ? 'typical' : 'last'} provisioning time`;
   return {
-    runSeconds: Math.round(
-      wallTime ?? (found === undefined ? typical.runSeconds : median(lengths) + overhead),
-    ),
+    runSeconds: Math.round(wallTime ?? (found ? median(lengths) + overhead : typical.runSeconds)),
     provisionSeconds: frozen ? 0 : Math.round(lastProvisionSeconds ?? typical.provisionSeconds),
-    from: `${run}, ${provisionSource}`,
+    from: `${wallTime === undefined ? runSource : 'last run'}, ${provisionSource}`,
   };
 }

@@ -13,11 +13,8 @@ const maxLength = 31;
  * labels never have two hyphens in a row. A name that is too long is shortened and ends with a hash.
  */
 export function labNameOf({ stack, edition, label }: LabOfCell): string {
-  const fullName = [
-    `${labPrefix}${stack}`,
-    ...(edition === 'current' ? [] : [edition]),
-    ...(label === null ? [] : [label]),
-  ].join('--');
+  const parts = [stack, edition === 'current' ? null : edition, label].filter((part) => part !== null);
+  const fullName = labPrefix + parts.join('--');
   if (fullName.length <= maxLength) return fullName;
   const digits = shortHash(fullName, 6);
   return `${fullName.slice(0, maxLength - 1 - digits.length)}-${digits}`;

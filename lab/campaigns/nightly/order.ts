@@ -49,11 +49,9 @@ export function tasksInOrder(cells: readonly NightCell[], pastOf: (cell: NightCe
   const passes = [
     { repeat: 1, cells: ranked.filter(({ rank }) => rank < 2) },
     { repeat: 1, cells: ranked.filter(({ rank }) => rank === 2) },
-    ...Array.from({ length: Math.max(0, mostRepeats - 1) }, (_, k) => ({
-      repeat: k + 2,
-      cells: ranked.filter(({ cell }) => cell.repeats >= k + 2),
-    })),
   ];
+  for (let repeat = 2; repeat <= mostRepeats; repeat++)
+    passes.push({ repeat, cells: ranked.filter(({ cell }) => cell.repeats >= repeat) });
   const tasks: Task[] = [];
   for (const pass of passes) {
     const sorted = [...pass.cells].sort((a, b) => a.rank - b.rank || a.lastRun - b.lastRun);

@@ -46,7 +46,7 @@ export function seedOfNight(hostClass: string): number {
 export async function newNight(
   host: NightHost,
   provider: Provider,
-  { loadedConfig, choice, shard, seed, maxStallSeconds }: NewNight,
+  { loadedConfig, choice, shard, seed: givenSeed, maxStallSeconds }: NewNight,
 ): Promise<PreparedNight> {
   const { cells: all, without } = nightMatrix(loadedConfig, choice, { ...host, provider });
   if (all.length === 0)
@@ -56,11 +56,8 @@ export async function newNight(
     );
   const cells = shard === null ? all : cellsOfShard(all, shard);
   const plan = await planNight(host, cells, provider, await openStore(host.out).summaries());
-  const night = nightOf(plan, provider, {
-    seed: seed ?? seedOfNight(plan.hostClass),
-    shard,
-    maxStallSeconds,
-  });
+  const seed = givenSeed ?? seedOfNight(plan.hostClass);
+  const night = nightOf(plan, provider, { seed, shard, maxStallSeconds });
   return { night, plan, provider, without };
 }
 
@@ -166,12 +163,8 @@ export function ensureSameHost(night: Night, hostClass: string): void {
 function resolveCells({ stacks, scenarios }: NightHost, cells: readonly NightCell[]): PlannedCell[] {
   return cells.map(({ estimate: _, ...cell }) => {
     const stack = named('stack', cell.stack, stacks);
-    return {
-      cell,
-      stack,
-      scenario: named('scenario', cell.scenario, scenarios),
-      settings: resolveSettings(stack, cell.edition, cell.settings),
-    };
+    const scenario = named('scenario', cell.scenario, scenarios);
+    return { cell, stack, scenario, settings: resolveSettings(stack, cell.edition, cell.settings) };
   });
 }
 

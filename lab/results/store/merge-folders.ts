@@ -48,10 +48,7 @@ interface Source {
 export async function mergeFolders(into: string, folders: readonly string[]): Promise<Merged> {
   const sources: Source[] = [];
   for (const folder of folders) sources.push(await readSource(into, folder));
-  const { joined, nights } = mergedNights(
-    sources.flatMap((source) => source.nights),
-    (await readNights(into)).nights,
-  );
+  const { joined, nights } = mergedNights(sources, (await readNights(into)).nights);
   const runs = await distinctRuns(into, sources);
   const allNights = [...joined, ...nights];
   const nightOf = new Map(allNights.flatMap(({ id, attempts }) => attempts.map(({ run }) => [run, id])));
@@ -85,10 +82,9 @@ async function readSource(into: string, folder: string): Promise<Source> {
     trusted: false,
   });
   const runs: Run[] = [];
-  for (const [id, summary] of [
-    ...entries.map((entry) => [entry.id, summaryFrom(entry)] as const),
-    ...setAside.map(({ run }) => [run, undefined] as const),
-  ]) {
+  const summaries = new Map(entries.map((entry) => [entry.id, summaryFrom(entry)]));
+  for (const id of [...summaries.keys(), ...setAside.map(({ run }) => run)]) {
+    const summary = summaries.get(id);
     if (!isCopiable(id)) throw new UsageError(`${JSON.stringify(join(folder, id))} is not a valid run name`);
     runs.push({ id, from: folder, files: await filesOfRun(join(folder, id)), summary, present: false });
   }
@@ -106,10 +102,10 @@ function isCopiable(run: string): boolean {
 
 /** @throws UsageError for shards that do not belong together, or a night that would overwrite another one */
 function mergedNights(
-  found: readonly Night[],
+  sources: readonly Source[],
   existing: readonly Night[],
 ): { joined: Night[]; nights: Night[] } {
-  const all = mostComplete(found);
+  const all = mostComplete(sources.flatMap((source) => source.nights));
   const shards = all.filter(({ shard }) => shard !== null);
   const nights = all.filter(({ shard }) => shard === null);
   const joined = mostComplete(

@@ -87,16 +87,15 @@ export const ordinaryWriteSeconds = 0.1;
 /** Returns a clause that names the faults that were in effect during the whole stall. */
 function causeOf({ stalls, worst }: Window, faults: RunRecord['faults']): string {
   const stall = stalls.find(({ client }) => client === worst);
+  const unknown = '; the cause of the stall is not known';
+  if (stall === undefined) return unknown;
   const lasting = faults.filter(
     ({ injectedMs, healedMs }) =>
-      stall !== undefined &&
-      injectedMs !== null &&
-      injectedMs <= stall.startMs &&
-      (healedMs ?? Infinity) >= stall.endMs,
+      injectedMs !== null && injectedMs <= stall.startMs && (healedMs ?? Infinity) >= stall.endMs,
   );
   if (lasting.length > 0)
     return `; ${listed(lasting.map(({ name, node }) => `${name} on ${node}`))} lasted for the whole stall`;
-  return (stall?.seconds ?? Infinity) < ordinaryWriteSeconds ? '' : '; the cause of the stall is not known';
+  return stall.seconds < ordinaryWriteSeconds ? '' : unknown;
 }
 
 function eventOf(

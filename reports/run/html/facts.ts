@@ -53,22 +53,19 @@ export function clientSection(record: RunRecord): Html {
 ${table('Clients', ['Client', ...stallHeads, 'Writes', 'Acknowledged', 'Lost', 'Damaged', 'Errors'], rows, { numeric })}
 ${failedWritesTable(record)}
 <h3>Read back afterwards</h3>
-${
-  readBacks.length === 0
-    ? h`<p class="note">Nothing was read back.</p>`
-    : table(
-        'Acknowledged writes, read back',
-        ['Writes of', 'Read by', 'Records', 'Lost', 'Damaged', 'Which ones'],
-        readBacks,
-        { numeric: [2, 3, 4] },
-      )
+${readBacks.length === 0 ? h`<p class="note">Nothing was read back.</p>` : readBackTable(readBacks)}
+${lockOutcome(record)}</section>`;
 }
-${
-  record.locks !== null &&
-  record.locks.outcome !== 'none' &&
-  h`<h3>File lock</h3>
-<p>${record.locks.outcome === 'lost' ? h`<strong class="bad">lost</strong>` : record.locks.outcome}: ${record.locks.reason}</p>`
-}</section>`;
+
+function readBackTable(rows: Content[][]): Html {
+  const head = ['Writes of', 'Read by', 'Records', 'Lost', 'Damaged', 'Which ones'];
+  return table('Acknowledged writes, read back', head, rows, { numeric: [2, 3, 4] });
+}
+
+function lockOutcome({ locks }: RunRecord): Html {
+  if (locks === null || locks.outcome === 'none') return h``;
+  return h`<h3>File lock</h3>
+<p>${locks.outcome === 'lost' ? h`<strong class="bad">lost</strong>` : locks.outcome}: ${locks.reason}</p>`;
 }
 
 function failedWritesTable({ clients }: RunRecord): Html {
@@ -96,19 +93,16 @@ function lossCount(records: number | null): Content {
 export function faultSection(record: RunRecord): Html {
   if (record.faults.length === 0) return h``;
   const when = (ms: number | null): string => (ms === null ? 'never' : moment(ms));
-  return h`<section aria-labelledby="faults"><h2 id="faults">Faults</h2>${table(
-    'Faults',
-    ['Fault', 'Node', 'Injected', 'Proven', 'Healed', 'Proof'],
-    record.faults.map((fault) => [
-      fault.name,
-      fault.node,
-      when(fault.injectedMs),
-      when(fault.provenMs),
-      when(fault.healedMs),
-      fault.proof.length === 0 ? 'none' : h`<ul>${fault.proof.map((line) => h`<li>${line}</li>`)}</ul>`,
-    ]),
-    { numeric: [2, 3, 4] },
-  )}</section>`;
+  const head = ['Fault', 'Node', 'Injected', 'Proven', 'Healed', 'Proof'];
+  const rows = record.faults.map((fault) => [
+    fault.name,
+    fault.node,
+    when(fault.injectedMs),
+    when(fault.provenMs),
+    when(fault.healedMs),
+    fault.proof.length === 0 ? 'none' : h`<ul>${fault.proof.map((line) => h`<li>${line}</li>`)}</ul>`,
+  ]);
+  return h`<section aria-labelledby="faults"><h2 id="faults">Faults</h2>${table('Faults', head, rows, { numeric: [2, 3, 4] })}</section>`;
 }
 
 export function finalSection({ final, twin }: RunRecord): Html {
