@@ -11,7 +11,7 @@ export const diskFullScenario = usualScenario({
   question: 'What do clients see when the disk is full, and do they continue once there is space again?',
   unsuited: skippedWhere((_targets, { stack, settings }) => {
     const isTwin = stack.twin !== undefined;
-    // In a twin, only NFS and Samba clients are known to write to the replicated file system. For all other stacks, assume that they do.
+    // Skip twins unless they serve NFS or SMB, because other services may keep their data outside the replicated file system.
     return isTwin && !['nfs-append', 'smb-append'].includes(stack.workload(settings).kind)
       ? 'lab can only fill the disk of a twin that serves NFS or SMB'
       : undefined;

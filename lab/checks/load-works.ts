@@ -3,7 +3,7 @@ import { isInCall, throughputOf } from '../results/applications.ts';
 import { count } from '../util/counted.ts';
 import { judgeCalls } from './parts/judge-calls.ts';
 
-/** Checks that no call of the background load failed, unless the scenario filled the disk. The message includes the throughput. */
+/** Checks that no call of the background load failed, except for lack of space on a disk that the scenario filled. The message includes the throughput. */
 export const loadWorks: Check = {
   name: 'load-works',
   judge(record) {
@@ -24,7 +24,9 @@ export const loadWorks: Check = {
     const extraFacts = rates.length === 0 ? [] : [`together the clients wrote ${rates.join(', ')}`];
     if (faultMs !== undefined)
       extraFacts.push(`writing when the first fault was injected: ${writing.join(', ') || 'no client'}`);
-    const mayFail = faults.some(({ name }) => name === 'disk-full');
+    const outputs = loads.flatMap(({ failures }) => failures.map(({ output }) => output));
+    const mayFail =
+      faults.some(({ name }) => name === 'disk-full') && outputs.every((text) => /No space left/.test(text));
     return judgeCalls('the load', loads, record, { mayFail, problems: [], extraFacts });
   },
 };

@@ -55,16 +55,18 @@ function judgeHost({ host }: RunRecord): Judgement {
 /** Checks that the machines got enough CPU time before the first fault and during the stalls. */
 function judgeLoad({ load, windows }: RunRecord, firstFaultMs: number): Judgement[] {
   if (load === null) return [];
-  const stalls = windows.flatMap((window) => {
-    const stall = window.stalls.find((each) => each.client === window.worst);
-    return stall ? { when: `during ${window.name}`, fromMs: stall.startMs, toMs: stall.endMs } : [];
-  });
+  // The main service has its longest stall in `worst`. Only stalls of other services have a budget of their own.
+  const stalls = windows.flatMap(({ name, worst, stalls: all }) =>
+    all
+      .filter(({ client, budget }) => client === worst || budget !== undefined)
+      .map(({ startMs, endMs }) => ({ when: `during ${name}`, fromMs: startMs, toMs: endMs })),
+  );
   const measured = [{ when: 'before the first fault', fromMs: 0, toMs: firstFaultMs }, ...stalls];
   const problems = [
     ...measured.flatMap((period) => standstills(load, period)),
     ...stalls.flatMap((period) => [...starvation(load, period), ...busyHost(load, period)]),
   ];
-  if (problems.length > 0) return problems.map((message) => ({ verdict: 'unknown', message }));
+  if (problems.length > 0) return [...new Set(problems)].map((message) => ({ verdict: 'unknown', message }));
   const worst = load.watchdogs.reduce((most, each) => Math.max(most, each.worstLateMs), 0);
   const watched = load.watchdogs.filter((each) => each.wakes > 0).map((each) => each.of);
   const message =

@@ -21,7 +21,7 @@ function judgeOutside(stall: OutsideStall, record: RunRecord): Judgement {
   const span = `from ${seconds(startMs / 1000)} to ${neverEnded ? 'the end of the run' : seconds(endMs / 1000)}`;
   return {
     verdict: 'fail',
-    message: `${client} stalled for ${seconds(length)} outside the measured windows, ${span}${becauseIn(record, startMs, endMs)}; the limit there is ${seconds(toleratedSeconds)}`,
+    message: `${client} stalled for ${seconds(length)}${neverEnded ? '' : ' outside the measured windows'}, ${span}${becauseIn(record, startMs, endMs)}; the limit there is ${seconds(toleratedSeconds)}`,
   };
 }
 

@@ -95,8 +95,8 @@ const HuntFinding = z.object({
   /** A repeat run of these steps. Absent if the hunt was interrupted first. */
   replay: z.object({ run: z.string(), isIdentical: z.boolean() }).optional(),
   /** The same steps, run with the settings that should prevent the harm. They worked if there is neither `harm` nor `doubt`. */
-  remedy: z
-    .object({ setting: z.string(), harm: Violation.nullable(), doubt: z.string().optional() })
+  remedy: Outcome.pick({ doubt: true, excused: true })
+    .extend({ setting: z.string(), harm: Violation.nullable() })
     .optional(),
 });
 export type HuntFinding = z.infer<typeof HuntFinding>;

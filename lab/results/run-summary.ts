@@ -35,7 +35,7 @@ export const RunSummary = z.strictObject({
   stallSeconds: z.number().nonnegative().nullable(),
   /** The phases of the first window. */
   phases: z.array(PhaseSummary),
-  /** The other windows, e.g. the failback. */
+  /** The other windows, e.g. the failback. If there are several services, all windows follow again for each additional one. */
   windows: z.array(
     z.strictObject({
       name: z.string(),

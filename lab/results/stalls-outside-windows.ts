@@ -1,9 +1,15 @@
 import type { ClientResult, RunRecord } from './record.ts';
 import type { Stall } from './stall.ts';
 
-/** A time without an acknowledgement that no window covers completely. */
-export interface OutsideStall extends Stall {
+/** A time in which a client got no acknowledgement. */
+export interface Gap extends Stall {
   client: string;
+  /** That client's service; set only if the cluster has several services. */
+  service: string | undefined;
+}
+
+/** A gap that no window covers completely. */
+export interface OutsideStall extends Gap {
   /** The window that ended during the stall; null if the stall lies between windows or after the last one. */
   window: string | null;
 }
@@ -12,26 +18,40 @@ export interface OutsideStall extends Stall {
 export const toleratedSeconds = 5;
 
 /**
- * Returns the stalls longer than `toleratedSeconds` that end outside every window, between the start of the first window and the client's
- * last operation. A stall that ends inside a window belongs to that window.
+ * Returns the stalls longer than `toleratedSeconds` that end outside every window, or never end. Stalls before the first
+ * window do not count. A stall that ends inside a window belongs to that window.
  * @returns the longest first
  */
 export function stallsOutside({ clients, windows }: Pick<RunRecord, 'clients' | 'windows'>): OutsideStall[] {
-  const outside = clients.flatMap((client) =>
-    gapsOf(client, windows[0]?.startMs).flatMap((gap): OutsideStall[] => {
-      const { startMs, endMs, seconds } = gap;
-      const isInside = windows.some((window) => window.startMs <= endMs && endMs <= window.endMs);
-      if (seconds <= toleratedSeconds || isInside) return [];
-      const cutShort = windows.findLast(
-        (window) =>
-          startMs <= window.endMs &&
-          window.endMs < endMs &&
-          window.stalls.some((each) => each.client === client.name && each.open),
-      );
-      return [{ client: client.name, ...gap, window: cutShort?.name ?? null }];
-    }),
-  );
+  const outside = gapsOfRun({ clients, windows }).flatMap((gap) => {
+    const { client, startMs, endMs, seconds, open } = gap;
+    const within = windows.find((window) => window.startMs <= endMs && endMs <= window.endMs);
+    if (seconds <= toleratedSeconds || (within && (!open || within.without === client))) return [];
+    const cutShort = windows.findLast(
+      (window) =>
+        startMs <= window.endMs &&
+        window.endMs <= endMs &&
+        window.stalls.some((each) => each.client === client && each.open),
+    );
+    return [{ ...gap, window: cutShort?.name ?? null }];
+  });
   return outside.sort((a, b) => b.seconds - a.seconds);
+}
+
+/**
+ * Returns the gaps of all clients from the first window on. A write that hangs for good leaves no sample. Its gap is taken to last
+ * until the last window ends, or for as long as other clients kept writing.
+ */
+export function gapsOfRun({ clients, windows }: Pick<RunRecord, 'clients' | 'windows'>): Gap[] {
+  const { endMs = 0, without: excludedClient } = windows.at(-1) ?? {};
+  const lastWriteMs = Math.max(...clients.map(({ samples }) => samples.startMs.at(-1) ?? 0));
+  return clients.flatMap((each) => {
+    const { name: client, service, samples } = each;
+    const stoppedEarly =
+      lastWriteMs - (samples.endMs.at(-1) ?? 0) > 1000 * toleratedSeconds + samples.intervalMs;
+    const untilMs = stoppedEarly && client !== excludedClient ? Math.max(endMs, lastWriteMs) : endMs;
+    return gapsOf(each, windows[0]?.startMs, untilMs).map((gap) => ({ ...gap, client, service }));
+  });
 }
 
 /**

@@ -6,15 +6,16 @@ import type { ClientResult, RunRecord } from './record.ts';
 import type { PhaseSummary, RunSummary } from './run-summary.ts';
 import { sumByName } from '../util/statistics.ts';
 import { sum } from './figures.ts';
+import { windowsOfAllServices } from './service-windows.ts';
 
 /** Messages are truncated to this length, because guest output can be arbitrarily long. */
 const maxTextLength = 600;
 
 /** @param night id of the night that the run belongs to; null for a manual run */
 export function summaryOf(record: RunRecord, night: string | null): RunSummary {
-  const [first, ...others] = record.windows;
+  const windows = windowsOfAllServices(record);
   const faultDelay = record.blow;
-  const band = first?.prediction?.band ?? null;
+  const band = record.windows[0]?.prediction?.band ?? null;
   return {
     id: record.id,
     night,
@@ -33,12 +34,12 @@ export function summaryOf(record: RunRecord, night: string | null): RunSummary {
     durationMs: record.durationMs,
     stallSeconds: record.stallSeconds,
     phases: phasesOf(record),
-    windows: others.map((window) => ({
+    windows: windows.slice(1).map((window) => ({
       name: window.name,
       stallSeconds: window.stallSeconds,
       phases: phasesOf(window),
     })),
-    budgets: record.windows.map(({ budget }) => budget.seconds),
+    budgets: windows.map(({ budget }) => budget.seconds),
     errors: errorsOf(record.clients),
     lost: sumOfKnown(record.clients.map(({ lost }) => lost)),
     damaged: sumOfKnown(record.clients.map(({ damaged }) => damaged)),

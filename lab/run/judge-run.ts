@@ -5,6 +5,7 @@ import { locksKept } from '../checks/locks-kept.ts';
 import { noAcknowledgedWriteLost } from '../checks/no-acknowledged-write-lost.ts';
 import { noFailedOperation } from '../checks/no-failed-operation.ts';
 import { noKernelCrash } from '../checks/no-kernel-crash.ts';
+import { stallWhenOwed } from '../checks/stall-when-owed.ts';
 import { stallWithinBudget } from '../checks/stall-within-budget.ts';
 import type { CheckResult, RunRecord } from '../results/record.ts';
 import { lacksReplicas } from '../results/twin-facts.ts';
@@ -12,11 +13,12 @@ import type { Scenario } from '../scenario.ts';
 import { replicasIdentical } from '../checks/replicas-identical.ts';
 import { cameToRest } from '../checks/came-to-rest.ts';
 
+const stallChecks = [stallWithinBudget, stallWhenOwed];
 const commonChecks = [noAcknowledgedWriteLost, noFailedOperation, locksKept];
 
 /**
  * Returns the record with its checks and verdict.
- * @param checks the scenario's checks; if undefined, the record keeps their stored results, and only the budget is checked again
+ * @param checks the scenario's checks; if undefined, the record keeps their stored results, and only the stalls are checked again
  * @param extraResults additional results that cannot be derived from the record
  */
 export function judgeRun(
@@ -31,13 +33,12 @@ export function judgeRun(
   ];
   const isNamedIn = (list: readonly { name: string }[], { name }: { name: string }): boolean =>
     list.some((each) => each.name === name);
+  const stallResults = checks === undefined ? judge(record, stallChecks) : [];
   const own =
     checks === undefined
       ? record.checks
           .filter((each) => !isNamedIn(standardChecks, each) && each.service === undefined)
-          .flatMap((each) =>
-            each.name === stallWithinBudget.name ? judge(record, [stallWithinBudget]) : each,
-          )
+          .map((each) => stallResults.find(({ name }) => name === each.name) ?? each)
       : judge(record, checks);
   const judgeAlso = (more: readonly Check[]): CheckResult[] =>
     judge(record, more).filter((each) => !isNamedIn(own, each));
@@ -56,7 +57,7 @@ export function judgeRun(
   return { ...record, checks: results, verdict: overall(results, record.broken) };
 }
 
-const clientChecks: readonly Check[] = [stallWithinBudget, noAcknowledgedWriteLost, noFailedOperation];
+const clientChecks: readonly Check[] = [...stallChecks, noAcknowledgedWriteLost, noFailedOperation];
 
 /**
  * If the cluster has several services, returns a verdict for each, based only on the clients of that service.

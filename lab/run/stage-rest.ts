@@ -13,11 +13,11 @@ function isHealthy(state: ClusterState): boolean {
   return isIdle && isRedundant(state) && serversThat(state, isActive).length === 1;
 }
 
-/** Returns true if the service is stopping, starting, or down but may still return. A standby starting its replica does not count. */
+/** Returns true if the service is stopping, starting, or down but may still return. Starting DRBD on the standby does not count. */
 export function isMoving({ watch }: WaitContext): boolean {
   const active = serversThat(watch.state, isActive);
-  // Skip a server whose `busy` list contains 'takeover': heartbeat does not log the end of its scripts, so that list may be stale.
-  // This misses no real takeover: during one, no server is active, which is tested below.
+  // heartbeat does not log the end of its scripts, so 'takeover' can stay in `busy` after the service is up. Ignore such a server.
+  // A takeover that is still running is caught by `active.length === 0`.
   const busy = serversThat(
     watch.state,
     (server) => isPrimary(server) && server.busy.length > 0 && !server.busy.includes('takeover'),

@@ -85,7 +85,10 @@ export async function runProgram(
   // If the program is started through setpriv(1), a missing program shows as status 127 and an error from setpriv, not as ENOENT.
   const isMissing = result.code === 'ENOENT' && (cwd === undefined || existsSync(cwd));
   if (isMissing || (endWith !== undefined && status === 127 && /^setpriv: /.test(output)))
-    throw new HostError(`${program} is not installed`, 'lab doctor shows how to install it');
+    throw new HostError(
+      `${isMissing ? file : program} is not installed`,
+      'lab doctor shows how to install it',
+    );
   if (status === undefined && !timedOut && !result.isTerminated)
     throw new HostError(
       `cannot run ${program}: ${result.originalMessage ?? 'no reason given'}`,

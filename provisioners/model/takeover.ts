@@ -13,7 +13,7 @@ export function takeoverPhases(
 ): PhaseMarker[] {
   const { to, failed } = takeover;
   const starts = service.starts(to);
-  // A failed takeover keeps the `address` phase if it comes first: the address is up before DRBD can refuse the promotion.
+  // A failed takeover stops when DRBD refuses the promotion. An address that starts before DRBD is up by then, so include its phase.
   const untilFailure = starts.filter(({ name }, n) => n === 0 && name === 'address');
   return [
     ...manager.phases(takeover),

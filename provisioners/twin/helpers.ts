@@ -78,13 +78,13 @@ export function helpersOf(
   hosts: Map<string, string>,
   take: (base: string, prefix: number) => string,
 ): Helper[] {
-  const helper = (job: Helper['job'], on: Network | undefined, given?: string): Helper => ({
+  const helper = (job: Helper['job'], network: Network | undefined, ownAddress?: string): Helper => ({
     job,
     name: servers.some(({ node }) => node === job) ? `lab-${job}` : job,
     addresses: networks.map(
-      (each) => (each === on ? given : undefined) ?? take(each.addresses[0] ?? '', each.prefix),
+      (each) => (each === network ? ownAddress : undefined) ?? take(each.addresses[0] ?? '', each.prefix),
     ),
-    network: on?.name ?? 'cluster',
+    network: network?.name ?? 'cluster',
   });
   const storage = hasStorageHelper(input.configuration) ? [helper('storage', networks.at(-1))] : [];
   const device = quorumDeviceOf(input.configuration);
@@ -98,10 +98,10 @@ export function helpersOf(
   const address = resolved(input, device.host.value);
   if (address.includes(':'))
     throw new NoTwinError(device.host.at, `'${address}' is not an IPv4 address`, 'twins have only IPv4');
-  const on = isIPv4(address) ? networks.find((each) => isWithin(each, address)) : undefined;
+  const network = isIPv4(address) ? networks.find((each) => isWithin(each, address)) : undefined;
   const quorum = {
-    ...helper('quorum', on, address),
-    ...(isIPv4(address) && on === undefined && { routed: address }),
+    ...helper('quorum', network, address),
+    ...(isIPv4(address) && network === undefined && { routed: address }),
   };
   if (!isIPv4(device.host.value))
     hosts.set(

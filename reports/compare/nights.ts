@@ -39,12 +39,12 @@ export interface CellComparison {
   /** null if that night does not have the cell. */
   a: CellSide | null;
   b: CellSide | null;
-  /** The median stall in each night. */
+  /** The median stall of the first window in each night. */
   stall: SecondsPair;
   /** The difference between the stalls, as a fraction of the stall in night a. */
   share: number | null;
   phases: PhaseChange[];
-  /** The phase that differs most; null if no difference is known. */
+  /** The phase that differs most; null if no difference is known, or if only one night has a time for that phase. */
   mostChanged: string | null;
   errors: RunComparison['errors'];
   settings: Difference[];
@@ -106,16 +106,16 @@ function compareCell(
   const [lastA, lastB] = [runsA.at(-1), runsB.at(-1)];
   const [versionsA, versionsB] = [lastA, lastB].map((run) => run && versions.get(run.versionsDigest));
   const phases = phaseChanges(phaseMedians(judgedA), phaseMedians(judgedB), comparable);
-  const size = ({ differenceSeconds }: PhaseChange): number => Math.abs(differenceSeconds ?? 0);
+  const size = (each: PhaseChange): number => Math.abs((each.nowSeconds ?? 0) - (each.beforeSeconds ?? 0));
   const [largest] = phases.toSorted((one, other) => size(other) - size(one));
   return {
     cell: key,
-    a: countsOf(key, a.night, runsA),
-    b: countsOf(key, b.night, runsB),
+    a: countsOf(key, a, runsA),
+    b: countsOf(key, b, runsB),
     stall,
     share: stall.difference === null || stall.a === null || stall.a === 0 ? null : stall.difference / stall.a,
     phases,
-    mostChanged: largest === undefined || size(largest) === 0 ? null : largest.name,
+    mostChanged: largest?.differenceSeconds ? largest.name : null,
     errors: errorsOf(sumByName(runsA.map((run) => run.errors)), sumByName(runsB.map((run) => run.errors))),
     settings: lastA && lastB ? differing(withImplied(lastA.settings), withImplied(lastB.settings)) : [],
     versions:
@@ -131,14 +131,16 @@ function runsOf(key: string, { night, runs }: ComparedNight): RunSummary[] {
   return measuredRuns(night, key, new Map(runs.map((run) => [run.id, run])));
 }
 
-function countsOf(key: string, { cells, attempts }: Night, measured: readonly RunSummary[]): CellSide | null {
-  if (!cells.some((each) => each.key === key)) return null;
+function countsOf(key: string, { night, runs }: ComparedNight, measured: RunSummary[]): CellSide | null {
+  if (!night.cells.some((each) => each.key === key)) return null;
+  const broken = night.attempts.filter((each) => each.cell === key && each.outcome === 'infrastructure');
+  const all = [...measured, ...runs.filter(({ id }) => broken.some(({ run }) => run === id))];
   return {
     runs: measured.length,
     ...countVerdicts(measured),
-    infrastructure: attempts.filter((each) => each.cell === key && each.outcome === 'infrastructure').length,
-    lost: sum(measured.map(({ lost }) => lost ?? 0)),
-    damaged: sum(measured.map(({ damaged }) => damaged ?? 0)),
+    infrastructure: broken.length,
+    lost: sum(all.map(({ lost }) => lost ?? 0)),
+    damaged: sum(all.map(({ damaged }) => damaged ?? 0)),
     isLossKnown: measured.length > 0 && measured.every(({ lost }) => lost !== null),
   };
 }

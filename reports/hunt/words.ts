@@ -45,9 +45,10 @@ export function detailsOf({ harm, seen, firstTry, windows, replay, remedy }: Hun
   ];
 }
 
-function effectOf({ harm, doubt }: NonNullable<HuntFinding['remedy']>): string {
+function effectOf({ harm, doubt, excused }: NonNullable<HuntFinding['remedy']>): string {
   if (harm !== null) return `these steps still do harm. ${headlineOf(harm)}`;
-  return doubt === undefined ? 'these steps do no harm' : `the run could not be judged: ${doubt}`;
+  if (doubt !== undefined) return `the run could not be judged: ${doubt}`;
+  return `these steps do no harm${excused === undefined ? '' : `, except while no server could serve safely: ${excused}`}`;
 }
 
 const situations: readonly [string, Situation][] = [

@@ -70,7 +70,7 @@ export function preventionSentence(record: RunRecord): string {
   const idsWithSameAdvice =
     /^(?:no-fencing|stale-takeover|handler-never-called|forced-promotion|boots-alone|ignores-quorum)$/;
   if (confirmedFindings(record).some(({ id }) => idsWithSameAdvice.test(id))) return '';
-  // The advice for built-in stacks is to use pacemaker-nfs.
+  // Give no advice on pacemaker-nfs itself, because the advice would be to switch to it.
   if (twin === undefined && record.stack === 'pacemaker-nfs') return '';
   const advice = preventionAdvice[twin === undefined ? 'builtIn' : (managerOf(record) ?? 'keepalived')];
   if (split !== undefined) return isFenced ? '' : advice.split;

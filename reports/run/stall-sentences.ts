@@ -1,7 +1,8 @@
 import { highest, sum } from '../../lab/results/figures.ts';
 import { isClientPhase, phaseLabel } from '../../lab/results/phases.ts';
-import { worstOf, type RunRecord, type Window } from '../../lab/results/record.ts';
+import { maxStallIn, worstOf, type RunRecord, type Window } from '../../lab/results/record.ts';
 import { toleratedSeconds } from '../../lab/results/stalls-outside-windows.ts';
+import { historyOf, secondsWithoutSafeServer } from '../../lab/results/state/history.ts';
 import { outagesOf, type Outage } from '../../lab/results/state/story/outages.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { listed, moment, shortSeconds } from '../shared/figures.ts';
@@ -19,15 +20,22 @@ export function mainOutage(record: RunRecord): Outage | undefined {
 }
 
 /** Returns the stall limit that applies to an outage; undefined if no window measured that outage. */
-function budgetOf({ client, startMs, endMs }: Outage, { windows }: RunRecord): Window['budget'] | undefined {
+function budgetOf(outage: Outage, { windows }: RunRecord): Window['budget'] | undefined {
+  const { client, startMs, endMs, open } = outage;
   const overlapsOutage = (stall: Window['stalls'][number]): boolean =>
     stall.client === client && stall.startMs < endMs && stall.endMs > startMs;
-  const window = windows.find((each) => each.stalls.some(overlapsOutage));
-  return window?.stalls.find(overlapsOutage)?.budget ?? window?.budget;
+  const window =
+    windows.find((each) => each.stalls.some(overlapsOutage)) ??
+    windows.find((each) => !open && each.startMs <= endMs && endMs <= each.endMs);
+  return window?.stalls.find((stall) => stall.client === client)?.budget ?? window?.budget;
 }
 
-export const isOverLimit = (outage: Outage, record: RunRecord): boolean =>
-  failedStallCheck(record) && outage.seconds > (budgetOf(outage, record)?.seconds ?? toleratedSeconds);
+export function isOverLimit(outage: Outage, record: RunRecord): boolean {
+  if (!failedStallCheck(record)) return false;
+  return record.checks.some(({ name }) => name === 'stall-when-owed')
+    ? outage.seconds - secondsWithoutSafeServer(historyOf(record), outage) > (maxStallIn(record) ?? Infinity)
+    : outage.seconds > (budgetOf(outage, record)?.seconds ?? toleratedSeconds);
+}
 
 export function stallSentences(record: RunRecord): string[] {
   const [outages, main] = [outagesOf(record), mainOutage(record)];
@@ -107,8 +115,9 @@ export function limitSentence(record: RunRecord): string {
   const hasBudgetCheck = record.checks.some(({ name }) => name === 'stall-within-budget');
   const hasStallCheck = record.checks.some(({ name }) => stallChecks.includes(name));
   if (record.windows.length === 0 || (main === undefined && budget === undefined)) return '';
-  if (budget?.terms[0]?.name === 'max-stall' && hasStallCheck)
-    return `The limit for a stall is ${shortSeconds(budget.seconds)} (--max-stall)${hasBudgetCheck ? '' : ', not counting time when no server could safely run the service'}.`;
+  const maxStall = maxStallIn(record);
+  if (maxStall !== undefined && hasStallCheck && (budget !== undefined || !hasBudgetCheck))
+    return `The limit for a stall is ${shortSeconds(maxStall)} (--max-stall)${hasBudgetCheck ? '' : ', not counting time when no server could safely run the service'}.`;
   if (!hasBudgetCheck)
     return `This scenario has no limit for a stall${hasStallCheck ? '; --max-stall sets one' : '; to set one, add the check stallWithinBudget'}.`;
   if (budget === undefined)

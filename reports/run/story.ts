@@ -179,7 +179,7 @@ function linesAt(
   return timelineLines(kept, width, paint, wraps);
 }
 
-/** Returns how many lines a story needs without the steps that went normally. */
+/** Returns how many lines a story needs if routine events of a takeover (`step`) and minor events (`detail`) are omitted. */
 export const essentialHeight = ({ rows }: Story, width: number, paint: Paint): number =>
   1 + linesAt(rows, essentials, width, paint).length;
 

@@ -9,7 +9,7 @@ import { shownVerdict } from '../run/verdict.ts';
 import { sum } from '../../lab/results/figures.ts';
 import { aboutSeconds, capitalised, shortSeconds } from '../shared/figures.ts';
 import { h, type Content, type Html } from '../shared/html.ts';
-import { reasonsOf, runsSentence, stallText, worstVerdict, type ListedRun } from './listed-run.ts';
+import { reasonsOf, runsSentence, stallsOf, stallText, worstVerdict, type ListedRun } from './listed-run.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { relativeUrl, renderPage, table, nonBreaking, verdictBadge } from '../shared/page.ts';
 
@@ -35,9 +35,9 @@ ${summariseRepeats(runs.map(({ record }) => record)).map(distributionSection)}
 
 /** Renders a row for each run, with a bar for its longest stall, and the reasons if the run did not pass. */
 function runSection(runs: readonly ListedRun[]): Html {
-  const longest = Math.max(...runs.map(({ record }) => worstOf(record.windows)?.stallSeconds ?? 0), 0.001);
+  const longest = Math.max(...runs.map(({ record }) => worstOf(stallsOf(record))?.stallSeconds ?? 0), 0.001);
   const rows = runs.map(({ record, page }, i) => {
-    const worst = worstOf(record.windows);
+    const worst = worstOf(stallsOf(record));
     const reasons = reasonsOf(record);
     return [
       h`<a href="${relativeUrl(page)}">${count(i + 1)} ${record.scenario}</a> on ${record.stack}`,

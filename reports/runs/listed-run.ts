@@ -1,4 +1,6 @@
-import { worstOf, type RunRecord, type Verdict, type Window } from '../../lab/results/record.ts';
+import { worstOf, type RunRecord, type Verdict } from '../../lab/results/record.ts';
+import { windowsOfAllServices } from '../../lab/results/service-windows.ts';
+import { stallsOutside } from '../../lab/results/stalls-outside-windows.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { shortSeconds } from '../shared/figures.ts';
 import { countVerdicts, isStallUnfinished } from '../run/verdict.ts';
@@ -19,30 +21,37 @@ export function worstVerdict(runs: readonly ListedRun[]): Verdict {
 export function runsSentence(runs: readonly ListedRun[]): string {
   const counts = Object.entries(countVerdicts(runs.map(({ record }) => record)));
   const tally = counts.flatMap(([verdict, number]) => (number === 0 ? [] : `${number} ${verdict}`));
+  const stalls = runs.flatMap(({ record }) => stallsOf(record).map((stall) => ({ ...stall, record })));
   // A stall that never ended is worse than any that did.
-  const stuck = runs.filter(({ record }) => record.windows.some(isStallUnfinished));
-  const worst = worstOf(
-    (stuck.length > 0 ? stuck : runs).map(({ record }) => ({
-      record,
-      stallSeconds: worstWindow(record)?.stallSeconds ?? null,
-    })),
-  );
-  const bound = stuck.length > 0 ? 'at least' : 'up to';
+  const worst = worstOf(stalls.filter(({ open }) => open)) ?? worstOf(stalls);
   const verdicts = `${counted(runs.length, 'run')}: ${tally.join(', ')}.`;
   if (worst === undefined || (worst.stallSeconds ?? 0) < 1) return verdicts;
-  return `${verdicts} Writes stall for ${bound} ${shortSeconds(worst.stallSeconds ?? 0)}, in ${worst.record.scenario} on ${worst.record.stack}.`;
+  return `${verdicts} Writes stall for ${worst.open ? 'at least' : 'up to'} ${shortSeconds(worst.stallSeconds ?? 0)}, in ${worst.record.scenario} on ${worst.record.stack}.`;
 }
 
-const worstWindow = ({ windows }: RunRecord): Window | undefined =>
-  worstOf(windows.filter(isStallUnfinished)) ?? worstOf(windows);
+/** Returns the longest stall of each service in each window, and the stalls that no window measured. */
+export function stallsOf(record: RunRecord): { where: string; stallSeconds: number | null; open: boolean }[] {
+  const inside = windowsOfAllServices(record).map((window) => ({
+    where: `in ${window.name}`,
+    stallSeconds: window.stallSeconds,
+    open: isStallUnfinished(window),
+  }));
+  const outside = stallsOutside(record).flatMap(({ window, seconds, open }) =>
+    window === null
+      ? { where: open ? 'at the end' : 'outside the windows', stallSeconds: seconds, open }
+      : [],
+  );
+  return [...inside, ...outside];
+}
 
 /** The longest stall in words, with its window. Also names another window whose stall never ended. */
-export function stallText({ windows }: RunRecord): string {
-  const [worst, stuck] = [worstOf(windows), windows.find(isStallUnfinished)];
+export function stallText(record: RunRecord): string {
+  const stalls = stallsOf(record);
+  const [worst, stuck] = [worstOf(stalls), stalls.find(({ open }) => open)];
   if (worst === undefined) return '–';
-  const text = `${shortSeconds(worst.stallSeconds ?? 0)} in ${worst.name}`;
-  if (isStallUnfinished(worst)) return `at least ${text}`;
-  return stuck === undefined ? text : `${text}; the stall in ${stuck.name} never ended`;
+  const text = `${shortSeconds(worst.stallSeconds ?? 0)} ${worst.where}`;
+  if (worst.open) return `at least ${text}`;
+  return stuck === undefined ? text : `${text}; the stall ${stuck.where} never ended`;
 }
 
 /** Why a run did not pass, a line for each reason. */

@@ -4,6 +4,7 @@ import { standingOf, type Standing } from '../run/explain/prediction.ts';
 import { UsageError } from '../../lab/util/errors.ts';
 import { distributionOf, type Distribution } from '../../lab/util/statistics.ts';
 import { countVerdicts, shownVerdict, isStallUnfinished } from '../run/verdict.ts';
+import { windowsOfAllServices } from '../../lab/results/service-windows.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { seedsOf } from '../repeats/repeats.ts';
 
@@ -89,13 +90,13 @@ export function sweepOf(records: readonly RunRecord[]): Sweep {
     axes,
     constant,
     cells,
-    windows: [...new Set(records.flatMap((record) => record.windows.map((window) => window.name)))],
+    windows: [...new Set(records.flatMap((record) => windowsOfAllServices(record).map(({ name }) => name)))],
   };
 }
 
 function cellOf(at: Record<string, Value>, records: readonly RunRecord[]): SweptCell {
   const runs = [...records].sort((a, b) => (a.id < b.id ? -1 : 1));
-  const windows = runs.flatMap((run) => run.windows.map((window) => ({ run, window })));
+  const windows = runs.flatMap((run) => windowsOfAllServices(run).map((window) => ({ run, window })));
   return {
     at,
     verdicts: countVerdicts(runs),

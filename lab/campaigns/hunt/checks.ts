@@ -1,18 +1,15 @@
 import type { Check } from '../../check.ts';
 import type { RunRecord } from '../../results/record.ts';
-import {
-  isCurrent,
-  serversInWords,
-  serversThat,
-  type ServerState,
-} from '../../results/state/cluster-state.ts';
-import { historyOf, periodsOf, secondsWithoutSafeServer } from '../../results/state/history.ts';
+import { isCurrent, serversInWords, serversThat } from '../../results/state/cluster-state.ts';
+import { historyOf, periodsOf } from '../../results/state/history.ts';
 
 /** Name of the window that covers the steps of a try (one run of a hunt) and the wait after them. */
 export const faultsWindow = 'faults';
 
 /** Clients count as blocked after this long without an acknowledgement. */
 const blockedMs = 10_000;
+
+const isFenceFault = (name: string | undefined): boolean => name === 'fence-device';
 
 /** Returns when the steps ended, which is marked by an event with the label (`shows`) `rest`; undefined if there is none. */
 export function stepsEndedMs({ events }: RunRecord): number | undefined {
@@ -60,20 +57,21 @@ export const servedWhenOwed: Check = {
         verdict: 'unknown',
         message: 'the clients were blocked, and the states of the servers were not recorded',
       };
-    // A fence device that is only slow does not justify an outage, so `faultsOf` leaves that fault out.
-    const isFencingOnlySlow = record.events.every(
-      ({ kind, subject, shows }) =>
-        kind !== 'fault-injected' || subject !== 'fence-device' || shows === 'only-slow',
+    // A fence device that is only slow does not justify an outage. `heal` ends all faults of a server, so those that remain are the newest.
+    const fenceFaults = record.events.filter(
+      (each) => each.kind === 'fault-injected' && isFenceFault(each.subject),
     );
-    const faultsOf = ({ faults }: ServerState): string[] =>
-      faults.filter((name) => name !== 'fence-device' || !isFencingOnlySlow);
-    const canFence = Object.values(state.servers).every(
-      (server) => !faultsOf(server).includes('fence-device'),
-    );
+    const canFence = Object.entries(state.servers).every(([name, { faults }]) => {
+      const newestFirst = fenceFaults.filter(({ node }) => node === name).reverse();
+      return faults.filter(isFenceFault).every((_, n) => newestFirst[n]?.shows === 'only-slow');
+    });
     const [healthyServer] = serversThat(
       state,
       (server) =>
-        canFence && faultsOf(server).length === 0 && server.joining === null && isCurrent(server, sinceMs),
+        canFence &&
+        server.faults.every(isFenceFault) &&
+        server.joining === null &&
+        isCurrent(server, sinceMs),
     );
     const allBlocked = lastAckMs.every((ms) => window.endMs - ms >= blockedMs);
     const who = allBlocked
@@ -89,29 +87,5 @@ export const servedWhenOwed: Check = {
           verdict: 'fail',
           message: `${blocked} or more, although ${healthyServer} had current data and no fault (${serversInWords(state)})`,
         };
-  },
-};
-
-/**
- * Fails if a stall exceeds the user's limit (--max-stall), not counting the time in which no server could have served safely.
- * Always passes without such a limit, because no budget can be calculated for an arbitrary sequence of faults.
- */
-export const stallWhenOwed: Check = {
-  name: 'stall-when-owed',
-  judge(record) {
-    const history = historyOf(record);
-    const violations = record.windows.flatMap(({ budget, stalls }) =>
-      budget.terms[0]?.name === 'max-stall'
-        ? stalls.flatMap((stall) => {
-            const seconds = stall.seconds - secondsWithoutSafeServer(history, stall);
-            return seconds > budget.seconds
-              ? `${stall.client} waited ${seconds.toFixed(1)} s while a server could have served; the limit is ${budget.seconds} s`
-              : [];
-          })
-        : [],
-    );
-    return violations[0] === undefined
-      ? { verdict: 'pass', message: 'no stall exceeded --max-stall' }
-      : { verdict: 'fail', message: violations[0] };
   },
 };

@@ -45,8 +45,7 @@ export async function minimiseFinding(
   run: (steps: Step[]) => Promise<Outcome>,
 ): Promise<HuntFinding> {
   let best = finding;
-  const withSameViolation = async (steps: Step[]): Promise<HuntFinding | undefined> => {
-    const { harm, timeline } = await run(steps);
+  const withSameViolation = (steps: Step[], { harm, timeline }: Outcome): HuntFinding | undefined => {
     // Without a known cause, compare only the kind: the text of such a cause lists the steps, and changes when one is removed.
     const isSame =
       harm?.kind === finding.harm.kind &&
@@ -58,24 +57,23 @@ export async function minimiseFinding(
   for (let n = best.steps.length - 2; n >= 0; n--) {
     const [first, ...rest] = best.steps.toSpliced(n, 1);
     if (first === undefined || first.do === 'heal') continue;
-    best =
-      (await withSameViolation([
-        { do: first.do, on: first.on, ...(first.with && { with: first.with }) },
-        ...rest,
-      ])) ?? best;
+    const steps = [{ do: first.do, on: first.on, ...(first.with && { with: first.with }) }, ...rest];
+    best = withSameViolation(steps, await run(steps)) ?? best;
   }
   // For each step, `holds` is a delay at which the violation still occurs, and `fails` is one at which it no longer does.
   const windows: HuntFinding['windows'] = [];
   for (const [n, step] of [...best.steps.entries()].slice(1)) {
     const window: HuntFinding['windows'][number] = { step: n + 1, holds: 0, fails: null };
     for (const delay of extraDelaysSeconds) {
-      if (await withSameViolation(best.steps.with(n, { ...step, wait: (step.wait ?? 0) + delay }))) {
+      const steps = best.steps.with(n, { ...step, wait: (step.wait ?? 0) + delay });
+      const outcome = await run(steps);
+      if (withSameViolation(steps, outcome)) {
         window.holds = delay;
         break;
       }
-      window.fails = delay;
+      if (outcome.doubt === undefined) window.fails = delay;
     }
-    windows.push(window);
+    if (window.holds > 0 || window.fails !== null) windows.push(window);
   }
   return { ...best, windows };
 }

@@ -115,8 +115,11 @@ function violationOf(
     (each) => failure(each) !== undefined && isReportable(each) && (isRepaired || each !== 'needs-operator'),
   );
   if (kind === undefined) return undefined;
-  const causeId = failure('two-active') === undefined ? causeOf(record, history, kind) : 'both-active';
-  const because = kind === 'no-service' || kind === 'long-stall' ? becauseIn(record) : '';
+  const repairMs = record.windows.find(({ name }) => name === faultsWindow)?.endMs ?? 0;
+  // What happened during the repair cannot be why nothing took over before it.
+  const relevant = history.filter(({ event }) => kind !== 'no-service' || event.atMs <= repairMs);
+  const causeId = failure('two-active') === undefined ? causeOf(record, relevant, kind) : 'both-active';
+  const because = kind === 'no-service' ? becauseIn(record, repairMs - 1, repairMs) : '';
   // If the cause is unknown, list the actions instead, so that only runs with the same actions are merged into one finding.
   return {
     kind,

@@ -21,7 +21,8 @@ import {
   messageOf,
   ignoring,
 } from '../../util/errors.ts';
-import { faultsWindow, servedWhenOwed, stallWhenOwed, stepsTaken } from './checks.ts';
+import { stallWhenOwed } from '../../checks/stall-when-owed.ts';
+import { faultsWindow, servedWhenOwed, stepsTaken } from './checks.ts';
 import { slowStart } from './slow-start.ts';
 
 const operatorActions = ['heal', 'move', 'reattach', 'run'];

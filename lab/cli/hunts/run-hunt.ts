@@ -98,9 +98,10 @@ export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
       }),
       remedy &&
         run(`finding ${n + 1} with ${remedy.setting}`, finding.steps, `with ${remedy.setting}`, remedy).then(
-          ({ harm = null, doubt: inconclusiveReason, isMissed }) => {
+          ({ harm = null, doubt: inconclusiveReason, isMissed, excused }) => {
             const why = isMissed ? 'a step could not be executed' : inconclusiveReason;
             finding.remedy = { setting: remedy.setting, harm, ...(why !== undefined && { doubt: why }) };
+            if (excused !== undefined) finding.remedy.excused = excused;
           },
         ),
     ]),

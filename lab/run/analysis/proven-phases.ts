@@ -73,7 +73,10 @@ function splitOffTimerExcess(phase: Phase, { settings, events }: RunRecord, wait
       monitor: waits.find((each) => each.phase === 'monitor' && Math.abs(each.toMs - endMs) < 1000)?.fromMs,
     }[phase.name] ?? startMs;
   if (fromMs - startMs < longWaitMs) return [phase];
-  return [...part({ ...bare(phase), name: 'unexplained' }, startMs, fromMs), ...part(phase, fromMs, endMs)];
+  return [
+    ...part({ ...withoutSetting(phase), name: 'unexplained' }, startMs, fromMs),
+    ...part(phase, fromMs, endMs),
+  ];
 }
 
 /**
@@ -84,7 +87,7 @@ function splitOffTimerExcess(phase: Phase, { settings, events }: RunRecord, wait
  */
 function correctCitedSetting(phase: Phase, { startMs, endMs }: Window, record: RunRecord): Phase {
   if (phase.setting !== undefined && differsBetweenFiles(record.settings, phase.setting))
-    return { ...bare(phase), governedBy: settingOf(record, [phase.setting]) ?? '' };
+    return { ...withoutSetting(phase), governedBy: settingOf(record, [phase.setting]) ?? '' };
   const { token, consensus } = record.settings;
   if (
     phase.setting === 'token' &&
@@ -129,7 +132,7 @@ function withClientEvidence(phase: Phase, client: string | null, { events, clien
   const acceptedMs = during.findLast(({ kind }) => kind === 'connection-accepted')?.atMs;
   // If the client connected over 0.5 s into `resume`, it was still reconnecting, not waiting for the NFS grace period.
   if (name === 'resume')
-    return [(acceptedMs ?? 0) > startMs + 500 ? { ...bare(phase), name: 'reconnect' } : phase];
+    return [(acceptedMs ?? 0) > startMs + 500 ? { ...withoutSetting(phase), name: 'reconnect' } : phase];
   // If the client made no new connection, blame its retry timer only up to the last TCP segment, and split off the rest.
   const lastSegmentMs = Math.max(startMs, during.at(-1)?.atMs ?? 0);
   if (
@@ -138,20 +141,25 @@ function withClientEvidence(phase: Phase, client: string | null, { events, clien
     acceptedMs === undefined &&
     endMs - lastSegmentMs > (during.length > 0 ? 500 : 0)
   ) {
-    const rest = { ...bare(phase), name: endMs - lastSegmentMs < longWaitMs ? 'resume' : 'unexplained' };
+    const rest = {
+      ...withoutSetting(phase),
+      name: endMs - lastSegmentMs < longWaitMs ? 'resume' : 'unexplained',
+    };
     return [...part(phase, startMs, lastSegmentMs), ...part(rest, lastSegmentMs, endMs)];
   }
   const { error = [], endMs: ends = [] } = clients.find((each) => each.name === client)?.samples ?? {};
   const lastError = error.findLast(
     (each, n) => each !== null && (ends[n] ?? 0) < endMs && (ends[n] ?? 0) > startMs - 1000,
   );
-  // 'timeo' is the stack's first guess, which `withDecidingTimer` replaces when packets identify the timer. If the guess is still here
-  // although packets were captured, it is unconfirmed.
+  // `timeo` is only the initial guess. An earlier pass, deciding-timer.ts, replaces it whenever the captured packets identify a timer,
+  // even if that is the RPC timeout. So if there are packets and the guess is still here, they did not confirm it.
   const isUnconfirmedGuess = timer === 'timeo' && segments.length > 0;
   const isTooBrief = timer === undefined && endMs - startMs < 500;
   // In these cases, keep the phase, but do not name a setting as its cause.
   const isUnproven = isServerError(lastError) || isTooBrief || isUnconfirmedGuess;
-  return [isUnproven ? { ...bare(phase), includes: phase.includes, ...(timer && { timer }) } : phase];
+  return [
+    isUnproven ? { ...withoutSetting(phase), includes: phase.includes, ...(timer && { timer }) } : phase,
+  ];
 }
 
 /** Where an `unexplained` phase overlaps a wait with a known cause for 5 s or more, relabels the overlap as `trouble`. */
@@ -173,8 +181,10 @@ function relabelIfOutOfSequence(phase: Phase, n: number, all: readonly Phase[]):
   const previous = all.slice(0, n).findLast(({ seconds }) => (seconds ?? 0) > 0)?.name;
   if ((phase.seconds ?? 0) === 0) return phase;
   if (previous === 'fence' && ['release', 'detect'].includes(phase.name))
-    return { ...bare(phase), name: 'decide' };
-  return previous === 'arp' && phase.name === 'serve' ? { ...bare(phase), name: 'reconnect' } : phase;
+    return { ...withoutSetting(phase), name: 'decide' };
+  return previous === 'arp' && phase.name === 'serve'
+    ? { ...withoutSetting(phase), name: 'reconnect' }
+    : phase;
 }
 
 /** The phases in which the cluster manager should be busy stopping or starting resources. */
@@ -191,7 +201,7 @@ function relabelIfUnconfirmed(
   if (startMs === null || endMs === null) return [phase];
   const eventSince = (fromMs: number, test: (event: TimelineEvent) => boolean): TimelineEvent | undefined =>
     record.events.findLast((event) => event.atMs >= fromMs && event.atMs <= endMs && test(event));
-  const unexplained = { ...bare(phase), name: 'unexplained', includes };
+  const unexplained = { ...withoutSetting(phase), name: 'unexplained', includes };
   // An action phase is unexplained if the cluster manager was idle for over 10 s of it. Skip this test for keepalived, which logs
   // no actions, and if the service is a virtual machine, which is still booting after its start action has ended.
   const reportsActions =
@@ -214,13 +224,14 @@ function relabelIfUnconfirmed(
     // Blame no setting if an operator command (`order`) caused the handover, and do not blame `autoFailback` after a fault.
     const causes = phase.setting === 'autoFailback' ? ['order', 'fault-injected'] : ['order'];
     const trigger = eventSince(Math.min(window.startMs, startMs), ({ kind }) => causes.includes(kind));
-    if (endMs - startMs < 1000 || isReleased) return [trigger ? { ...bare(phase), includes } : phase];
+    if (endMs - startMs < 1000 || isReleased)
+      return [trigger ? { ...withoutSetting(phase), includes } : phase];
     // No handover was seen. If a keepalived backup became master within the detection time, the phase was really `detect`.
     // keepalived logs no "peer is dead" message that would have shown this.
     const governedBy = settingOf(record, ['advert_int']);
     const isTooLong = endMs - startMs > (detectionMs(record.settings) ?? 0);
     if (isTooLong || !eventSince(endMs, ({ kind }) => kind === 'became-master')) return [unexplained];
-    const detection = { ...bare(phase), name: 'detect', setting: 'advert_int' };
+    const detection = { ...withoutSetting(phase), name: 'detect', setting: 'advert_int' };
     return [governedBy === undefined ? detection : { ...detection, governedBy }];
   }
   const hasNoPrimary = periodsOf(history, startMs, endMs).every(
@@ -234,8 +245,8 @@ function relabelIfUnconfirmed(
   // If a demotion ended the phase, the takeover was rolled back, so a phase such as `mount` may contain no mount at all.
   const isRolledBack = eventSince(endMs - 1, ({ kind }) => kind === 'demoted');
   if (isRolledBack && actionPhases.includes(name)) return [unexplained];
-  // Without a takeover, writes can be blocked by DRBD waiting for its peer, or by the fault itself. If the service address was
-  // removed, DRBD cannot be the cause. That leaves the fault, which is blamed only if the phase ended when the fault did.
+  // In the phase `outage`, clients are blocked without a takeover, by DRBD or by the fault itself. If the service address was removed,
+  // they were not waiting for DRBD, so keep the phase only if it ended with the fault.
   const isBlockedWithoutTakeover = name === 'outage';
   const lostAddress = eventSince(startMs - 1000, ({ kind }) => kind === 'address-removed');
   const endedWithFault = eventSince(endMs, ({ kind }) => kind === 'fault-lifted');
@@ -244,7 +255,8 @@ function relabelIfUnconfirmed(
   const endedByScenario = eventSince(endMs - 1500, ({ kind }) => kind === 'order' || kind === 'fault-lifted');
   if (endedByScenario && (actionPhases.includes(name) || isClientPhase(name))) return [unexplained];
   // With keepalived, keep the phase but blame no setting: the log does not show which line of the notify script was slow.
-  if (actionPhases.includes(name) && 'advert_int' in record.settings) return [{ ...bare(phase), includes }];
+  if (actionPhases.includes(name) && 'advert_int' in record.settings)
+    return [{ ...withoutSetting(phase), includes }];
   return [phase];
 }
 
@@ -288,7 +300,7 @@ function splitOffDowntime(phase: Phase, client: string | null, record: RunRecord
   }
   const backMs = Math.max(...stillDownTimes.filter((ms) => ms <= endMs));
   if (backMs - startMs < 1000) return [phase];
-  const unexplained = { ...bare(phase), name: 'unexplained', includes: phase.includes };
+  const unexplained = { ...withoutSetting(phase), name: 'unexplained', includes: phase.includes };
   return [...part(unexplained, startMs, backMs), ...part(phase, backMs, endMs)];
 }
 
@@ -317,7 +329,7 @@ function insertPhase(all: Phase[], { phase: name, fromMs, toMs, evidence, govern
     phases.reduce((ms, { seconds }) => ms + 1000 * (seconds ?? 0), 0);
   const seconds = Math.round(total(overlapped) - total([...head, ...tail])) / 1000;
   const inserted = {
-    ...bare(first),
+    ...withoutSetting(first),
     name,
     startMs,
     endMs,
@@ -335,7 +347,7 @@ function insertPhase(all: Phase[], { phase: name, fromMs, toMs, evidence, govern
 }
 
 /** Returns a phase without its setting, timer, advice and `includes`, e.g. so that it can be relabelled. */
-function bare({ name, seconds, observed, startMs, endMs, evidence, uncertaintyMs }: Phase): Phase {
+function withoutSetting({ name, seconds, observed, startMs, endMs, evidence, uncertaintyMs }: Phase): Phase {
   return { name, seconds, observed, startMs, endMs, includes: [], evidence, uncertaintyMs };
 }
 

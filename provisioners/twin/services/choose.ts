@@ -15,7 +15,7 @@ export interface TestedService {
   clientSetup: ClientSetup;
 }
 
-/** Returns what the clients do with each service. The first service has two clients, and each additional service has one. */
+/** Returns each tested service with the setup of its clients. The first service has two clients, and each additional service has one. */
 export function usedServices(layout: Layout): [TestedService, ...TestedService[]] {
   const clients = clientsOf(layout);
   const first = { layout, clientSetup: clientSetupOf(layout, clients.slice(0, 2)) };

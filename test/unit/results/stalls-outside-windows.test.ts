@@ -65,7 +65,10 @@ describe('stalls outside of the windows', () => {
     expect(first?.endMs).to.equal(Math.max(...(own?.samples.endMs ?? [])));
   });
 
-  it('are none of a client that ended when nobody had missed it', () => {
-    expect(stallsOutside(recordWithOpenStall())).to.deep.equal([]);
+  it('belong to the window that measured them if they never end, so that they do not count twice', () => {
+    expect(stallsOutside(recordWithOpenStall()).map(({ window }) => window)).to.deep.equal([
+      'failover',
+      'failover',
+    ]);
   });
 });

@@ -43,6 +43,13 @@ describe('a program of this host', () => {
       expect(error).to.be.instanceOf(HostError).with.property('message', 'no-such-program is not installed');
     });
 
+  it('is not blamed when setpriv is missing', async () => {
+    const options = { timeoutMs: 1000, endWith: 'TERM', env: { PATH: '/no/such/folder' } } as const;
+    expect((await failureOf(runProgram('/bin/true', [], options))).message).to.equal(
+      'setpriv is not installed',
+    );
+  });
+
   it('cannot run in a folder that is gone', async () => {
     const error = await failureOf(shell('true', { cwd: '/no/such/folder' }));
     expect(error).to.be.instanceOf(HostError);

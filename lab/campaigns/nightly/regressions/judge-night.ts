@@ -19,7 +19,7 @@ import {
   failureRateFindings,
 } from './other-findings.ts';
 import { verdictSentence } from './sentence.ts';
-import { driftFinding, virtualTimeFindings, stallFindings } from './stall-findings.ts';
+import { driftFindings, virtualTimeFindings, stallFindings } from './stall-findings.ts';
 import { onlyChangeOfLab, suspectsOf, type VersionsOf } from './suspects.ts';
 import { counted } from '../../../util/counted.ts';
 
@@ -73,9 +73,8 @@ function judgeCell(figures: CellFigures, significance: Significance, input: Judg
     ...infrastructureNotices(figures),
     ...notRun(figures, night),
   ];
-  const anchor = anchors?.get(cell.key) ?? [];
-  const drift = driftFinding(figures, anchor, significance, rules);
-  if (drift !== null && stalls.findings.every(({ weight }) => weight === 'notice')) findings.push(drift);
+  if (stalls.findings.every(({ weight }) => weight === 'notice'))
+    findings.push(...driftFindings(figures, anchors?.get(cell.key) ?? [], significance, rules));
   return {
     cell: cell.key,
     verdict: cellVerdict(figures, findings, rules.leastHistory),

@@ -23,7 +23,7 @@ export interface CellFigures {
   /** Tonight's runs with the verdict unknown. */
   unknown: RunSummary[];
   /** Infrastructure failures. */
-  broken: { run: string; why: string | null }[];
+  broken: { run: string; summary: RunSummary | undefined }[];
   /** Tonight's runs that were made on a different kind of host than the majority. */
   otherHost: RunSummary[];
   /** Tonight's runs whose record is missing or unreadable. */
@@ -65,7 +65,7 @@ export function figuresOf({ night, runs, history, rules }: NightRuns): CellFigur
       unknown: onSameHost.filter(({ verdict }) => verdict === 'unknown'),
       broken: attempts
         .filter(({ outcome }) => outcome === 'infrastructure')
-        .map(({ run }) => ({ run, why: byId.get(run)?.broken ?? null })),
+        .map(({ run }) => ({ run, summary: byId.get(run) })),
       otherHost: found.filter((run) => run.hostClass !== hostClass),
       missingRecords: measured.map(({ run }) => run).filter((run) => !byId.has(run)),
       history: accepted,

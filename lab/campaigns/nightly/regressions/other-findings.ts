@@ -2,7 +2,8 @@ import type { NightFinding, Rules } from '../../../results/judgement.ts';
 import { lossOf } from '../../../results/record.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import type { Night } from '../../../results/night.ts';
-import type { CellFigures } from './night-figures.ts';
+import { counterpart, type CellFigures } from './night-figures.ts';
+import { groupBy } from '../../../util/group-by.ts';
 import { fisherHigher } from './small-samples.ts';
 import { counted, listed } from '../../../util/counted.ts';
 import { secondsText } from './words.ts';
@@ -18,8 +19,9 @@ const stallCheck = 'stall-within-budget';
  * Reports lost writes if the scenario does not cause the loss on purpose, or if no accepted run lost writes. Reports no
  * regression if an accepted run passed despite a loss, which older versions of `lab` allowed for some scenarios.
  */
-export function lostWrites({ runs, unknown, history }: CellFigures, rules: Rules): NightFinding[] {
-  const withLoss = [...runs, ...unknown].filter((run) => lossOf(run) > 0);
+export function lostWrites({ runs, unknown, broken, history }: CellFigures, rules: Rules): NightFinding[] {
+  const all = [...runs, ...unknown, ...broken.flatMap(({ summary }) => summary ?? [])];
+  const withLoss = all.filter((run) => lossOf(run) > 0);
   if (withLoss.length > 0 && withLoss.every((run) => wasUndetectable(run, history)))
     return [
       lossFinding(
@@ -101,7 +103,7 @@ export function newErrors({ runs, history }: CellFigures, rules: Rules): NightFi
  * @param level accepted probability of a false alarm
  */
 export function failureRateFindings(
-  { runs, history }: CellFigures,
+  { runs, history, isVirtual }: CellFigures,
   level: number,
   rules: Rules,
 ): NightFinding[] {
@@ -126,8 +128,14 @@ export function failureRateFindings(
   }
   const now = { failed: fails.length, of: runs.length };
   const accepted = { failed: failedBefore, of: history.length };
-  if (fisherHigher(now, accepted) <= level)
-    return [{ kind: 'verdict-rate', weight: 'regression', message: rates, runs: idsOf(fails) }];
+  // In virtual time nothing fails by chance, so one more failure among the same repeats is enough.
+  const pairedFails = fails.filter((run) => isVirtual && counterpart(history, run)).flatMap(failsOf);
+  const moreOften = [...groupBy(pairedFails, (name) => name)].flatMap(([name, { length }]) =>
+    length > before.filter((names) => names.includes(name)).length ? name : [],
+  );
+  const which = moreOften.length === 0 ? '' : `; failed more often: ${listed(moreOften)}`;
+  if (moreOften.length > 0 || fisherHigher(now, accepted) <= level)
+    return [{ kind: 'verdict-rate', weight: 'regression', message: `${rates}${which}`, runs: idsOf(fails) }];
   if (fisherHigher(accepted, now) <= level)
     return [{ kind: 'verdict-rate', weight: 'improvement', message: rates, runs: idsOf(runs) }];
   const passed = history.filter(({ verdict }, i) => verdict === 'pass' && (before[i]?.length ?? 0) > 0);
@@ -163,10 +171,10 @@ export function infrastructureNotices(figures: CellFigures): NightFinding[] {
   const { broken, unknown, otherHost, missingRecords } = figures;
   const finding = (message: string, runs: string[]): NightFinding[] =>
     runs.length === 0 ? [] : [{ kind: 'infrastructure', weight: 'notice', message, runs }];
-  const why = broken.find((each) => each.why !== null)?.why;
+  const [why] = broken.flatMap(({ summary }) => summary?.broken ?? []);
   return [
     ...finding(
-      `${counted(broken.length, 'infrastructure failure')}${why === undefined ? '' : `: ${String(why)}`}`,
+      `${counted(broken.length, 'infrastructure failure')}${why === undefined ? '' : `: ${why}`}`,
       broken.map(({ run }) => run),
     ),
     ...finding(`${counted(unknown.length, 'run')} with the verdict unknown`, idsOf(unknown)),

@@ -49,7 +49,9 @@ function phaseText({ name, beforeSeconds, nowSeconds, governedBy }: Phase): stri
 function phaseThatChanged({ runs: now, history: before }: CellFigures, grew: boolean): Phase | null {
   let most: Phase | null = null;
   let largestChange = 0;
-  for (const name of new Set(now.flatMap(({ phases }) => phases.map((phase) => phase.name)))) {
+  for (const name of new Set(
+    [...now, ...before].flatMap(({ phases }) => phases.map((phase) => phase.name)),
+  )) {
     const [nowValues, beforeValues] = [secondsOf(now, name), secondsOf(before, name)];
     if (nowValues.length === 0 || beforeValues.length === 0) continue;
     const [nowSeconds, beforeSeconds] = [median(nowValues), median(beforeValues)];
@@ -61,8 +63,11 @@ function phaseThatChanged({ runs: now, history: before }: CellFigures, grew: boo
   return most;
 }
 
+/** A phase that did not occur in a run took no time. One that was not observed is left out. */
 function secondsOf(runs: readonly RunSummary[], name: string): number[] {
-  return runs.flatMap(({ phases }) => phases.find((phase) => phase.name === name)?.seconds ?? []);
+  return runs.flatMap(
+    ({ phases }) => (phases.find((each) => each.name === name) ?? { seconds: 0 }).seconds ?? [],
+  );
 }
 
 /** Returns the setting that determines the length of a phase, with tonight's value, e.g. `deadtime=30`. */
@@ -83,27 +88,24 @@ const recentRuns = 20;
  * Finds a stall that has grown slowly since the runs in `anchor`, without a regression in any single night. Tonight's runs of such a cell
  * are not added to the history automatically, so that further growth becomes a regression.
  */
-export function driftFinding(
-  { runs, history, isVirtual }: CellFigures,
+export function driftFindings(
+  { runs, history, isVirtual, series }: CellFigures,
   anchor: readonly RunSummary[],
   significance: Significance,
   rules: Rules,
-): NightFinding | null {
+): NightFinding[] {
   const anchored = new Set(anchor.map(({ id }) => id));
   const sameHost = anchor.filter(({ hostClass }) => hostClass === runs[0]?.hostClass);
   const recent = [...history.filter(({ id }) => !anchored.has(id)), ...runs].slice(-recentRuns);
-  const [now, before] = isVirtual
-    ? [stallsOf(runs), stallsOf(runs.flatMap((run) => counterpart(anchor, run) ?? []))]
-    : [stallsOf(recent), stallsOf(sameHost)];
-  if (now.length === 0 || before.length < rules.leastHistory) return null;
-  const compared = isVirtual ? changeOf(now, before, rules) : compareStalls(now, before, significance, rules);
-  if (compared?.way !== 'slower') return null;
-  return {
-    kind: 'slower',
-    weight: 'notice',
-    message: `the stall has grown slowly over several nights: ${secondsText(compared.nowMedian)}, was ${secondsText(compared.beforeMedian)} when last accepted by hand or first measured (${changeText(compared.share)})`,
-    runs: runs.map(({ id }) => id),
-  };
+  const reference = isVirtual ? runs.flatMap((run) => counterpart(anchor, run) ?? []) : sameHost;
+  return series.flatMap(({ window }): NightFinding[] => {
+    const [now, before] = [stallsOf(isVirtual ? runs : recent, window), stallsOf(reference, window)];
+    if (!isComparable({ window, now, before }, rules)) return [];
+    const change = isVirtual ? changeOf(now, before, rules) : compareStalls(now, before, significance, rules);
+    if (change?.way !== 'slower') return [];
+    const message = `the stall${window === null ? '' : ` in ${window}`} has grown slowly over several nights: ${secondsText(change.nowMedian)}, was ${secondsText(change.beforeMedian)} when last accepted by hand or first measured (${changeText(change.share)})`;
+    return [{ kind: 'slower', weight: 'notice', message, runs: runs.map(({ id }) => id) }];
+  });
 }
 
 /** A phase or a stall that differs from the accepted run with the same fault timing. */
@@ -148,14 +150,18 @@ function changedRuns(
   const hasChange = (way: Difference['way']) => (run: typeof first) =>
     run.differences.some((each) => each.way === way);
   // With other settings or versions, a single run may need one more client retry by chance. So require the median to change, too.
+  const medianWays = series.map(
+    (all) => isComparable(all, rules) && changeOf(all.now, all.before, rules).way,
+  );
   const way =
     (['slower', 'faster'] as const).find(
-      (each) =>
-        changed.some(hasChange(each)) && (!setupDiffers || series.some((all) => wayOf(all, rules) === each)),
+      (each) => changed.some(hasChange(each)) && (!setupDiffers || medianWays.includes(each)),
     ) ?? 'same';
   const shown = changed.find(hasChange(way)) ?? first;
   const [earliest] = shown.differences;
-  const stall = shown.differences.find((each) => each.isStall && each !== earliest);
+  const stall = shown.differences.find(
+    (each) => each.isStall && each !== earliest && (way === 'same' || each.way === way),
+  );
   const texts = [earliest, stall].flatMap((each) => (each === undefined ? [] : textOf(each)));
   const cause = setupDiffers
     ? ''
@@ -168,10 +174,6 @@ function changedRuns(
       runs: changed.map(({ run }) => run.id),
     },
   ];
-}
-
-function wayOf({ now, before }: CellFigures['series'][number], rules: Rules): Difference['way'] {
-  return now.length === 0 || before.length === 0 ? 'same' : changeOf(now, before, rules).way;
 }
 
 /** Returns the phases and stalls that differ, in the order in which they occurred. */

@@ -15,7 +15,7 @@ import {
 import { isOn, valueOf } from '../../source.ts';
 import { attribute, childrenOf, descendantsOf, element, xmlOf, type Element } from '../../tools/element.ts';
 
-/** Returns the names of the nodes. If the cluster manager lists none, they are taken from DRBD or from the constraints. */
+/** Returns the names of the nodes. If the cluster manager lists fewer than two, takes them from other files or makes them up. */
 export function nodesToSimulate(configuration: Configuration): string[] {
   const members = clusterMembersOf(configuration).map(({ name }) => name);
   const mentioned = descendantsOf(configuration.cib?.configuration, 'rsc_location', 'expression').flatMap(
@@ -91,7 +91,7 @@ export function simulationCaveat(configuration: Configuration, cib: Cib): string
   return undefined;
 }
 
-/** Returns true for a stacked DRBD resource, which is colocated with an address and runs on one node of each site. */
+/** Guesses that a DRBD resource is stacked if it is colocated with an address. It then runs on one node of each site. */
 function isStacked(configuration: Configuration, cib: Cib, disk: Resource): boolean {
   return cib.constraints.some(
     ({ kind, leader, follower, hasRole }) =>
@@ -171,7 +171,8 @@ export function cibForSimulation(
     for (const [top, each] of new Map(uncloned.map((one) => [outermostIdOf(one), one])))
       if (top === outermostIdOf(anchor)) addLocation('lab-first', each, node, '100000');
       else addLocation('lab-first', each, nodes.find((other) => other !== node) ?? node, '1');
-  // Translate newer property names and values for this scheduler. If both names are set, rename the older one to disable it.
+  // Translate newer property names and values for this scheduler. If a property is set under both names, the new one wins: the old
+  // entry gets a name that the scheduler ignores.
   for (const pair of descendantsOf(section('crm_config'), 'nvpair')) {
     const { name = '', value } = pair.attributes;
     const isReplaced = cib.properties.some((each) => olderNames.get(each.name) === name);

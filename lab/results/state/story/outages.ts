@@ -1,8 +1,7 @@
 import { isClientPhase, phaseFacts } from '../../phases.ts';
 import { highest } from '../../figures.ts';
 import { hasLoss, type Phase, type RunRecord, type Window } from '../../record.ts';
-import type { Stall } from '../../stall.ts';
-import { toleratedSeconds, gapsOf } from '../../stalls-outside-windows.ts';
+import { toleratedSeconds, gapsOf, gapsOfRun, type Gap } from '../../stalls-outside-windows.ts';
 import type { Period } from '../../timeline.ts';
 import { obstaclesDuring } from '../obstacles.ts';
 import { before, clientsStillWrite, nextMs } from './find-events.ts';
@@ -11,12 +10,8 @@ import { happeningsOf } from './happenings.ts';
 import { silentWait } from './silent-waits.ts';
 import { detectionMs } from './name-settings.ts';
 
-/** A time in which the clients of one service got no write acknowledged, possibly spanning several windows. */
-export interface Outage extends Stall {
-  /** The client that waited longest. */
-  client: string;
-  /** That client's service; set only if the cluster has several services. */
-  service: string | undefined;
+/** A time in which the clients of one service got no write acknowledged, possibly spanning several windows. `client` waited longest. */
+export interface Outage extends Gap {
   /** The windows that measured the outage. */
   windows: Window[];
   /** What led to the outage, what happened during it, and what went wrong afterwards. */
@@ -55,8 +50,6 @@ export function becauseIn(record: RunRecord, fromMs = 0, toMs = Infinity): strin
 const isScenarioAction = ({ category }: Happening): boolean =>
   category === 'trigger' || category === 'repair';
 
-type Gap = Stall & Pick<Outage, 'client' | 'service'>;
-
 const overlapMs = (a: Period, fromMs: number, toMs: number): number =>
   Math.max(0, Math.min(a.endMs, toMs) - Math.max(a.startMs, fromMs));
 
@@ -78,16 +71,7 @@ function stallsOf({ clients, windows }: RunRecord): Gap[] {
     );
     return !isClientExcluded && (isMeasured || open || seconds > toleratedSeconds);
   };
-  const untilMs = Math.max(0, ...windows.map(({ endMs }) => endMs));
-  const all = clients
-    .flatMap((each) =>
-      gapsOf(each, windows[0]?.startMs, untilMs).map((gap) => ({
-        ...gap,
-        client: each.name,
-        service: each.service,
-      })),
-    )
-    .filter(isOutage);
+  const all = gapsOfRun({ clients, windows }).filter(isOutage);
   const longest: Gap[] = [];
   for (const gap of all.sort((a, b) => b.seconds - a.seconds))
     if (!longest.some((each) => each.service === gap.service && overlapMs(each, gap.startMs, gap.endMs) > 0))

@@ -1,7 +1,8 @@
 import { expect } from 'chai';
 import { judge } from '../../../../lab/check.ts';
 import { fenceDevice } from '../../../../lab/faults/fence-device.ts';
-import { servedWhenOwed, stallWhenOwed, stepsTaken } from '../../../../lab/campaigns/hunt/checks.ts';
+import { stallWhenOwed } from '../../../../lab/checks/stall-when-owed.ts';
+import { servedWhenOwed, stepsTaken } from '../../../../lab/campaigns/hunt/checks.ts';
 import { outcomeOf } from '../../../../lab/campaigns/hunt/outcome.ts';
 import { withDetails } from '../../../../lab/results/event-details.ts';
 import { migrateEvents } from '../../../../lab/results/older-details.ts';
@@ -147,6 +148,20 @@ describe('the outcome of a try', () => {
       return outcome([injected, ...crash], [9]).harm?.kind;
     });
     expect(kinds).to.deep.equal(['no-service', undefined]);
+  });
+
+  it('does not blame a missing takeover on what failed during the repair', () => {
+    const causeWith = (seconds: number) =>
+      outcome([...crash, event(seconds, 'nfs02', 'resource-failed', 'fs')], [9]).harm?.causeId;
+    expect([30, 63].map(causeWith)).to.deep.equal(['resource-failed', undefined]);
+  });
+
+  it('is not excused by a broken fence device that was healed, but by one that was not', () => {
+    const broken = event(2, 'nfs02', 'fault-injected', 'fence-device');
+    const healed = event(3, 'nfs02', 'fault-healed', 'fence-device');
+    const slow = { ...event(5, 'nfs02', 'fault-injected', 'fence-device'), shows: 'only-slow' } as const;
+    expect(outcome([broken, healed, slow, ...crash], [9]).harm?.kind).to.equal('no-service');
+    expect(outcome([broken, slow, ...crash], [9]).harm?.kind).to.equal(undefined);
   });
 
   describe('if the only running server has old data from 10 s on', () => {

@@ -1,5 +1,6 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { expect } from 'chai';
+import { detailsOf } from '../../../../reports/hunt/words.ts';
 import { findingsIn, minimiseFinding } from '../../../../lab/campaigns/hunt/findings.ts';
 import { actions, actionsFor, canBeNextStep } from '../../../../lab/campaigns/hunt/actions.ts';
 import { namedFaults } from '../../../../lab/faults/parts/catalogue.ts';
@@ -164,5 +165,19 @@ describe('a finding', () => {
     );
     expect(steps).to.deep.equal([cut, crash]);
     expect(windows).to.deep.equal([{ step: 2, holds: 1, fails: 20 }]);
+  });
+
+  it('says nothing about timing if the delayed runs could not be judged', async () => {
+    const finding = findingsIn([tryOf([cut, crash])])[0] ?? expect.fail('no finding');
+    const broken = { ...tryOf([crash]).outcome, doubt: 'SSH failed' };
+    expect((await minimiseFinding(finding, () => Promise.resolve(broken))).windows).to.deep.equal([]);
+  });
+
+  it('says that writes failed despite its remedy', () => {
+    const finding = findingsIn([tryOf([cut, crash])])[0] ?? expect.fail('no finding');
+    const remedy = { setting: 'drbd.wfc-timeout=0', harm: null, excused: 'sv01 got EIO' };
+    expect(detailsOf({ ...finding, remedy }).at(-1)).to.equal(
+      'With drbd.wfc-timeout=0, these steps do no harm, except while no server could serve safely: sv01 got EIO.',
+    );
   });
 });

@@ -24,6 +24,21 @@ export const cases: CheckCases = {
       }),
     },
   ],
-  condemns: [{ what: 'a failed call', record: exampleRecord({ windows, faults, applications: [failed] }) }],
+  condemns: [
+    { what: 'a failed call', record: exampleRecord({ windows, faults, applications: [failed] }) },
+    {
+      what: 'another error than a lack of space, although the scenario filled a disk',
+      record: exampleRecord({
+        windows,
+        faults: faults.map((each) => ({ ...each, name: 'disk-full' })),
+        applications: [
+          {
+            ...failed,
+            failures: failed.failures.map((each) => ({ ...each, output: 'dd: Stale file handle' })),
+          },
+        ],
+      }),
+    },
+  ],
   leavesUnknown: [{ what: 'a run without it', record: usual }],
 };

@@ -110,6 +110,20 @@ export const cases: CheckCases = {
       record: watched({ late: [{ of: 'nfs02', atMs: 20_000, lateMs: 1400 }] }),
     },
     {
+      what: 'a server that stood still in the stall of a second service',
+      record: {
+        ...watched({ late: [{ of: 'nfs01', atMs: 60_000, lateMs: 4000 }] }),
+        windows: exampleRecord()
+          .windows.slice(0, 1)
+          .map((window) => ({
+            ...window,
+            stalls: window.stalls.map((stall) =>
+              stall.client === window.worst ? stall : { ...stall, endMs: 61_000, budget: window.budget },
+            ),
+          })),
+      },
+    },
+    {
       what: 'a fabric that stood still in the stall',
       record: watched({ late: [{ of: 'fabric', atMs: 20_000, lateMs: 1400 }] }),
     },

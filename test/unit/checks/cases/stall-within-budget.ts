@@ -10,8 +10,28 @@ import { exampleRecord } from '../../../fixtures/record.ts';
 import { withWindow } from '../check-cases.ts';
 import type { CheckCases } from '../check-cases.ts';
 
+/** Only the failover is measured. After `fromMs`, a write of sv01 hangs for good, while sv02 writes on. */
+function hangingFrom(fromMs: number, windowEndMs: number) {
+  const record = exampleRecord();
+  const clients = record.clients.map((client) => {
+    const times = Array.from({ length: 400 }, (_, n) => 200 * n).filter(
+      (ms) => client.name !== 'sv01' || ms < fromMs,
+    );
+    return {
+      ...client,
+      samples: { intervalMs: 200, dueMs: times, startMs: times, endMs: times, error: times.map(() => null) },
+    };
+  });
+  return {
+    ...record,
+    clients,
+    windows: record.windows.slice(0, 1).map((each) => ({ ...each, endMs: windowEndMs })),
+  };
+}
+
 export const cases: CheckCases = {
   passes: [
+    { what: 'a client that stops writing a moment before the other', record: hangingFrom(78_000, 50_000) },
     {
       what: 'a failover and a failback within their budgets',
       record: exampleRecord(),
@@ -29,6 +49,11 @@ export const cases: CheckCases = {
     },
   ],
   condemns: [
+    {
+      what: 'a write that hangs for good, after a longer stall in its window',
+      record: hangingFrom(70_000, 80_000),
+    },
+    { what: 'a write that hangs for good after the last window', record: hangingFrom(60_000, 50_000) },
     {
       what: 'a failover over its budget',
       record: recordOverBudget(),

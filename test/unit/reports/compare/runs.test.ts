@@ -173,6 +173,17 @@ describe('two nights side by side', () => {
     expectGolden('compare/nights.txt', text);
   });
 
+  it('name no largest change if a larger phase has a time in only one night', () => {
+    const added = { name: 'unexplained', seconds: 90, governedBy: null };
+    const runs = b.runs.map((run) => ({ ...run, phases: [...run.phases, added] }));
+    expect(compareNights(a, { ...b, runs }, new Map()).cells[0]?.mostChanged).to.equal(null);
+  });
+
+  it('count writes that were lost in attempts that broke afterwards', () => {
+    const runs = b.runs.map((run) => (run.broken === null ? run : { ...run, lost: 20 }));
+    expect(compareNights(a, { ...b, runs }, new Map()).cells[9]?.b).to.include({ runs: 0, lost: 20 });
+  });
+
   it('take no stall from runs without a verdict', () => {
     const starved = { ...b, runs: b.runs.map((run) => ({ ...run, verdict: 'unknown' as const })) };
     expect(compareNights(a, starved, new Map()).cells[0]?.stall).to.deep.equal({

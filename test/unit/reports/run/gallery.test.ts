@@ -138,10 +138,18 @@ describe('the gallery of real failures', () => {
     expect(message).to.match(/over the budget of 22\.0 s, because the stop of files on app1 times out/);
   });
 
-  it('has the cause in the finding of a hunt', () => {
-    const checks = [{ name: 'stall-when-owed', verdict: 'fail' as const, message: 'sv01 waited 54 s' }];
-    expect(outcomeOf({ ...galleryRun('leftover-ban'), checks }, []).harm?.message).to.equal(
-      'sv01 waited 54 s, because Pacemaker stops the service and plans no start on another server',
+  it('gives a hunt the cause of the stall that failed, not that of the longest', () => {
+    expect(outcomeOf(galleryRun('second-stall'), []).harm?.message).to.match(
+      /waited 72\.0 s, because the fault lasts for 72\.1 s, and the cluster neither restarts nor moves the service; the limit is 60 s$/,
+    );
+  });
+
+  it('gives a hunt the cause of the outage that lasted until the repair', () => {
+    const record = galleryRun('second-stall');
+    const checks = [{ name: 'served-when-owed', verdict: 'fail' as const, message: 'blocked' }];
+    const windows = record.windows.slice(0, 1).map((each) => ({ ...each, endMs: 270_000 }));
+    expect(outcomeOf({ ...record, windows, checks }, []).harm?.message).to.match(
+      /^blocked, because the fault lasts/,
     );
   });
 

@@ -7,7 +7,8 @@ import {
 import { verdictSentence } from '../../../../../lab/campaigns/nightly/regressions/sentence.ts';
 import { Judgement } from '../../../../../lab/results/judgement.ts';
 import type { RunSummary } from '../../../../../lab/results/run-summary.ts';
-import { versionsOfRun, versionsDigest } from '../../../../../lab/results/summarise.ts';
+import { recordWithSecondService } from '../../../../fixtures/bad-records.ts';
+import { summaryOf, versionsOfRun, versionsDigest } from '../../../../../lab/results/summarise.ts';
 import { key, nightWith, runsOf, usualStalls } from './night-of.ts';
 
 /** Two repeats in virtual time. Everything after the detection takes 2 s. */
@@ -128,9 +129,71 @@ describe('a night in virtual time', () => {
     expect(cells[0]?.findings[0]).to.include({ kind: 'slower', weight: 'notice' });
   });
 
+  it('reports a failback that has grown slowly', () => {
+    const failback = (night: string, stallSeconds: number) =>
+      repeats(night, [9.9], { windows: [{ name: 'failback', stallSeconds, phases: [] }] });
+    const { cells } = judged(failback('tonight', 8), {
+      history: new Map([[key, failback('before', 8)]]),
+      anchors: new Map([[key, failback('anchor', 4)]]),
+    });
+    expect(cells[0]?.findings.map(({ message }) => message)).to.deep.equal([
+      'the stall in failback has grown slowly over several nights: 8.0 s, was 4.0 s when last accepted by hand or first measured (+100 %)',
+    ]);
+  });
+
+  it('regresses if a check fails in more of the same repeats, but not in another or a new one', () => {
+    const failed = [{ name: 'locks-kept', verdict: 'fail' as const, message: 'lost' }];
+    const failingIn = (night: string, ...fails: boolean[]) =>
+      repeats(
+        night,
+        fails.map(() => 9.9),
+      ).map((run, n) =>
+        fails[n] ? { ...run, verdict: 'fail' as const, lock: 'lost' as const, failed } : run,
+      );
+    const history = new Map([[key, failingIn('before', true, false)]]);
+    const verdictOf = (...fails: boolean[]) => judged(failingIn('tonight', ...fails), { history }).verdict;
+    expect([verdictOf(true, true), verdictOf(false, true), verdictOf(true, false, true)]).to.deep.equal([
+      'regressed',
+      'unchanged',
+      'unchanged',
+    ]);
+  });
+
+  it('regresses if a second service stalls longer, and quotes that stall although another moved too', () => {
+    const withWebStall = (night: string, seconds: number) => {
+      const { windows, budgets } = summaryOf(recordWithSecondService(seconds), null);
+      return repeats(night, [night === 'before' ? 9.9 : 9.898], { windows, budgets });
+    };
+    const history = new Map([[key, withWebStall('before', 3)]]);
+    const { verdict, cells } = judged(withWebStall('tonight', 9), { history });
+    expect(verdict).to.equal('regressed');
+    expect(cells[0]?.findings[0]?.message).to.include('stall in failover (web) 9.000 s, was 3.000 s');
+  });
+
+  it('reports writes that were lost in an attempt that broke afterwards', () => {
+    const broken = repeats('broken', [9.9], { verdict: 'unknown', broken: 'SSH failed', lost: 40 });
+    const input = nightWith([...broken, ...repeats('tonight', [9.9])], { history: new Map([[key, before]]) });
+    Object.assign(input.night.attempts[0] ?? {}, { outcome: 'infrastructure' });
+    expect(judgeNight(input).cells[0]?.findings[0]).to.deep.include({
+      kind: 'lost-write',
+      weight: 'regression',
+      runs: ['broken-1'],
+    });
+  });
+
   it('needs no further runs', () => {
     const history = new Map([[key, before]]);
     expect(extraRunsNeeded(nightWith(repeats('tonight', [11.2, 11.6]), { history }))).to.deep.equal([]);
+  });
+});
+
+describe('a night in real time', () => {
+  it('blames a new phase for a longer stall, not a known one that hardly changed', () => {
+    const phase = (name: string, seconds: number) => ({ name, seconds, governedBy: null });
+    const history = new Map([[key, runsOf('before', usualStalls, { phases: [phase('detect', 28)] })]]);
+    const phases = [phase('detect', 28.1), phase('unexplained', 30)];
+    const { cells } = judged(runsOf('tonight', [58, 58.1, 58.2, 58.3, 58.4], { phases }), { history });
+    expect(cells[0]?.phase).to.include({ name: 'unexplained', beforeSeconds: 0, nowSeconds: 30 });
   });
 });
 

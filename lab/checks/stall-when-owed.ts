@@ -1,0 +1,30 @@
+import type { Check } from '../check.ts';
+import { highest } from '../results/figures.ts';
+import { maxStallIn } from '../results/record.ts';
+import { gapsOfRun } from '../results/stalls-outside-windows.ts';
+import { historyOf, secondsWithoutSafeServer } from '../results/state/history.ts';
+import { becauseIn } from '../results/state/story/outages.ts';
+
+/**
+ * Fails if a stall exceeds the user's limit (--max-stall), not counting the time in which no server could have served safely.
+ * Passes without such a limit, because no budget can be calculated for an arbitrary sequence of faults.
+ */
+export const stallWhenOwed: Check = {
+  name: 'stall-when-owed',
+  judge(record) {
+    if (record.windows.length === 0) return { verdict: 'unknown', message: 'no stall was measured' };
+    const [limit, history] = [maxStallIn(record), historyOf(record)];
+    if (limit === undefined) return { verdict: 'pass', message: 'no limit was set with --max-stall' };
+    // A window lists only the longest stall of each client. That one may be unavoidable, so check the shorter ones too.
+    const all = [...record.windows.flatMap(({ stalls }) => stalls), ...gapsOfRun(record)];
+    const owed = all.map((gap) => ({
+      ...gap,
+      seconds: gap.seconds - secondsWithoutSafeServer(history, gap),
+    }));
+    const worst = highest(owed, ({ seconds }) => seconds);
+    if (!worst || worst.seconds <= limit)
+      return { verdict: 'pass', message: 'no stall exceeded --max-stall' };
+    const message = `although a server could have served, ${worst.client} waited ${worst.seconds.toFixed(1)} s${becauseIn(record, worst.startMs, worst.endMs)}; the limit is ${limit} s`;
+    return { verdict: 'fail', message };
+  },
+};
