@@ -70,6 +70,11 @@ export function resourcesOf(configuration: Configuration, ...wanted: ResourceKin
   return all.filter((resource) => wanted.length === 0 || wanted.includes(kindOf(resource)));
 }
 
+/** Returns a parameter of each resource of this kind that sets it, under any of these names. */
+export function paramsOf(configuration: Configuration, kind: ResourceKind, ...names: string[]): Option[] {
+  return resourcesOf(configuration, kind).flatMap(({ params }) => optionOf(params, ...names) ?? []);
+}
+
 /** How the resources of a configuration depend on each other. Cached, because it is slow to compute for a large cluster. */
 interface Graph {
   /** For the id of each primitive, group and clone, the primitives that it stands for. */
@@ -193,6 +198,11 @@ export function metaOf({ cib }: Configuration, resource: Resource, name: string)
 
 export function isPromotable({ parents }: Resource): boolean {
   return parents.some(({ kind }) => kind === 'promotable');
+}
+
+/** Returns true if a resource is in no clone, promotable or not. */
+export function runsOnce({ parents }: Resource): boolean {
+  return parents.every(({ kind }) => kind === 'group');
 }
 
 /** Returns the outermost group or clone of a resource, or else the resource itself. */

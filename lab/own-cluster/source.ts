@@ -11,6 +11,10 @@ export interface Source {
   text: string;
 }
 
+export function sourcesOf({ sources }: { sources: readonly Source[] }, ...kinds: Kind[]): Source[] {
+  return sources.filter(({ kind }) => kinds.includes(kind));
+}
+
 /** A position in the user's files. Lines count from 1. */
 export interface Place {
   file: string;

@@ -32,15 +32,19 @@ export function versionsOf({ sources, cib }: Configuration): (Option & { name: S
   });
 }
 
+export function versionOf(configuration: Configuration, software: Software): string | undefined {
+  return valueOf(versionsOf(configuration), software);
+}
+
 /** Returns the installed DRBD version (8.4 or 9) if it is known, or else the versions that accept the files. */
 export function possibleDrbdVersions(configuration: Configuration): string[] {
-  const installed = valueOf(versionsOf(configuration), 'DRBD');
+  const installed = versionOf(configuration, 'DRBD');
   if (installed === undefined) return configuration.drbd?.versions ?? ['8.4', '9'];
   return [installed.startsWith('9') ? '9' : '8.4'];
 }
 
 /** Returns true if the files show that the user's release of a program is older than `release`. */
 export function isOlderThan(configuration: Configuration, software: Software, release: string): boolean {
-  const installed = valueOf(versionsOf(configuration), software);
+  const installed = versionOf(configuration, software);
   return installed !== undefined && installed.localeCompare(release, 'en', { numeric: true }) < 0;
 }

@@ -2,6 +2,7 @@ import { clientsOf } from '../../lab/machines/topology.ts';
 import type { WriterData } from '../../lab/probe.ts';
 import { clientReader } from '../../lab/results/missing-writes.ts';
 import type { ReadBackResult } from '../../lab/stack.ts';
+import { shellQuote } from '../../lab/util/shell-quote.ts';
 import type { Clients, ClusterModel, Reachable, ServiceModel, Volume } from './cluster-model.ts';
 import { compareReplicas } from './compare-replicas.ts';
 import { parseEncoded } from './replicas.ts';
@@ -10,7 +11,7 @@ import { activeServers, serverNames, withOnlyClientsOf } from './server-state.ts
 /**
  * Reads back what each client wrote, both from the other clients and directly from every replica. Then compares the replicas
  * block by block. The writers must have stopped.
- * @throws InfrastructureError if a client cannot read
+ * @throws InfrastructureError if a client's command fails
  */
 export async function readBack(
   { volumes, services }: ClusterModel,
@@ -25,14 +26,7 @@ export async function readBack(
     const serviceVolumes = volumes.filter(
       ({ minor }) => (services.find(({ minors }) => minors.includes(minor)) ?? services[0]) === service,
     );
-    const serviceWriters = writers.filter(({ client }) => service.clientNames?.includes(client) ?? true);
-    const result = await readService(
-      service,
-      serviceVolumes,
-      withOnlyClientsOf(service, lab),
-      serviceWriters,
-      signal,
-    );
+    const result = await readService(service, serviceVolumes, lab, writers, signal);
     all.push(result);
     if (serviceVolumes.length > 0) compared.push(result.replicas);
   }
@@ -52,10 +46,12 @@ export async function readBack(
 async function readService(
   service: ServiceModel,
   volumes: readonly Volume[],
-  lab: Reachable,
-  writers: readonly WriterData[],
+  wholeLab: Reachable,
+  allWriters: readonly WriterData[],
   signal: AbortSignal,
 ): Promise<ReadBackResult> {
+  const lab = withOnlyClientsOf(service, wholeLab);
+  const writers = allWriters.filter(({ client }) => service.clientNames?.includes(client) ?? true);
   const unread = (texts: ReadBackResult['texts'], who: string): ReadBackResult => ({
     texts,
     unread: [`the replicas were not read, because ${who} active`],
@@ -64,12 +60,15 @@ async function readService(
   const [server, ...more] = await activeServers(lab, service);
   if (server === undefined) return unread([], 'no server is');
   const read = async (): Promise<ReadBackResult> => {
-    const texts = await readByClients(service.clients, lab, writers, signal);
+    const byClients = await readByClients(service.clients, lab, writers, signal);
+    const texts = byClients.filter((each) => typeof each !== 'string').flat();
+    const readErrors = byClients.filter((each) => typeof each === 'string');
     // With two active servers, report the replicas as unread: the clients may have read the side that will be discarded.
     if (more.length > 0) return unread(texts, 'both servers are');
     const stored = await service.stored?.(lab, server, writers, signal);
     return {
       ...stored,
+      ...(readErrors.length > 0 && { unread: [...readErrors, ...(stored?.unread ?? [])] }),
       texts: [...texts, ...(stored?.texts ?? [])],
       replicas: await compareAll(volumes, lab, server, signal),
     };
@@ -77,21 +76,28 @@ async function readService(
   return await (service.clients.whileReading?.(lab, signal, read) ?? read());
 }
 
+/** Returns, for each client, what it read or why it could not. A read error such as ESTALE does not mean that data was lost. */
 async function readByClients(
   { read }: Clients,
   lab: Reachable,
   writers: readonly WriterData[],
   signal: AbortSignal,
-): Promise<ReadBackResult['texts']> {
+): Promise<(ReadBackResult['texts'] | string)[]> {
   if (read === undefined) return [];
-  const texts = await Promise.all(
+  const options = { timeoutMs: 180_000, signal };
+  return await Promise.all(
     clientsOf(lab.topology).map(async ({ name }, reader) => {
       const others = writers.filter(({ client }) => client !== name || writers.length === 1);
-      const { stdout } = await lab.machine(name).exec(read(others, reader), { timeoutMs: 180_000, signal });
-      return parseEncoded(stdout, clientReader(name), others);
+      const machine = lab.machine(name);
+      const { stdout, stderr } = await machine.exec(read(others, reader), options);
+      // `-` stands for any file that could not be opened, so find out whether it is really missing.
+      const unopened = others.filter((_, n) => stdout.split('\n')[n] === '-').map(({ path }) => shellQuote(path));
+      const retry = `LC_ALL=C cat ${unopened.join(' ')} >/dev/null || :`;
+      const errors = stderr + (unopened.length > 0 ? (await machine.exec(retry, options)).stderr : '');
+      const error = /^(?:base64|cat): (?!.*No such file)(.+)/m.exec(errors)?.[1];
+      return error ? `${name} could not read the data: ${error}` : parseEncoded(stdout, clientReader(name), others);
     }),
   );
-  return texts.flat();
 }
 
 /** Compares the replicas of each volume, stopping at the first that differs or cannot be compared. Returns the last result. */

@@ -3,7 +3,8 @@ import { problemsOf } from '../../lab/results/health.ts';
 import type { Health, Stack } from '../../lab/stack.ts';
 import { messageOf } from '../../lab/util/errors.ts';
 import { describeDrbd, drbdProblems, parseProcDrbd } from '../parts/cluster/drbd.ts';
-import type { Manager, Reachable, Reading, ServiceModel, Volume } from './cluster-model.ts';
+import type { Manager, Reachable, Reading, ServiceModel, Volume, ClusterModel } from './cluster-model.ts';
+import { condition, conditionFromProblems } from '../parts/guest/conditions.ts';
 
 export type Output = (name: string) => string;
 export type Answer = { server: string } & ({ output: Output } | { error: string });
@@ -60,7 +61,7 @@ function sectionOf(text: string, name: string): string {
 }
 
 /** A server is `active` with all parts, and `idle` with only `shared` ones. It may be idle and Primary, as DRBD can allow two primaries. */
-export function serviceStateOf(
+function serviceStateOf(
   { parts, minors }: ServiceModel,
   output: Output,
 ): { active: boolean; idle: boolean; found: string } {
@@ -76,7 +77,7 @@ export function serviceStateOf(
   };
 }
 
-export function activeAmong(answers: readonly Answer[], service: ServiceModel): string[] {
+function activeAmong(answers: readonly Answer[], service: ServiceModel): string[] {
   return answers.flatMap((each) =>
     'output' in each && serviceStateOf(service, each.output).active ? [each.server] : [],
   );
@@ -88,7 +89,7 @@ export async function activeServers(lab: Reachable, service: ServiceModel): Prom
 }
 
 /** Returns the state of a server's replicas. `stuck` means StandAlone, which lasts until an operator resolves the split brain. */
-export function replicasOn(
+function replicasOn(
   lab: Reachable,
   volumes: readonly Volume[],
   server: string,
@@ -107,8 +108,10 @@ export function replicasOn(
   };
 }
 
-/** Checks that all replicas are connected and up to date. */
-export async function redundant(lab: Reachable, volumes: readonly Volume[]): ReturnType<Stack['redundant']> {
+/** Checks that all replicas are connected and up to date or, without DRBD, that all servers are members. */
+export async function redundant(lab: Reachable, model: ClusterModel): ReturnType<Stack['redundant']> {
+  const { manager, volumes } = model;
+  if (volumes.length === 0) return await allMembers(lab, manager);
   const servers = [...new Set(volumes.flatMap((volume) => serverNames(lab, volume)))];
   const views = (await queryServers(lab, servers, () => [])).map((answer) => ({
     server: answer.server,
@@ -124,11 +127,79 @@ export async function redundant(lab: Reachable, volumes: readonly Volume[]): Ret
 }
 
 /** Checks that every server is a member of the cluster. With a shared disk, each server can then take over. */
-export async function allMembers(lab: Reachable, manager: Manager): ReturnType<Stack['redundant']> {
+async function allMembers(lab: Reachable, manager: Manager): ReturnType<Stack['redundant']> {
   const servers = serverNames(lab);
   const status = (server: string): Reading<Health> => manager.status(server, othersThan(server, servers));
   const problems = (await queryServers(lab, servers, (server) => [status(server)])).flatMap((answer) =>
     'output' in answer ? problemsOf(status(answer.server).read(answer.output).slice(0, 1)) : [answer.error],
   );
   return { ok: problems.length === 0, found: problems.join('; ') || 'all servers are online' };
+}
+
+/** Checks every condition of a healthy cluster. A node that does not answer fails its conditions; nothing is thrown. */
+export async function healthOf(
+  { manager, volumes, services, health }: ClusterModel,
+  lab: Reachable,
+  options: { thorough: boolean; signal?: AbortSignal },
+): Promise<Health> {
+  const servers = serverNames(lab);
+  const status = (server: string): Reading<Health> => manager.status(server, othersThan(server, servers));
+  const readings = (server: string): Reading<unknown>[] => [
+    status(server),
+    ...services.flatMap(({ parts, whileActive }) => [
+      ...parts,
+      ...(whileActive ? [whileActive(server)] : []),
+    ]),
+  ];
+  const answers = await queryServers(lab, servers, readings, options.signal);
+  const conditions = answers.flatMap((answer): Health => {
+    const { server } = answer;
+    if ('error' in answer)
+      return [conditionFromProblems(`${server} responds`, `${server} does not respond`, [answer.error])];
+    const { found, problems } = replicasOn(lab, volumes, server, answer.output);
+    return [
+      ...status(server).read(answer.output),
+      ...services.flatMap((service) => roleConditions(service, answer, answers, services.length > 1)),
+      ...(volumes.some((volume) => serverNames(lab, volume).includes(server))
+        ? [condition(`${server}: both replicas are connected and up to date`, found, problems.join('; '))]
+        : []),
+    ];
+  });
+  for (const service of services) {
+    const active = activeAmong(answers, service);
+    // If the service is known to be down, skip the thorough client checks, which would only hang.
+    const isDown = active.length === 0 && answers.some((answer) => 'output' in answer);
+    conditions.push(
+      ...(await service.clients.health(withOnlyClientsOf(service, lab), {
+        ...options,
+        active,
+        thorough: options.thorough && !isDown,
+      })),
+    );
+  }
+  const extraConditions = await health?.(lab, { ...options, active: activeAmong(answers, services[0]) });
+  return [...conditions, ...(extraConditions ?? [])];
+}
+
+/** Checks the role of a server: one server must be active, and the others must hold no part of the service. */
+function roleConditions(
+  service: ServiceModel,
+  { server, output }: Extract<Answer, { output: unknown }>,
+  answers: readonly Answer[],
+  hasSeveralServices: boolean,
+): Health {
+  const { title, preferred, needsPreferred, servers, whileActive } = service;
+  const candidates = activeAmong(answers, service).filter((each) => servers?.includes(each) ?? true);
+  const expected = needsPreferred === true ? preferred : (candidates[0] ?? preferred);
+  const { active, idle, found } = serviceStateOf(service, output);
+  const [role, hasRole] = server === expected ? ['active', active] : ['on standby', idle];
+  const what = hasSeveralServices ? `${role} for ${title}` : role;
+  const isActiveButNotPreferred = server !== expected && candidates.join() === server;
+  const problem = isActiveButNotPreferred
+    ? `${server} is active, although ${preferred} is preferred`
+    : `${server} is not ${what}: ${found}`;
+  return [
+    condition(`${server} is ${what}`, found, !hasRole && problem),
+    ...(active && whileActive ? whileActive(server).read(output) : []),
+  ];
 }

@@ -10,10 +10,9 @@ import { followLogs } from '../parts/guest/logging.ts';
 import { systemOf, versionsOf } from '../parts/guest/system.ts';
 import type { ClusterModel, Reachable } from './cluster-model.ts';
 import { targetsOf } from './fault-targets.ts';
-import { healthOf } from './health.ts';
+import { healthOf, activeServers, redundant, serverNames, withOnlyClientsOf } from './server-state.ts';
 import { completePlan, withReservedSpace, type PlanContent } from './plan.ts';
 import { readBack } from './read-back.ts';
-import { activeServers, allMembers, redundant, serverNames, withOnlyClientsOf } from './server-state.ts';
 import { takeoverBudget, takeoverPhases, takeoverTiming, timeLimits, waitsOf } from './takeover.ts';
 
 export interface StackDescription extends Pick<
@@ -62,7 +61,7 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
     preferredActive: () => preferred,
     health: (lab, settings, options) => healthOf(cluster(settings), lab, options),
     active: (lab) => activeServers(lab, services[0]),
-    redundant: (lab) => (volumes.length > 0 ? redundant(lab, volumes) : allMembers(lab, manager)),
+    redundant: (lab) => redundant(lab, defaultModel),
     monitors: (lab, settings) => monitorsOf(cluster(settings), lab),
     workload: (settings) => cluster(settings).services[0].clients.workload,
     ...(services.length > 1 && { services: (settings: Settings) => measuredServices(cluster(settings)) }),

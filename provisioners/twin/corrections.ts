@@ -23,48 +23,40 @@ export function correctionSteps(
   { configuration, nodes, system, mainFile, addCaveat }: Layout,
   settings: Settings,
 ): PlanStep[] {
-  const firstOfType = (type: string) =>
-    resourcesOf(configuration)
-      .filter((each) => each.type === type)
-      .slice(0, 1);
-  for (const { at } of firstOfType('nfsnotify'))
+  const placeOf = (type: string) => resourcesOf(configuration).find((each) => each.type === type)?.at;
+  const nfsnotify = placeOf('nfsnotify');
+  if (nfsnotify !== undefined)
     addCaveat(
-      at,
+      nfsnotify,
       "Debian's nfsnotify does not notify clients, so the twin may lose NFSv3 locks that your cluster would keep.",
     );
   if (!correctsAgents(settings)) return [];
   const hint = `If you run Debian ${system.release}, use --set agents=packaged.`;
   if (managerOf(configuration) === 'heartbeat')
     addCaveat(mainFile, `heartbeat's unit and scripts are corrected, so that it can restart itself. ${hint}`);
+  const correct = (type: string, caveat: string, steps: PlanStep[]): PlanStep[] => {
+    const at = placeOf(type);
+    if (at === undefined) return [];
+    addCaveat(at, `${caveat} ${hint}`);
+    return steps;
+  };
+  const fencePeer =
+    'crm-fence-peer.sh is corrected, so that it does not wait 90 s for a peer that was fenced.';
   return [
-    ...(system.release === 12 ? [] : firstOfType('drbd')).map(({ at }) => {
-      addCaveat(
-        at,
-        `crm-fence-peer.sh is corrected, so that it does not wait 90 s for a peer that was fenced. ${hint}`,
-      );
-      return fencePeerStep(nodes);
-    }),
-    ...firstOfType('portblock').flatMap(({ at }) => {
-      addCaveat(at, `portblock is corrected, so that it finds its own iptables rule. ${hint}`);
-      return [
-        portblockStep(nodes),
-        run(nodes, 'Use it', ['cd /usr/lib/ocf/resource.d', 'cp lab/portblock heartbeat/']),
-      ];
-    }),
-    ...firstOfType('iSCSITarget').map(({ at }) => {
-      addCaveat(at, `iSCSITarget is corrected, so that LIO listens even if 'portals' is not set. ${hint}`);
-      return run(nodes, 'Let the agent create the default portal', [
+    ...(system.release === 12 ? [] : correct('drbd', fencePeer, [fencePeerStep(nodes)])),
+    ...correct('portblock', 'portblock is corrected, so that it finds its own iptables rule.', [
+      portblockStep(nodes),
+      run(nodes, 'Use it', ['cd /usr/lib/ocf/resource.d', 'cp lab/portblock heartbeat/']),
+    ]),
+    ...correct('iSCSITarget', "iSCSITarget is corrected, so that LIO listens even if 'portals' is not set.", [
+      run(nodes, 'Let the agent create the default portal', [
         "sed -i 's/if \\[ $portal != ${OCF_RESKEY_portals_default} \\] ;/if true;/' /usr/lib/ocf/resource.d/heartbeat/iSCSITarget",
-      ]);
-    }),
-    ...firstOfType('nfsserver').map(({ at }) => {
-      addCaveat(
-        at,
-        `nfsserver uses systemd instead of the init script, which does not stop nfsdcld. ${hint}`,
-      );
-      return run(nodes, 'Let the agent control NFS through systemd', [
-        'chmod 644 /etc/init.d/nfs-kernel-server',
-      ]);
-    }),
+      ]),
+    ]),
+    ...correct(
+      'nfsserver',
+      'nfsserver uses systemd instead of the init script, which does not stop nfsdcld.',
+      [run(nodes, 'Let the agent control NFS through systemd', ['chmod 644 /etc/init.d/nfs-kernel-server'])],
+    ),
   ];
 }

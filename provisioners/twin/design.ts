@@ -4,28 +4,32 @@ import type { Topology } from '../../lab/machines/topology.ts';
 import type { OwnCluster, Configuration } from '../../lab/own-cluster/cluster.ts';
 import { collectHint, reactorWarning } from '../../lab/own-cluster/input/collect.ts';
 import { secretStandIn } from '../../lab/util/secrets.ts';
-import {
-  managerOf,
-  membersOf,
-  isPromotable,
-  resourcesOf,
-  type ResourceKind,
-} from '../../lab/own-cluster/resources.ts';
+import { managerOf, membersOf, isPromotable, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { linesOf, valueOf, firstLineOf } from '../../lab/own-cluster/source.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
-import { versionsOf } from '../../lab/own-cluster/versions.ts';
+import { versionsOf, versionOf } from '../../lab/own-cluster/versions.ts';
 import { isUnknownStorage, selfReplicating } from '../../lab/own-cluster/audit/needs.ts';
 import { clusterFileSystems } from '../../lab/own-cluster/audit/storage.ts';
 import { withAddressAndExport } from './address-and-export.ts';
 import { heartbeatManager } from './heartbeat/manager.ts';
 import { NoTwinError, type Input } from './input.ts';
 import { keepalivedManager } from './keepalived/manager.ts';
-import { layoutOf, type Layout } from './layout.ts';
-import { topologyOf } from './machines.ts';
+import { layoutOf, mountPointsOf, layoutFor, type Layout } from './layout.ts';
+import { topologyOf, clientsOf, type Client } from './machines.ts';
 import type { ManagerDesign } from './manager.ts';
 import { pacemakerManager } from './pacemaker/manager.ts';
-import { usedServices, type TestedService } from './services/choose.ts';
 import { systems, type System } from './system.ts';
+import { keepsNoData } from './helpers.ts';
+import { iscsiClientSetup } from './services/iscsi.ts';
+import { nfsClientSetup } from './services/nfs.ts';
+import {
+  recordClientSetup,
+  standInClientSetup,
+  connectionClientSetup,
+  databaseClientSetup,
+} from './services/request-clients.ts';
+import { sambaClientSetup } from './services/samba.ts';
+import type { ClientSetup } from './services/service.ts';
 
 /** The parts of a twin that do not depend on its settings. */
 export interface Design extends Layout {
@@ -73,6 +77,49 @@ export function designOf(given: OwnCluster, options: TwinOptions, addCaveat: Inp
   return { ...layout, testedServices, topology: topologyOf(layout, clients), manager };
 }
 
+export interface TestedService {
+  /** The twin's layout, with the address, resource group and protocol of this service. */
+  layout: Layout;
+  clientSetup: ClientSetup;
+}
+
+/** Returns each tested service with the setup of its clients. The first service has two clients, and each additional service has one. */
+function usedServices(layout: Layout): [TestedService, ...TestedService[]] {
+  const clients = clientsOf(layout);
+  const first = { layout, clientSetup: clientSetupOf(layout, clients.slice(0, 2)) };
+  const further = layout.services.slice(1).flatMap((service, n) => {
+    const view = layoutFor(layout, service);
+    try {
+      return { layout: view, clientSetup: clientSetupOf(view, clients.slice(n + 2, n + 3)) };
+    } catch (error) {
+      if (!(error instanceof NoTwinError)) throw error;
+      layout.addCaveat(service.address.at, `${view.networks.service} is not tested: ${error.reason}.`);
+      return [];
+    }
+  });
+  return [first, ...further];
+}
+
+function clientSetupOf(layout: Layout, clients: Client[]): ClientSetup {
+  const { protocol, resource } = layout.serviceType;
+  if (protocol === 'nfs') return nfsClientSetup(layout, clients);
+  if (protocol === 'iscsi') return iscsiClientSetup(layout, clients);
+  if (resource !== undefined && (protocol === 'mariadb' || protocol === 'postgresql'))
+    return databaseClientSetup(layout, clients, resource);
+  const [folder] = mountPointsOf(layout);
+  const canUpload = folder !== undefined && layout.options.port === undefined;
+  if (protocol === 'connect' || (protocol === 'http' && !canUpload))
+    return connectionClientSetup(layout, clients, protocol === 'http');
+  if (protocol === 'records' && keepsNoData(layout.configuration)) return standInClientSetup(layout, clients);
+  if (folder === undefined)
+    throw new NoTwinError(
+      layout.address.at,
+      `no file system moves with the address; the resources that do are: ${layout.group.map(({ type }) => type).join(', ')}`,
+      'add the resource or script that mounts it; if the service needs no file system, add its script or unit, and set twin.port in lab.yaml',
+    );
+  return (protocol === 'smb' ? sambaClientSetup : recordClientSetup)(layout, clients, folder);
+}
+
 /** Chooses Debian 12, unless the user's files need newer software or come from Pacemaker 3. */
 function systemFor(
   configuration: Configuration,
@@ -92,8 +139,7 @@ function systemFor(
       );
     addCaveat(resource.at, `${need}, so the twin runs Debian 13.`);
   }
-  const needsDebian13 =
-    refusal !== undefined || parseInt(valueOf(versionsOf(configuration), 'Pacemaker') ?? '') >= 3;
+  const needsDebian13 = refusal !== undefined || parseInt(versionOf(configuration, 'Pacemaker') ?? '') >= 3;
   return systems[options.system ?? (needsDebian13 ? 'debian-13' : 'debian-12')];
 }
 
@@ -130,15 +176,15 @@ function ensureSupported({ configurations: [configuration], unchecked: warnings 
   const guest = resourcesOf(configuration).find(({ type }) =>
     /^(?:VirtualDomain|Xen|xendomains)$/.test(type),
   );
-  const has = (...kinds: ResourceKind[]): boolean => resourcesOf(configuration, ...kinds).length > 0;
-  if (guest !== undefined && !has('filesystem', 'lun'))
+  const hasStorage = resourcesOf(configuration, 'filesystem', 'lun').length > 0;
+  if (guest !== undefined && !hasStorage)
     throw new NoTwinError(
       guest.at,
       `${guest.id} is a virtual machine on a raw device, and twins keep their data on a file system or a LUN`,
       'the stack heartbeat-lenny-vm shows the failover of a virtual machine',
     );
   const unknown = resourcesOf(configuration).find(isUnknownStorage);
-  if (unknown !== undefined && !has('filesystem', 'lun'))
+  if (unknown !== undefined && !hasStorage)
     throw new NoTwinError(
       unknown.at,
       `twins do not support ${unknown.type}`,
@@ -152,7 +198,7 @@ function ensureSupported({ configurations: [configuration], unchecked: warnings 
       'to test the cluster without this line, remove it from a copy of the files',
     );
   const [selfReplicator] = selfReplicating(configuration).filter(isPromotable);
-  if (selfReplicator !== undefined && !has('drbd', 'filesystem', 'lun'))
+  if (selfReplicator !== undefined && !hasStorage && resourcesOf(configuration, 'drbd').length === 0)
     throw new NoTwinError(
       selfReplicator.at,
       `${selfReplicator.id} replicates itself`,

@@ -2,8 +2,8 @@ import { isIPv4 } from 'node:net';
 import { isUnknownStorage, selfReplicating } from '../../lab/own-cluster/audit/needs.ts';
 import type { Configuration } from '../../lab/own-cluster/cluster.ts';
 import { quorumDeviceOf, sbdOf } from '../../lab/own-cluster/fencing.ts';
-import { kindOf, resourcesOf, type ResourceKind } from '../../lab/own-cluster/resources.ts';
-import { optionOf, valueOf } from '../../lab/own-cluster/source.ts';
+import { kindOf, resourcesOf, paramsOf, type ResourceKind } from '../../lab/own-cluster/resources.ts';
+import { optionOf } from '../../lab/own-cluster/source.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
 import { isWithin } from './ipv4.ts';
 import { resolved } from './network-hints.ts';
@@ -24,14 +24,11 @@ export interface Helper {
 
 /** Returns whether the file systems are on shared disks, which is assumed if no file mentions DRBD. */
 export function hasSharedData(configuration: Configuration): boolean {
-  const devices = resourcesOf(configuration, 'filesystem').map(
-    ({ params }) => valueOf(params, 'device') ?? '',
-  );
   return (
     configuration.drbd === undefined &&
     resourcesOf(configuration, 'drbd').length === 0 &&
-    devices.length > 0 &&
-    !devices.some((device) => device.includes('drbd'))
+    resourcesOf(configuration, 'filesystem').length > 0 &&
+    !paramsOf(configuration, 'filesystem', 'device').some(({ value }) => value.includes('drbd'))
   );
 }
 

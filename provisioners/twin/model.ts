@@ -1,23 +1,25 @@
 import type { Resource } from '../../lab/own-cluster/cluster.ts';
-import { kindOf, type ResourceKind } from '../../lab/own-cluster/resources.ts';
+import { kindOf, isBelow, type ResourceKind } from '../../lab/own-cluster/resources.ts';
 import { placeText, valueOf } from '../../lab/own-cluster/source.ts';
 import type { PhaseName } from '../../lab/results/phases.ts';
 import type { PhaseMarker, Settings } from '../../lab/stack.ts';
 import type { Daemon } from '../../lab/stack/fault-targets.ts';
 import { phase } from '../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../lab/stack/settings.ts';
-import type { ClusterModel, Manager, ServiceModel, Volume } from '../model/cluster-model.ts';
+import type { ClusterModel, Manager, ServiceModel, Volume, Stored } from '../model/cluster-model.ts';
 import { addressPart, mountPart, portPart } from '../model/parts.ts';
 import { drbdDefaultResyncMib } from '../parts/cluster/drbd.ts';
 import { mountDaemon } from '../parts/nfs/service.ts';
-import type { Design } from './design.ts';
+import type { Design, TestedService } from './design.ts';
 import { mountPointsOf, type Layout } from './layout.ts';
 import type { ManagerDesign } from './manager.ts';
 import { serverNamed } from './servers.ts';
-import type { TestedService } from './services/choose.ts';
 import { storageHelper } from './shared-disks.ts';
-import { backingDisk, minorsOf, drbdResourcesFor } from './storage.ts';
-import { storedRecords } from './stored-records.ts';
+import { backingDisk, minorsOf, drbdResourcesFor, imageOf, type Storage } from './storage.ts';
+import { posix } from 'node:path';
+import { shellQuote } from '../../lab/util/shell-quote.ts';
+import { replicaReader } from '../model/replicas.ts';
+import type { Records } from './services/service.ts';
 
 export function modelOf(design: Design, settings: Settings): ClusterModel {
   const { manager, storage } = design;
@@ -158,4 +160,49 @@ function startsOf(
       governedBy: `${resource.agent.startsWith('script:') ? resource.id : resource.type} (${placeText(resource.at)})`,
     });
   });
+}
+
+/** Returns a function that reads the writers' data from the replicas or the shared disk, resolving the user's mounts and LVs. */
+function storedRecords(layout: Layout, records: Records): Stored {
+  const { storage } = layout;
+  return async (lab, active, writers, signal) => {
+    const { mount, path } = mountOf(storage.mounts, records.path);
+    const device = storage.devices.find((each) => each.path === (mount?.device ?? path));
+    if (device === undefined) return { texts: [], unread: [`${path} is not on a replicated disk`] };
+    const table =
+      device.logical && (await lab.machine(active).exec(`dmsetup table ${device.path}`, { signal })).stdout;
+    const replica = {
+      // Without DRBD, the disk is shared, and is read on the machine that provides it.
+      ...(storage.resources.length === 0
+        ? { servers: [storageHelper(layout) ?? ''] }
+        : { minor: device.minor, servers: storage.dataServers.map(({ node }) => node) }),
+      dataImage: imageOf(backingDisk(device.minor)),
+      // A logical volume has a single segment, so its table is "0 <length> linear <device> <offset>", in sectors.
+      dataOffsetMib: Number(table?.split(' ')[4] ?? 0) / 2048,
+      ...(mount && {
+        mountPoint: mount.directory,
+        // XFS refuses a second file system with the same UUID.
+        snapshotMountOptions: mount.type === 'xfs' ? '-t xfs -o nouuid' : `-t ${mount.type}`,
+      }),
+    };
+    // The script's working directory is the mounted snapshot. For a raw device, it reads the snapshot's block device, `$snapshot`.
+    const pathInSnapshot =
+      mount === undefined ? '$snapshot' : `"$PWD"/${shellQuote(posix.relative(mount.directory, path))}`;
+    const read = replicaReader(replica, () => records.fromReplica(pathInSnapshot, writers));
+    return await read(lab, active, writers, signal);
+  };
+}
+
+/** Returns the mount that contains a path, and the path with any bind mounts resolved. */
+export function mountOf(
+  mounts: Storage['mounts'],
+  path: string,
+): { mount: Storage['mounts'][number] | undefined; path: string } {
+  const [mount] = mounts
+    .filter(({ directory }) => isBelow(path, directory))
+    .sort((a, b) => b.directory.length - a.directory.length);
+  const isBindMount = mount?.type === 'none';
+  if (!isBindMount) return { mount, path };
+  const others = mounts.filter((each) => each !== mount);
+  return mountOf(others, posix.join(mount.device, posix.relative(mount.directory, path)));
 }

@@ -2,7 +2,7 @@ import { isIP, isIPv4 } from 'node:net';
 import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
 import { sectionsOf } from '../../lab/own-cluster/formats/corosync.ts';
 import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
-import { statementsOf, unreadable, valueOf, type Place } from '../../lab/own-cluster/source.ts';
+import { statementsOf, unreadable, valueOf, sourcesOf, type Place } from '../../lab/own-cluster/source.ts';
 import { NoTwinError, type Input } from './input.ts';
 import { prefixOfMask } from './ipv4.ts';
 import type { Servers } from './servers.ts';
@@ -23,9 +23,7 @@ export interface Hint {
 
 /** Returns the address that /etc/hosts has for a name, or else the name. */
 export function resolved({ configuration }: Input, name: string): string {
-  const lines = configuration.sources
-    .filter(({ kind }) => kind === 'hosts')
-    .flatMap((source) => statementsOf(source));
+  const lines = sourcesOf(configuration, 'hosts').flatMap((source) => statementsOf(source));
   const entries = lines.map(({ text }) => text.split(/\s+/));
   return (
     entries.find(

@@ -3,8 +3,8 @@ import type { Resource } from '../../lab/own-cluster/cluster.ts';
 import { quorumDeviceOf } from '../../lab/own-cluster/fencing.ts';
 import { sectionsOf } from '../../lab/own-cluster/formats/corosync.ts';
 import { wordsOf } from '../../lab/own-cluster/formats/heartbeat.ts';
-import { resourcesOf } from '../../lab/own-cluster/resources.ts';
-import { optionOf, type Option } from '../../lab/own-cluster/source.ts';
+import { resourcesOf, paramsOf } from '../../lab/own-cluster/resources.ts';
+import type { Option } from '../../lab/own-cluster/source.ts';
 import { hasSharedData, hasStorageHelper, helpersOf, keepsNoData, type Helper } from './helpers.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
 import { commonPrefix, takeAddress } from './ipv4.ts';
@@ -149,7 +149,7 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
 
 function pingTargets({ configuration }: Input): Option[] {
   const lists = [
-    ...resourcesOf(configuration, 'ping').flatMap(({ params }) => optionOf(params, 'host_list') ?? []),
+    ...paramsOf(configuration, 'ping', 'host_list'),
     ...(configuration.haCf ?? []).map((each) =>
       each.name === 'ping_group' ? { ...each, value: each.value.replace(/^\S+ /, '') } : each,
     ),

@@ -1,6 +1,6 @@
 import { basename, dirname } from 'node:path/posix';
 import type { Resource } from '../../lab/own-cluster/cluster.ts';
-import { kindOf, resourcesOf, type ResourceKind } from '../../lab/own-cluster/resources.ts';
+import { kindOf, resourcesOf, runsOnce, type ResourceKind } from '../../lab/own-cluster/resources.ts';
 import { linesOf, statementsOf, uncommented, type Source } from '../../lab/own-cluster/source.ts';
 import type { Script } from '../../lab/results/twin-facts.ts';
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
@@ -46,11 +46,16 @@ export function runsUnchanged(input: Input, resource: Resource): boolean {
 
 /** Returns whether this is an uncloned resource that the twin replaces with a dummy. lab's test server can run in its place. */
 export function becomesDummy(input: Input, resource: Resource): boolean {
-  return (
-    kindOf(resource) === 'other' &&
-    !runsUnchanged(input, resource) &&
-    !resource.parents.some(({ kind }) => kind !== 'group')
-  );
+  return kindOf(resource) === 'other' && !runsUnchanged(input, resource) && runsOnce(resource);
+}
+
+/** Returns whether a resource of heartbeat or keepalived needs a stand-in, and reports it if so. */
+export function reportIfReplaced(layout: Layout, resource: Resource): boolean {
+  const unit = unitOf(layout, resource);
+  if (runsUnchanged(layout, resource) || (unit === undefined && kindOf(resource) !== 'other')) return false;
+  const does = unit ? `starts and stops ${unit}.service` : 'does nothing, because the twin does not have it';
+  layout.addCaveat(resource.at, `${resource.type} ${does}.`);
+  return true;
 }
 
 function isScriptOf({ type }: Resource, source: Source): boolean {

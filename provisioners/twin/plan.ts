@@ -13,8 +13,8 @@ import { machinesSection } from './machines.ts';
 import { clusterLog } from './manager.ts';
 import { ownScriptSteps } from './own-scripts.ts';
 import { prepareDatabases } from './services/database-servers.ts';
-import { prepareIscsi } from './services/iscsi-targets.ts';
-import { prepareNfs } from './services/nfs-server.ts';
+import { prepareIscsi } from './services/iscsi.ts';
+import { prepareNfs } from './services/nfs.ts';
 import { storageSection } from './storage-steps.ts';
 import { minorsOf, drbdResourcesFor } from './storage.ts';
 
@@ -73,7 +73,7 @@ export function sectionsOf(design: Design, settings: Settings, secrets: Secrets)
     {
       title: 'Clients',
       steps: [
-        ...testedServices.flatMap((each) => each.clientSetup.steps(settings)),
+        ...testedServices.flatMap((each) => each.clientSetup.steps?.(settings) ?? []),
         ...(clientSetup.model(settings).attach === undefined ? [] : connectionListWaits),
       ],
     },

@@ -31,17 +31,14 @@ export function storageSection(layout: Layout, settings: Settings, fill: readonl
     .filter(({ path, minor, logical }) => logical === undefined && path !== deviceOf(minor))
     .map(({ path, minor }) => `mkdir -p ${dirname(path)}; ln -sfn ${deviceOf(minor)} ${path}`);
   const shared = sharedDisks(layout, settings);
-  const atBoot = (server: Server): string[] => {
-    const own = [
-      ...replicaCommands(storage.resources, server, numberSetting(settings, 'drbd.size')),
-      ...links,
-    ];
-    return [
-      'modprobe -a loop dm-mod',
-      ...shared.attach(server.node),
-      ...(storage.dataServers.includes(server) ? own : []),
-    ];
-  };
+  const sizeMib = numberSetting(settings, 'drbd.size');
+  const atBoot = (server: Server): string[] => [
+    'modprobe -a loop dm-mod',
+    ...shared.attach(server.node),
+    ...(storage.dataServers.includes(server)
+      ? [...replicaCommands(storage.resources, server, sizeMib), ...links]
+      : []),
+  ];
   const disks = new Map(servers.map((server) => [server.node, atBoot(server)]));
   const diskSteps = [...shared.steps, ...bootScriptSteps('disks', disks, managerUnits)];
   const ifDrbd = (...commands: string[]): string[] => (isShared ? [] : commands);

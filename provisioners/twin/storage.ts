@@ -1,12 +1,12 @@
 import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
 import type { DrbdResource, Volume } from '../../lab/own-cluster/formats/drbd.ts';
-import { isBelow, minorOf, movingWith, resourcesOf } from '../../lab/own-cluster/resources.ts';
+import { isBelow, minorOf, movingWith, resourcesOf, paramsOf } from '../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../lab/own-cluster/source.ts';
 import { hasSharedData, keepsNoData } from './helpers.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
 import type { Networks } from './networks.ts';
 import type { Server, Servers } from './servers.ts';
-import { lunsOf } from './services/iscsi-targets.ts';
+import { lunsOf } from './services/iscsi.ts';
 
 export interface Storage {
   /** The servers with access to the data: the two with a DRBD replica, or all servers if there is no DRBD. */
@@ -147,10 +147,8 @@ function mountsOf({ configuration, addCaveat }: Input): Storage['mounts'] {
 function logicalVolume(configuration: Configuration, path: string): Device['logical'] {
   const mapped = /^\/dev\/mapper\/(.*?[^-])-([^-].*)$/.exec(path)?.map((each) => each.replaceAll('--', '-'));
   const [, group = '', name = ''] = mapped ?? /^\/dev\/([^/]+)\/([^/]+)$/.exec(path) ?? [];
-  const isActivated = resourcesOf(configuration, 'volumes').some(
-    ({ params }) => valueOf(params, 'volgrpname', 'vgname') === group,
-  );
-  return isActivated ? { group, name } : undefined;
+  const activated = paramsOf(configuration, 'volumes', 'volgrpname', 'vgname');
+  return activated.some(({ value }) => value === group) ? { group, name } : undefined;
 }
 
 /** Assigns a shared disk to each device. The logical volumes of a volume group share one disk. */

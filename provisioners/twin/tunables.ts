@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Configuration } from '../../lab/own-cluster/cluster.ts';
 import { isSbdDevice, quorumDeviceOf, sbdOf, defaultWatchdogSeconds } from '../../lab/own-cluster/fencing.ts';
-import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
+import { managerOf, resourcesOf, paramsOf } from '../../lab/own-cluster/resources.ts';
 import { isOn, optionOf, secondsOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
 import { isOlderThan } from '../../lab/own-cluster/versions.ts';
 import type { SettingValue } from '../../lab/stack/plans/plan.ts';
@@ -246,9 +246,7 @@ function pacemakerTunables({ cib }: Configuration): Tunable[] {
 }
 
 function nfsTunables(configuration: Configuration): Tunable[] {
-  const args = resourcesOf(configuration, 'nfs').flatMap(
-    ({ params }) => optionOf(params, 'nfsd_args') ?? [],
-  )[0];
+  const [args] = paramsOf(configuration, 'nfs', 'nfsd_args');
   return nfsTimeSettings().map((setting) => {
     const [key, flag] = setting.name === 'nfs.leaseTime' ? ['lease-time', '-L'] : ['grace-time', '-G'];
     const [, name, value = ''] = new RegExp(`(${flag}|--${key})[ =]*(\\d+)`).exec(args?.value ?? '') ?? [];

@@ -9,20 +9,16 @@ import {
 } from '../../results/hunt.ts';
 import type { CauseId } from '../../results/hunt-ids.ts';
 import type { RunRecord } from '../../results/record.ts';
+import { groupBy } from '../../util/group-by.ts';
 
 /** Merges findings whose violation (`harm`) has the same kind and cause, keeping the fewest steps. Sorts the worst first. */
 export function mergeByCause(findings: readonly HuntFinding[]): HuntFinding[] {
-  const groups = new Map<string, HuntFinding>();
-  for (const each of findings) {
-    const known = groups.get(causeKey(each.harm));
-    const best = known === undefined || each.steps.length < known.steps.length ? each : known;
-    groups.set(causeKey(each.harm), {
-      ...best,
-      seen: each.seen + (known?.seen ?? 0),
-      firstTry: Math.min(each.firstTry, known?.firstTry ?? Infinity),
-    });
-  }
-  return [...groups.values()].sort(
+  const merged = [...groupBy(findings, ({ harm }) => causeKey(harm)).values()].map((group) => ({
+    ...group.reduce((best, each) => (each.steps.length < best.steps.length ? each : best)),
+    seen: group.reduce((sum, { seen }) => sum + seen, 0),
+    firstTry: Math.min(...group.map(({ firstTry }) => firstTry)),
+  }));
+  return merged.sort(
     (a, b) =>
       violationKinds.indexOf(a.harm.kind) - violationKinds.indexOf(b.harm.kind) || a.firstTry - b.firstTry,
   );
@@ -95,12 +91,10 @@ export function remediesFor(
   violations: readonly Violation[],
 ): string[] {
   if (recommended !== undefined) return settings['recommended'] === true ? [] : ['recommended=on'];
-  const values = [
-    ...remedies
-      .filter(({ causes }) => violations.some(({ causeId }) => causeId && causes.includes(causeId)))
-      .map((each) => each.values),
-    ...(violations.some(({ kind }) => kind === 'lost-writes') ? [{ 'drbd.protocol': 'C' }] : []),
-  ];
+  const values = remedies
+    .filter(({ causes }) => violations.some(({ causeId }) => causeId && causes.includes(causeId)))
+    .map((each) => each.values);
+  if (violations.some(({ kind }) => kind === 'lost-writes')) values.push({ 'drbd.protocol': 'C' });
   return values
     .flatMap((each) => Object.entries(each))
     .filter(([name, value]) => name in settings && String(settings[name]) !== String(value))

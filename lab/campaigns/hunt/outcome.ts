@@ -183,27 +183,23 @@ function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[]
   const active = history.flatMap(({ state }) => serversThat(state, isPrimary))[0];
   if (fromMs === undefined || last === undefined || active === undefined) return [];
   const names = { active, standby: Object.keys(last.servers).find((name) => name !== active) ?? '' };
+  const pairIn = ({ servers }: ClusterState) => roles.flatMap((role) => servers[names[role]] ?? []);
+  const describePair = (state: ClusterState): string => pairIn(state).map(describeServer).join(' | ');
   const moment = (state: ClusterState, when: Moment['when'], isAtRest = false, remark = ''): Moment => {
     const rolesWhere = (test: (server: ServerState) => boolean): Role[] =>
       roles.filter((role) =>
         [state.servers[names[role]]].some((server) => server !== undefined && test(server)),
       );
-    const pair = roles.flatMap((role) => state.servers[names[role]] ?? []);
     const words = describePair(state);
     return {
       when,
       state: words + remark,
-      servers: { words, situations: situationsOf(pair), diskless: rolesWhere(lacksDisk) },
+      servers: { words, situations: situationsOf(pairIn(state)), diskless: rolesWhere(lacksDisk) },
       isAtRest,
       down: rolesWhere(({ power }) => power !== 'up'),
       behind: rolesWhere((server) => !isCurrent(server, Infinity)),
     };
   };
-  const describePair = ({ servers }: ClusterState): string =>
-    roles
-      .flatMap((role) => servers[names[role]] ?? [])
-      .map(describeServer)
-      .join(' | ');
   const later = changes.filter(
     ({ event, before, state }) => event.atMs > fromMs && describePair(before) !== describePair(state),
   );

@@ -29,7 +29,7 @@ import {
 } from './replication.ts';
 import { neverPromoted, promotedTwice, runsTwice, twoPrimaries, withoutNotify } from './storage.ts';
 import { failsBack, noTakeover, notRestarted, notMonitored } from './takeover.ts';
-import { unknownOption } from './unknown-option.ts';
+import { unknownOption } from './known-options.ts';
 
 const rules: readonly Rule[] = [
   ...[noFencing, sameController, skipsFencing, fenceDelayTooLong, fenceRace],

@@ -1,6 +1,6 @@
 import type { OwnCluster, Configuration } from '../cluster.ts';
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
-import { include } from '../formats/keepalived-includes.ts';
+import { include } from '../formats/keepalived.ts';
 import { collectHint, othersInWords } from '../input/collect.ts';
 import { exportsOf, kindOf, managerOf, resourcesOf } from '../resources.ts';
 import { firstLineOf, statementsOf, valueOf, type Line, type Source } from '../source.ts';
@@ -13,7 +13,6 @@ import { groupBy } from '../../util/group-by.ts';
 import { basename } from 'node:path/posix';
 
 const addFilesRemedy = `Add the missing files; ${collectHint}.`;
-const checkByHand = 'Check that it replicates synchronously, and then accept this line in lab.yaml.';
 
 function notChecked({ text, at }: Line, remedy = addFilesRemedy): AuditFinding {
   return finding('not-checked', 'warning', at, {
@@ -74,7 +73,7 @@ export function missingParts(configuration: Configuration, { simulations }: Answ
   const isCollected =
     sources.some(({ kind }) => kind === 'hostname') &&
     sources.some(({ file }) => file.endsWith('packages.txt'));
-  const lines: (Line | false)[] = [
+  const gaps: ((Line & { remedy?: string }) | false)[] = [
     manager === undefined && { text: `The cluster resources are unknown: ${managerFiles} is missing`, at },
     manager !== undefined &&
       resources.length === 0 && { text: 'These files have no resource that serves clients', at },
@@ -113,24 +112,18 @@ export function missingParts(configuration: Configuration, { simulations }: Answ
     ...resourcesOf(configuration, 'filesystem')
       .filter((each) => manager === 'keepalived' && deviceOf(each) === undefined)
       .map((each) => ({ text: `/etc/fstab is missing, or has no entry for ${each.id}`, at: each.at })),
+    ...selfReplicating(configuration).map((each) => ({
+      text: `lab does not check how ${each.id} replicates its data`,
+      at: each.at,
+      remedy: 'Check that it replicates synchronously, and then accept this line in lab.yaml.',
+    })),
+    ...(cib?.unanswered ?? []).map((each) => ({
+      text: `The agent of ${each.id} did not answer within 20 s, so its parameters were not checked`,
+      at: each.at,
+      remedy: 'If this host was busy, run the audit again.',
+    })),
   ];
-  const selfReplicatingGaps = selfReplicating(configuration).map(({ id, at: place }) =>
-    notChecked({ text: `lab does not check how ${id} replicates its data`, at: place }, checkByHand),
-  );
-  const unanswered = (cib?.unanswered ?? []).map(({ id, at: place }) =>
-    notChecked(
-      {
-        text: `The agent of ${id} did not answer within 20 s, so its parameters were not checked`,
-        at: place,
-      },
-      'If this host was busy, run the audit again.',
-    ),
-  );
-  return [
-    ...lines.flatMap((each) => (each === false ? [] : notChecked(each))),
-    ...selfReplicatingGaps,
-    ...unanswered,
-  ];
+  return gaps.flatMap((each) => (each === false ? [] : notChecked(each, each.remedy)));
 }
 
 export function skippedFiles(cluster: OwnCluster): AuditFinding[] {

@@ -1,15 +1,7 @@
 import type { Configuration } from '../cluster.ts';
 import type { Host } from '../formats/drbd.ts';
 import { isAmong, clusterMembersOf } from '../nodes.ts';
-import {
-  drbdResourceOf,
-  exportsOf,
-  isBelow,
-  isCloned,
-  isPromotable,
-  metaOf,
-  resourcesOf,
-} from '../resources.ts';
+import { drbdResourceOf, exportsOf, isBelow, metaOf, resourcesOf, runsOnce, paramsOf } from '../resources.ts';
 import { optionOf, valueOf } from '../source.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 import { deviceOf, isUnknownStorage } from './needs.ts';
@@ -99,15 +91,13 @@ function oneReplica(configuration: Configuration): AuditFinding[] {
 /** Finds data outside the cluster's mounts. This is only a warning, because the files do not show symbolic links or fstab mounts. */
 function outsideMounts(configuration: Configuration): AuditFinding[] {
   const all = resourcesOf(configuration);
-  const mounts = resourcesOf(configuration, 'filesystem').flatMap(
-    ({ params }) => valueOf(params, 'directory') ?? [],
-  );
+  const mounts = paramsOf(configuration, 'filesystem', 'directory').map(({ value }) => value);
   if (mounts.length === 0 || all.some(isUnknownStorage) || configuration.cib?.isPartial === true) return [];
   const shared = [...mounts, ...all.flatMap(({ params }) => valueOf(params, 'link') ?? [])];
   const folders = [
     ...writableExports(configuration).map(({ directory, at }) => ({ value: directory, at })),
     ...resourcesOf(configuration, 'mariadb', 'postgresql')
-      .filter((each) => !isCloned(each) && !isPromotable(each))
+      .filter(runsOnce)
       .flatMap(({ params }) => optionOf(params, 'datadir', 'pgdata') ?? []),
   ];
   // The NFSv4 root may be a parent directory of the mounts, so a path above a mount is accepted too.

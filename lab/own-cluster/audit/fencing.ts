@@ -14,7 +14,7 @@ import { hasPlaceholder } from '../input/placeholders.ts';
 import { clusterMembersOf, nodeLists } from '../nodes.ts';
 import { kindOf, managerOf, metaOf, resourcesOf } from '../resources.ts';
 import { isOff, isOn, optionOf, secondsOf, valueOf, type Place } from '../source.ts';
-import { isOlderThan, versionsOf } from '../versions.ts';
+import { isOlderThan, versionOf } from '../versions.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 import { deviceOf, mayKeepData } from './needs.ts';
 import { quorumOf } from './replication.ts';
@@ -195,9 +195,8 @@ export const fenceRace: Rule = (configuration) => {
 export const fenceDelayTooLong: Rule = (configuration) => {
   const properties = configuration.cib?.properties ?? [];
   if (!usesFencing(configuration)) return [];
-  const isVersionKnown = valueOf(versionsOf(configuration), 'Pacemaker') !== undefined;
-  const isAtLeastVersion = (release: string): boolean =>
-    isVersionKnown && !isOlderThan(configuration, 'Pacemaker', release);
+  const isVersionKnown = versionOf(configuration, 'Pacemaker') !== undefined;
+  const addsPriorityDelay = isVersionKnown && !isOlderThan(configuration, 'Pacemaker', '2.1.6');
   const nodes = clusterMembersOf(configuration).map(({ name }) => name);
   return resourcesOf(configuration, 'fence').flatMap(({ id, type, params }) => {
     const deviceTimeout = optionOf(params, 'pcmk_reboot_timeout', 'pcmk_off_timeout');
@@ -210,7 +209,7 @@ export const fenceDelayTooLong: Rule = (configuration) => {
       { option: optionOf(params, 'delay'), limit: seconds, versions: '' },
       { option: msgwait, limit: seconds, versions: '' },
       {
-        option: isAtLeastVersion('2.1.6') ? undefined : optionOf(properties, 'priority-fencing-delay'),
+        option: addsPriorityDelay ? undefined : optionOf(properties, 'priority-fencing-delay'),
         limit: 1.2 * seconds,
         versions: ' before Pacemaker 2.1.6',
       },

@@ -1,11 +1,12 @@
 import type { Configuration, Resource } from '../cluster.ts';
 import { isCloned, isPromotable, kindOf, movingWith, outermostOf, serviceKinds } from '../resources.ts';
-import { valueOf } from '../source.ts';
+import { valueOf, placeText } from '../source.ts';
 import { listed } from '../../util/counted.ts';
 import type { Answers } from './ask/answers.ts';
 import { activationsIn, startWithoutPacemaker, type Activation } from './ask/transition.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';
 import { isUnknownStorage, storageNeedsOf, agentsWithoutData } from './needs.ts';
+import { groupBy } from '../../util/group-by.ts';
 
 /** Returns the ways in which the whole cluster may start. Each lists which resource starts on which node, and what it waits for. */
 export function possibleStarts(configuration: Configuration, { simulations }: Answers): Activation[][] {
@@ -141,7 +142,5 @@ export const addressElsewhere: Rule = (configuration, answers) => {
       }),
     );
   });
-  return found.filter(
-    (each, n) => found.findIndex(({ line, file }) => line === each.line && file === each.file) === n,
-  );
+  return [...groupBy(found, placeText).values()].map(([first]) => first);
 };

@@ -2,14 +2,14 @@ import { sectionsOf } from '../formats/corosync.ts';
 import { hasPlaceholder } from '../input/placeholders.ts';
 import { membersOf, metaOf, outermostOf } from '../resources.ts';
 import { linesOf, placeText, valueOf, type Place } from '../source.ts';
-import { isOlderThan, versionsOf } from '../versions.ts';
+import { isOlderThan, versionOf } from '../versions.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 import { neverPromoted, runsTwice } from './storage.ts';
 
 /** lab runs crm_verify from Pacemaker 2.1. If the user has another major release, the errors are reported as `not-checked`. */
 export const rejectedByPacemaker: Rule = (configuration) => {
   const { cib } = configuration;
-  const userVersion = valueOf(versionsOf(configuration), 'Pacemaker');
+  const userVersion = versionOf(configuration, 'Pacemaker');
   // no-quorum-policy=fence is valid since Pacemaker 2.1.9, so the error that lab's older crm_verify reports about it is dropped.
   const hasNewerQuorumPolicy =
     valueOf(cib?.properties, 'no-quorum-policy') === 'fence' &&
@@ -29,8 +29,7 @@ export const rejectedByPacemaker: Rule = (configuration) => {
 
 export const rejectedByAgent: Rule = (configuration, answers) => {
   const { cib } = configuration;
-  const versions = versionsOf(configuration);
-  const userVersion = valueOf(versions, 'resource-agents');
+  const userVersion = versionOf(configuration, 'resource-agents');
   // Skip what `runsTwice` and `neverPromoted` report, because they have clearer messages for the same mistakes.
   const reported = [...runsTwice(configuration, answers), ...neverPromoted(configuration)].map(placeText);
   return (cib?.refusals ?? []).flatMap(({ id, said: agentError, since: acceptedSince }) => {
@@ -46,7 +45,7 @@ export const rejectedByAgent: Rule = (configuration, answers) => {
     const message = `${type} refuses ${id}: ${agentError.replace(/[.!]$/, '')}.`;
     // Red Hat and SUSE backport changes to their agents, so the version number is reliable only for Debian and Ubuntu.
     const hasDebianAgents =
-      userVersion === '4.12.0' || (isOld && /Debian|Ubuntu/.test(valueOf(versions, 'system') ?? ''));
+      userVersion === '4.12.0' || (isOld && /Debian|Ubuntu/.test(versionOf(configuration, 'system') ?? ''));
     if (acceptedSince !== undefined && !hasDebianAgents)
       return finding('rejected', 'warning', at, {
         message,
@@ -99,7 +98,7 @@ export const rejectedByCorosync: Rule = (configuration, { corosyncSaid = '' }) =
   )
     return [];
   const text = linesOf(source)[Number(line) - 1]?.text ?? '';
-  const userVersion = valueOf(versionsOf(configuration), 'Corosync');
+  const userVersion = versionOf(configuration, 'Corosync');
   const isVersion3 =
     userVersion?.startsWith('3') ??
     corosync?.options.some(({ name, value }) => /knet|linknumber/.test(`${name} ${value}`));

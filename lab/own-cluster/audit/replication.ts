@@ -1,7 +1,7 @@
 import type { Configuration } from '../cluster.ts';
 import { managerOf, resourcesOf } from '../resources.ts';
 import { optionOf, valueOf, type Option } from '../source.ts';
-import { possibleDrbdVersions, versionsOf } from '../versions.ts';
+import { possibleDrbdVersions, versionOf } from '../versions.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 
 /** Returns the options of each DRBD resource, or the options of `common` if the files have no resource. */
@@ -139,7 +139,7 @@ export const handlerOfOtherVersion: Rule = (configuration) => {
 
 export const needsDrbd9: Rule = (configuration) => {
   const refusal = configuration.drbd?.refusedBy84;
-  const installed = valueOf(versionsOf(configuration), 'DRBD');
+  const installed = versionOf(configuration, 'DRBD');
   if (refusal === undefined || installed?.startsWith('9') === true) return [];
   return finding('needs-drbd-9', installed === undefined ? 'note' : 'serious', refusal.at, {
     message: 'Only DRBD 9 understands this line.',

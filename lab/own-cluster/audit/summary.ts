@@ -1,5 +1,5 @@
 import type { Answers } from './ask/answers.ts';
-import { activationsIn, startWithoutPacemaker, type Activation } from './ask/transition.ts';
+import type { Activation } from './ask/transition.ts';
 import { unfenceable } from './fencing.ts';
 import { keepsFromStarting, type AuditFinding } from './finding.ts';
 import { words } from './known-options.ts';
@@ -14,6 +14,8 @@ import { clusterMembersOf, nodeLists, ringAddresses } from '../nodes.ts';
 import { isCloned, kindOf, managerOf, movingWith, resourcesOf } from '../resources.ts';
 import { valueOf } from '../source.ts';
 import { counted, listed } from '../../util/counted.ts';
+import { possibleStarts } from './placement.ts';
+import { groupBy } from '../../util/group-by.ts';
 
 export type Row = readonly [label: string, text: string];
 
@@ -31,10 +33,7 @@ export function clusterSummary(configuration: Configuration, { simulations }: An
   const nodes =
     [clusterMembersOf(configuration), ...nodeLists(configuration)].find(({ length }) => length > 0) ?? [];
   const links = linksOf(configuration);
-  const starts = [
-    activationsIn(configuration, startWithoutPacemaker(configuration)),
-    ...(simulations?.byNode ?? []).map(({ start }) => start),
-  ];
+  const starts = simulations?.byNode.map(({ start }) => start) ?? possibleStarts(configuration, {});
   const [start = []] = starts.toSorted((a, b) => b.length - a.length);
   const rows: Row[] = [
     [
@@ -147,12 +146,10 @@ export function simulatedOutcomes(
   const rows = [
     ...(simulations?.byNode ?? []).map((each): Row => {
       const { moved, down, back } = outcomeOf(each);
-      const targets = [...new Set(moved.map(({ node }) => node))];
       const parts = [
         each.isFenced ? 'it is fenced' : 'it is not fenced',
-        ...targets.map(
-          (node) =>
-            `${node} takes over ${idsOf(moved.filter((one) => one.node === node).map(({ resource }) => resource))}`,
+        ...[...groupBy(moved, ({ node }) => node)].map(
+          ([node, taken]) => `${node} takes over ${idsOf(taken.map(({ resource }) => resource))}`,
         ),
         ...(down.length > 0 ? [`no node takes over ${idsOf(down)}`] : []),
         ...(moved.length + down.length === 0 ? ['nothing has to move'] : []),

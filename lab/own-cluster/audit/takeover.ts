@@ -16,7 +16,7 @@ import {
 import { isOff, isOn, optionOf, valueOf, wordPattern, linesOf, type Line } from '../source.ts';
 import { attribute, descendantsOf } from '../tools/element.ts';
 import { listed } from '../../util/counted.ts';
-import { servicesOf, type Simulation } from './ask/scheduler.ts';
+import { servicesOf, type Simulation } from './ask/answers.ts';
 import type { Activation } from './ask/transition.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';
 import { missingConstraintSeverity } from './placement.ts';
@@ -115,14 +115,12 @@ function causeOf(
   const { cib } = configuration;
   const metas = (name: string) => down.flatMap((each) => metaOf(configuration, each, name) ?? []);
   const stopped = metas('target-role').find(({ value }) => /^stopped$/i.test(value));
-  const setting = [
-    ...[
-      ...(cib?.properties ?? []).filter(({ name }) => /^(?:maintenance-mode|stop-all-resources)$/.test(name)),
-      ...metas('maintenance'),
-    ].filter(({ value }) => isOn(value)),
-    ...metas('is-managed').filter(({ value }) => !isOn(value)),
-    ...(stopped === undefined ? [] : [stopped]),
-  ][0];
+  const switches = [
+    ...(cib?.properties ?? []).filter(({ name }) => /^(?:maintenance-mode|stop-all-resources)$/.test(name)),
+    ...metas('maintenance'),
+  ];
+  const unmanaged = metas('is-managed').find(({ value }) => !isOn(value));
+  const setting = switches.find(({ value }) => isOn(value)) ?? unmanaged ?? stopped;
   if (setting !== undefined)
     return { text: `${setting.name}=${setting.value}`, at: setting.at, isIntended: setting === stopped };
   const lineWith = (text: string, ...words: string[]): Line | undefined => {

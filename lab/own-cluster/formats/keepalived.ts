@@ -1,18 +1,18 @@
 import { isIPv4 } from 'node:net';
-import { basename } from 'node:path/posix';
+import { basename, dirname, join, relative } from 'node:path/posix';
 import type { Resource } from '../cluster.ts';
 import {
   optionOf,
   statementsOf,
   unreadable,
   valueOf,
+  linesOf,
   type Line,
   type Option,
   type Place,
   type Source,
 } from '../source.ts';
 import type { ResourceLine } from './heartbeat.ts';
-import { joinKeepalived } from './keepalived-includes.ts';
 import { expandInCommand } from '../input/shell-scripts.ts';
 
 export interface Keepalived {
@@ -38,6 +38,26 @@ interface Block extends Option {
 
 /** Matches the paths of system programs, as opposed to the user's scripts. */
 const systemProgramPath = /^\/(?:usr\/)?s?bin\/|^\/etc\/init\.d\//;
+
+type Text = Pick<Source, 'file' | 'text'>;
+
+export const include = /^\s*include[rmwba]?\s+"?([^"\s]+)/;
+
+/** Returns the lines of keepalived.conf with its includes expanded. An include that matches no file is left in place. */
+export function joinKeepalived(root: Text, among: readonly Text[], chain: readonly Text[] = [root]): Line[] {
+  return linesOf(chain.at(-1) ?? root).flatMap((line) => {
+    const [, pattern] = include.exec(line.text) ?? [];
+    if (pattern === undefined) return line;
+    const path = pattern.startsWith('/')
+      ? join(dirname(root.file), relative('/etc/keepalived', pattern))
+      : join(dirname(line.at.file), pattern);
+    const wanted = new RegExp(
+      `^${path.replace(/[^\w/-]/g, (character) => ({ '*': '[^/]*', '?': '[^/]' })[character] ?? `\\${character}`)}$`,
+    );
+    const found = among.filter(({ file }) => wanted.test(file) && !chain.some((each) => each.file === file));
+    return found.length === 0 ? line : found.flatMap((each) => joinKeepalived(root, among, [...chain, each]));
+  });
+}
 
 /** @param copied the user's scripts, and the files that keepalived.conf may include */
 export function readKeepalived(source: Source, copied: readonly Source[], fstab?: Source): Keepalived {
@@ -104,8 +124,7 @@ export function weightedChecks(
 function blocksOf(lines: Line[]): Block[] {
   const top: Block[] = [];
   const open: Block[] = [];
-  const stripComment = (line: string): string =>
-    line.replace(/"[^"]*"|[#!].*/g, (found) => (found.startsWith('"') ? found : ''));
+  const stripComment = (line: string): string => line.replace(/("[^"]*")|[#!].*/g, '$1');
   for (const { text, at } of statementsOf(lines, stripComment))
     for (const part of text.match(/[{}]|(?:"[^"]*"|[^{}])+/g) ?? []) {
       const siblings = open.at(-1)?.children ?? top;

@@ -26,8 +26,7 @@ const unexpandedVariable = /\$(?:\{[^}]*\}|\([^)]*\)?|\w+)/g;
 export function readPcsScript(source: Source): PcsScript {
   const script: PcsScript = { commands: [], nodes: [], skipped: [], foreign: [], placeholders: [] };
   const variables = new Map<string, string>();
-  const stripComment = (line: string): string =>
-    line.replace(/"[^"]*"|'[^']*'|(?<!\S)#.*/g, (each) => (each.startsWith('#') ? '' : each));
+  const stripComment = (line: string): string => line.replace(/("[^"]*"|'[^']*')|(?<!\S)#.*/g, '$1');
   for (const { text, at } of statementsOf(source, stripComment))
     for (const statement of text.match(/(?:"[^"]*"|'[^']*'|[^;&|])+/g) ?? []) {
       const expanded = expandInCommand(statement, variables);

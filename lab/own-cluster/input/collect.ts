@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { encodingOf } from '../../util/config-file.ts';
 import { count, listed } from '../../util/counted.ts';
 import { UsageError } from '../../util/errors.ts';
-import { joinKeepalived } from '../formats/keepalived-includes.ts';
+import { joinKeepalived } from '../formats/keepalived.ts';
 import { unreadable, type Line, type Source, type UnreadableError } from '../source.ts';
 import { entriesOf } from './entries.ts';
 import {

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path/posix';
 import { wordsOf } from '../../../lab/own-cluster/formats/heartbeat.ts';
 import { kindOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
-import { optionOf, valueOf, type Option } from '../../../lab/own-cluster/source.ts';
+import { optionOf, valueOf, sourcesOf, type Option } from '../../../lab/own-cluster/source.ts';
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Secrets, Settings } from '../../../lab/stack.ts';
 import { guestProgram } from '../../../lab/util/guest-program.ts';
@@ -18,7 +18,7 @@ import { nfsResourceScript } from '../../parts/nfs/nfs-server.ts';
 import { fenceAgentSteps } from '../../parts/pacemaker/fencing.ts';
 import { correctsAgents } from '../corrections.ts';
 import type { Layout } from '../layout.ts';
-import { runsUnchanged, unitOf } from '../own-scripts.ts';
+import { unitOf, reportIfReplaced } from '../own-scripts.ts';
 import type { Server } from '../servers.ts';
 import { changedTunables, tunedText } from '../tuned-files.ts';
 
@@ -46,7 +46,7 @@ export function heartbeatSteps(layout: Layout, settings: Settings, secrets: Secr
       file(
         [server.node],
         '/etc/ha.d/haresources',
-        `${server.configuration.sources.find(({ kind }) => kind === 'haresources')?.text.trimEnd() ?? ''}\n`,
+        `${sourcesOf(server.configuration, 'haresources')[0]?.text.trimEnd() ?? ''}\n`,
       ),
     ]),
     authKeysStep(nodes, secrets),
@@ -73,7 +73,7 @@ function haCfOf(layout: Layout, server: Server, settings: Settings): string {
   const { configuration } = server;
   const { haCf = [] } = configuration;
   const other = server === servers[0] ? 1 : 0;
-  const source = configuration.sources.find(({ kind }) => kind === 'ha.cf');
+  const [source] = sourcesOf(configuration, 'ha.cf');
   const lines =
     source === undefined
       ? [`bcast ${networks.all[0].nic}`]
@@ -131,20 +131,13 @@ function haCfOf(layout: Layout, server: Server, settings: Settings): string {
 
 function scriptSteps(layout: Layout, settings: Settings): PlanStep[] {
   return resourcesOf(layout.configuration).flatMap((resource) => {
-    const { type, at } = resource;
-    const kind = kindOf(resource);
+    const { type } = resource;
     const unit = unitOf(layout, resource);
     const script = (text: string): PlanStep =>
       file(layout.nodes, `/etc/ha.d/resource.d/${type}`, text, { mode: 0o755 });
-    if (runsUnchanged(layout, resource)) return [];
     const hasInitScript = ['nfs-kernel-server', 'apache2', 'nginx', 'mariadb', 'tgt'].includes(type);
-    if (hasInitScript && !correctsAgents(settings)) return [];
-    if (unit !== undefined) {
-      layout.addCaveat(at, `${type} starts and stops ${unit}.service.`);
-      return script(kind === 'nfs' ? nfsResourceScript() : program('unit-resource.sh', { unit }));
-    }
-    if (kind !== 'other') return [];
-    layout.addCaveat(at, `${type} does nothing, because the twin does not have it.`);
-    return script(program('idle-resource.sh'));
+    if ((hasInitScript && !correctsAgents(settings)) || !reportIfReplaced(layout, resource)) return [];
+    if (unit === undefined) return script(program('idle-resource.sh'));
+    return script(kindOf(resource) === 'nfs' ? nfsResourceScript() : program('unit-resource.sh', { unit }));
   });
 }

@@ -2,14 +2,13 @@ import { kindOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { optionOf, placeText, valueOf, type Option, type Source } from '../../../lab/own-cluster/source.ts';
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
-import { weightedChecks } from '../../../lab/own-cluster/formats/keepalived.ts';
-import { joinKeepalived } from '../../../lab/own-cluster/formats/keepalived-includes.ts';
+import { weightedChecks, joinKeepalived } from '../../../lab/own-cluster/formats/keepalived.ts';
 import { file, run } from '../../parts/guest/steps.ts';
 import { keepsNoData } from '../helpers.ts';
 import { NoTwinError, plainWord } from '../input.ts';
 import { mountPointsOf, type Layout } from '../layout.ts';
 import { vrrpOwner } from '../network-hints.ts';
-import { runsUnchanged, unitOf } from '../own-scripts.ts';
+import { unitOf, reportIfReplaced } from '../own-scripts.ts';
 import type { Server } from '../servers.ts';
 import { tunedText } from '../tuned-files.ts';
 
@@ -132,14 +131,7 @@ function unitSteps(layout: Layout): PlanStep[] {
   return resourcesOf(layout.configuration).flatMap((resource) => {
     const { type, at } = resource;
     const unit = unitOf(layout, resource);
-    if (runsUnchanged(layout, resource) || unit === type) return [];
-    if (unit === undefined && kindOf(resource) !== 'other') return [];
-    layout.addCaveat(
-      at,
-      unit === undefined
-        ? `${type} does nothing, because the twin does not have it.`
-        : `${type} starts and stops ${unit}.service.`,
-    );
+    if (unit === type || !reportIfReplaced(layout, resource)) return [];
     const commands =
       unit === undefined
         ? 'ExecStart=/bin/true'

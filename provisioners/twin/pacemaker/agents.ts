@@ -1,5 +1,5 @@
 import type { Resource } from '../../../lab/own-cluster/cluster.ts';
-import { kindOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
+import { kindOf, isPromotable, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../../lab/own-cluster/source.ts';
 import type { Element } from '../../../lab/own-cluster/tools/element.ts';
 import { isSbdDevice } from '../../../lab/own-cluster/fencing.ts';
@@ -75,10 +75,7 @@ export function adaptAgent(layout: Layout, resource: Resource, primitive: Elemen
     setAgent(primitive, `systemd:${unit}`);
   } else if (kind === 'other' || isCloudAddress) {
     removePairs(primitive, () => true);
-    setAgent(
-      primitive,
-      `ocf:pacemaker:${resource.parents.some((each) => each.kind === 'promotable') ? 'Stateful' : 'Dummy'}`,
-    );
+    setAgent(primitive, `ocf:pacemaker:${isPromotable(resource) ? 'Stateful' : 'Dummy'}`);
     report(`an agent that does nothing replaces ${agent}.`);
   } else if (unit !== undefined && !agent.startsWith('ocf:')) replace(`systemd:${unit}`);
   else {

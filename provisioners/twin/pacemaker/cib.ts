@@ -2,8 +2,8 @@ import { metaAttributes } from '../../../lab/own-cluster/audit/known-options.ts'
 import { sbdOf } from '../../../lab/own-cluster/fencing.ts';
 import { olderNames, setsOf } from '../../../lab/own-cluster/formats/cib-pairs.ts';
 import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
-import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
-import { isOn, optionOf, valueOf } from '../../../lab/own-cluster/source.ts';
+import { resourcesOf, outermostOf } from '../../../lab/own-cluster/resources.ts';
+import { isOn, optionOf } from '../../../lab/own-cluster/source.ts';
 import {
   attribute,
   childrenOf,
@@ -12,7 +12,7 @@ import {
   xmlOf,
   type Element,
 } from '../../../lab/own-cluster/tools/element.ts';
-import { versionsOf } from '../../../lab/own-cluster/versions.ts';
+import { versionOf } from '../../../lab/own-cluster/versions.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { setAgent, follows, locationRule } from '../../parts/pacemaker/pacemaker-cib.ts';
 import { addedOptions } from '../additions.ts';
@@ -225,7 +225,7 @@ function addDrbd(layout: Layout, section: Section): void {
     const { configuration } = layout;
     if (
       configuration.drbd?.refusedBy84 !== undefined ||
-      valueOf(versionsOf(configuration), 'DRBD')?.startsWith('9') === true
+      versionOf(configuration, 'DRBD')?.startsWith('9') === true
     )
       throw new NoTwinError(
         resource.at,
@@ -246,7 +246,7 @@ function addDrbd(layout: Layout, section: Section): void {
     section('resources').children.push(promotable);
     const users = layout.storage.devices
       .filter(({ minor }) => minorsOf(resource).includes(minor))
-      .map(({ user }) => (user.parents.at(-1) ?? user).id);
+      .map(({ user }) => outermostOf(user).id);
     for (const user of new Set(users)) {
       const ids = { colocation: `${clone}-with-${user}`, order: `${clone}-before-${user}` };
       section('constraints').children.push(...follows(user, clone, 'promote', ids));

@@ -1,6 +1,6 @@
 import { quorumDeviceOf } from '../../../lab/own-cluster/fencing.ts';
-import { isOn, optionOf, valueOf, type Line } from '../../../lab/own-cluster/source.ts';
-import { versionsOf } from '../../../lab/own-cluster/versions.ts';
+import { isOn, optionOf, valueOf, sourcesOf, type Line } from '../../../lab/own-cluster/source.ts';
+import { versionOf } from '../../../lab/own-cluster/versions.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
 import { corosyncConf } from '../../parts/pacemaker/corosync.ts';
@@ -48,12 +48,12 @@ export function nodeIdOf({ servers }: Layout, server: Server): number {
 /** Returns the corosync.conf of a server: the user's, or else a new one with the user's addresses and timers. */
 export function corosyncConfOf(layout: Layout, { configuration }: Server, given: Settings): string {
   const settings = serverSettings(configuration, given);
-  const source = configuration.sources.find(({ kind }) => kind === 'corosync');
+  const [source] = sourcesOf(configuration, 'corosync');
   const obstacle = whyUnusable(layout);
   const lines = (names: readonly string[]): string =>
     names.flatMap((name) => (name in settings ? `\n    ${name}: ${String(settings[name])}` : [])).join('');
   const hasToken = optionOf(configuration.corosync?.options, 'totem.token') !== undefined;
-  if (source !== undefined && !hasToken && valueOf(versionsOf(configuration), 'Corosync') === undefined)
+  if (source !== undefined && !hasToken && versionOf(configuration, 'Corosync') === undefined)
     layout.addCaveat(
       { file: source.file, line: 1 },
       'token has its default of 3000 ms. For a Corosync older than 3.1, use --set token=1000.',
@@ -69,12 +69,8 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, given:
     optionOf(configuration.corosync?.options, 'quorum.provider') && quorumSection(text ?? '');
   const majorityQuorum =
     layout.servers.length > 2 ? 'quorum {\n    provider: corosync_votequorum\n}' : undefined;
-  const votes =
-    userQuorum !== undefined
-      ? 'your quorum section'
-      : majorityQuorum === undefined
-        ? 'two_node'
-        : 'one vote for each server';
+  const defaultVotes = majorityQuorum === undefined ? 'two_node' : 'one vote for each server';
+  const votes = userQuorum === undefined ? defaultVotes : 'your quorum section';
   layout.addCaveat(
     obstacle?.at ?? layout.mainFile,
     `The twin generates a new corosync.conf with ${votes}${source === undefined ? '' : ' and your timers'}: ${obstacle?.text ?? ''}.`,

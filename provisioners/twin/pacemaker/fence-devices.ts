@@ -53,13 +53,9 @@ export function kdumpSeconds({ type, params }: Resource): number | undefined {
 /** Returns /etc/lab-fence, which sets, for each fence device, how long the lab's power switch takes and whether it fails. */
 export function behaviourFile({ configuration }: Layout, settings: Settings): string {
   const failing = String(settings['fence.failing'] ?? 'none');
-  const seconds = (name: string): number => Number(settings[`fence.${name}`] ?? 0);
+  const [actSeconds = 0, answerSeconds = 0] = powerSwitchDelays(settings).map(({ seconds }) => seconds);
   return [
-    fenceBehaviourLine('*', {
-      actSeconds: seconds('actSeconds'),
-      answerSeconds: seconds('answerSeconds'),
-      fails: failing === 'all',
-    }),
+    fenceBehaviourLine('*', { actSeconds, answerSeconds, fails: failing === 'all' }),
     ...resourcesOf(configuration, 'fence').map((device) => {
       const actSeconds = kdumpSeconds(device) ?? 0;
       return fenceBehaviourLine(device.id, { actSeconds, fails: failing === device.id || actSeconds > 0 });

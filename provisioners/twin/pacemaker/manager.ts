@@ -19,10 +19,13 @@ import { clusterLog, type ManagerDesign } from '../manager.ts';
 import { cibOf, initialLocationId, firstResourceOf } from './cib.ts';
 import { corosyncConfOf } from './corosync.ts';
 import { behaviourFile, fenceDelays, fenceLevels, fences } from './fence-devices.ts';
-import { hasVoteCommand, supportHealth } from './health.ts';
 import { leasePhases, leaseTerms } from './lease-wait.ts';
 import { preferenceOf, stickinessOf } from './preference.ts';
 import { sbdSettingProblems, sbdSteps, sbdTargets } from './sbd.ts';
+import { quorumDeviceOf, sbdOf } from '../../../lab/own-cluster/fencing.ts';
+import type { HealthCheck } from '../../model/cluster-model.ts';
+import { checkThat } from '../../parts/guest/conditions.ts';
+import { sbdDisks } from '../shared-disks.ts';
 
 const cibFile = '/root/lab-cib.xml';
 const startTimeoutSeconds = 180;
@@ -40,7 +43,7 @@ const upgrade = [
 const defaultTokenCoefficientMs = 650;
 
 export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
-  const { server: preferred, score } = preferenceOf(layout, cib);
+  const { server: preferred, score } = preferenceOf(layout);
   const first = [preferred.node];
   const leader = firstResourceOf(layout);
   const quorumHelper = layout.networks.helpers.find(({ job }) => job === 'quorum');
@@ -198,4 +201,51 @@ export function givenUp({ configuration, address }: Layout, mayRetry: boolean): 
       resource: id,
     };
   };
+}
+
+const hasVoteCommand = "corosync-qdevice-tool -s | grep -q '^State:.*Connected'";
+
+/** Checks the quorum device, SBD and redundant Corosync links. A failover may need them, but Pacemaker does not report them. */
+function supportHealth(layout: Layout): HealthCheck | undefined {
+  const { configuration, nodes, networks } = layout;
+  const all: [applies: boolean, what: string, failure: string, command: string][] = [
+    [
+      quorumDeviceOf(configuration) !== undefined,
+      'reaches the quorum device',
+      'does not reach the quorum device',
+      hasVoteCommand,
+    ],
+    [
+      sbdOf(configuration) !== undefined,
+      'runs SBD',
+      'does not run SBD, or cannot read its disks',
+      [
+        'systemctl -q is-active sbd.service',
+        ...sbdDisks(layout).map(({ path }) => `sbd -d ${path} dump >/dev/null`),
+      ].join(' && '),
+    ],
+    [
+      networks.heartbeat.length > 1,
+      'has all its links',
+      'lacks a link',
+      '! corosync-cfgtool -s | grep -w disconnected',
+    ],
+  ];
+  const conditions = all.filter(([applies]) => applies);
+  if (conditions.length === 0) return undefined;
+  return async (lab, { signal }) =>
+    await Promise.all(
+      nodes.flatMap((node) =>
+        conditions.map(([, what, failure, command]) =>
+          checkThat(`${node} ${what}`, `${node} ${failure}`, async () => {
+            const { status, stdout, stderr } = await lab
+              .machine(node)
+              .exec(command, { timeoutMs: 30_000, allowFailure: true, signal });
+            return status === 0
+              ? []
+              : [`${stdout} ${stderr}`.replace(/\s+/g, ' ').trim() || `'${command}' fails`];
+          }),
+        ),
+      ),
+    );
 }

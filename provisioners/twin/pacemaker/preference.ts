@@ -1,19 +1,15 @@
-import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
-import { membersOf } from '../../../lab/own-cluster/resources.ts';
-import { attribute, childrenOf, descendantsOf } from '../../../lab/own-cluster/tools/element.ts';
+import { membersOf, locationsOf } from '../../../lab/own-cluster/resources.ts';
+import { attribute, childrenOf } from '../../../lab/own-cluster/tools/element.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import type { Layout } from '../layout.ts';
-import { serverNamed, type Server } from '../servers.ts';
+import { serverNamed } from '../servers.ts';
 
 const infinity = 1_000_000;
 const scoreOf = (text: string): number => Number(text.replace(/inf(?:inity)?/i, String(infinity))) || 0;
 
 /** Returns the server that location constraints prefer for the service, and by how much. */
-export function preferenceOf(
-  { configuration, servers, storage, group }: Layout,
-  cib: Cib,
-): { server: Server; score: number } {
-  const scores = descendantsOf(cib.configuration, 'rsc_location')
+export function preferenceOf({ configuration, servers, storage, group }: Layout) {
+  const scores = locationsOf(configuration)
     .filter((each) =>
       membersOf(configuration, attribute(each, 'rsc')).some((member) => group.includes(member)),
     )

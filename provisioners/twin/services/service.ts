@@ -46,7 +46,7 @@ export interface ClientSetup {
   validate?: (settings: Settings) => string[];
   preparation?: Preparation;
   /** The steps on the clients after the service has started. */
-  steps(settings: Settings): PlanStep[];
+  steps?(settings: Settings): PlanStep[];
   model(settings: Settings): Clients;
   monitors?: (settings: Settings) => ServiceModel['monitors'];
   /** Absent if the clients write nothing. */

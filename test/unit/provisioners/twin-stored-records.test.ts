@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { mountOf } from '../../../provisioners/twin/stored-records.ts';
+import { mountOf } from '../../../provisioners/twin/model.ts';
 import type { Storage } from '../../../provisioners/twin/storage.ts';
 
 describe('the file system with the records of a twin', () => {

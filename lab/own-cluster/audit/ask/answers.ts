@@ -1,7 +1,18 @@
 import { z } from 'zod';
-import type { Configuration } from '../../cluster.ts';
+import type { Configuration, Resource } from '../../cluster.ts';
 import type { Tools } from '../../tools/sandbox.ts';
-import { simulate, type Simulations } from './scheduler.ts';
+import type { Cib } from '../../formats/cib.ts';
+import {
+  isPromotable,
+  kindOf,
+  monitorsOf,
+  movingWith,
+  resourcesOf,
+  serviceKinds,
+  runsOnce,
+} from '../../resources.ts';
+import { simulationCaveat, replicaNodesOf, nodesToSimulate, cibForSimulation } from './simulation-input.ts';
+import { Transition, activationsIn, type Activation } from './transition.ts';
 
 /** What Pacemaker and Corosync report when they are run on a configuration in the sandbox. */
 export interface Answers {
@@ -22,4 +33,109 @@ export async function askPacemakerAndCorosync(configuration: Configuration, tool
     ...(simulations && { simulations }),
     corosyncSaid: z.object({ said: z.string() }).parse(corosyncAnswer).said,
   };
+}
+
+/**
+ * One simulation: the cluster starts while `node` is the only one with current data (`start`). After the other nodes have caught
+ * up, `node` fails (`loss`) and returns (`comeback`). Each list has the resources that are started or promoted in that step.
+ */
+export interface Simulation {
+  node: string;
+  /** True if this node has a replica, or if the data is on a shared disk. */
+  hasData: boolean;
+  start: Activation[];
+  loss: Activation[];
+  isFenced: boolean;
+  comeback: Activation[];
+}
+
+export interface Simulations {
+  byNode: Simulation[];
+  /** Additional simulated starts, in which different DRBD resources have their current data on different nodes. */
+  startsWithDisksOnDifferentNodes: Activation[][];
+  /** One resource of each monitored service, with its node before and after it fails. `to` is undefined if it is not restarted. */
+  failures: { resource: Resource; from: string; to: string | undefined }[];
+  /** Why the simulation may not match the real servers; undefined if no such reason is known. */
+  doubt: string | undefined;
+}
+
+const Answer = z.object({
+  error: z.string().optional(),
+  answers: z
+    .array(
+      z.object({
+        start: Transition,
+        failure: Transition.default([]),
+        loss: Transition.default([]),
+        comeback: z.array(Transition).default([]),
+      }),
+    )
+    .default([]),
+});
+
+/** Asks crm_simulate what Pacemaker would do. */
+async function simulate(configuration: Configuration, cib: Cib, tools: Tools): Promise<Simulations> {
+  const nodes = nodesToSimulate(configuration);
+  const disks = resourcesOf(configuration, 'drbd');
+  const replicas = disks.map((disk) => replicaNodesOf(configuration, disk, nodes));
+  const monitored = servicesOf(configuration).flatMap((resource) =>
+    monitorsOf(resource)
+      .slice(0, 1)
+      .map(({ seconds }) => ({ resource, id: resource.id, intervalMs: 1000 * seconds })),
+  );
+  const hasData = (node: string): boolean =>
+    disks.length === 0 || replicas.some((each) => each.includes(node));
+  const firstDataNodeIndex = nodes.findIndex(hasData);
+  /** Builds a simulation in which `node` fails ('' for none). Resource failures are simulated once, on the first data node. */
+  const question = (node: string, initialPrimaryByDisk: (disk: number) => string | undefined) => {
+    const current = new Map(disks.map((disk, n) => [disk, initialPrimaryByDisk(n)]));
+    const failures =
+      node === nodes[firstDataNodeIndex] ? monitored.map(({ id, intervalMs }) => ({ id, intervalMs })) : [];
+    return { node, configuration: cibForSimulation(configuration, cib, nodes, node, current), failures };
+  };
+  const questions = [
+    ...nodes.map((node) => question(node, (n) => (replicas[n]?.includes(node) === true ? node : undefined))),
+    // Add starts in which the DRBD resources have their current data on different nodes. Each start uses one bit of a resource's
+    // index to pick the node, so any two resources are separated at least once.
+    ...Array.from({ length: Math.ceil(Math.log2(Math.max(1, disks.length))) }, (_, bit) =>
+      question('', (n) => replicas[n]?.[(n >> bit) & 1]),
+    ),
+  ];
+  const { error, answers } = Answer.parse(await tools('ask-scheduler.py', { nodes, questions }));
+  const activations = (transition: Transition): Activation[] => activationsIn(configuration, transition);
+  const byNode = answers.slice(0, nodes.length).map(({ start, loss, comeback }, n) => ({
+    node: nodes[n] ?? '',
+    hasData: hasData(nodes[n] ?? ''),
+    start: activations(start),
+    loss: activations(loss),
+    isFenced: loss.some(({ operation }) => operation === 'stonith'),
+    comeback: comeback.flatMap(activations),
+  }));
+  const restarts = activations(answers[firstDataNodeIndex]?.failure ?? []);
+  const failures = monitored.flatMap(({ resource }) => {
+    const nodeIn = (among: readonly Activation[] = []): string | undefined =>
+      among.find((one) => one.resource === resource)?.node;
+    const from = nodeIn(byNode[firstDataNodeIndex]?.start);
+    return from === undefined ? [] : { resource, from, to: nodeIn(restarts) };
+  });
+  return {
+    byNode,
+    startsWithDisksOnDifferentNodes: answers.slice(nodes.length).map(({ start }) => activations(start)),
+    failures,
+    doubt:
+      error === undefined ? simulationCaveat(configuration, cib) : 'crm_simulate refuses the configuration',
+  };
+}
+
+/** Returns one resource for each service: the resource that clients connect to, or else the last resource of an unknown kind. */
+export function servicesOf(configuration: Configuration): Resource[] {
+  const uncloned = resourcesOf(configuration).filter(runsOnce);
+  return [...new Set(uncloned.map((each) => movingWith(configuration, each)))].flatMap((group) => {
+    const nonPromotable = group.filter((each) => !isPromotable(each));
+    return (
+      nonPromotable.find((each) => serviceKinds.includes(kindOf(each))) ??
+      nonPromotable.findLast((each) => kindOf(each) === 'other') ??
+      []
+    );
+  });
 }

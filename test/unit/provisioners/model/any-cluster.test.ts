@@ -8,9 +8,8 @@ import { layout } from '../../../../provisioners/heartbeat-sarge/layout.ts';
 import type { ClusterModel, Reachable } from '../../../../provisioners/model/cluster-model.ts';
 import { targetsOf } from '../../../../provisioners/model/fault-targets.ts';
 import { readBack } from '../../../../provisioners/model/read-back.ts';
-import { healthOf } from '../../../../provisioners/model/health.ts';
+import { healthOf, activeServers, redundant } from '../../../../provisioners/model/server-state.ts';
 import { addressPart } from '../../../../provisioners/model/parts.ts';
-import { activeServers, redundant } from '../../../../provisioners/model/server-state.ts';
 import { nic, node, volumeOf } from '../../../../provisioners/parts/cluster/machines.ts';
 import { heartbeat } from '../../../../provisioners/parts/heartbeat/manager.ts';
 import { nfsService } from '../../../../provisioners/parts/nfs/service.ts';
@@ -142,7 +141,7 @@ describe('a cluster with three servers, two services and a helper', () => {
   });
 
   it('expects a replica only where there is one', async () => {
-    expect((await redundant(labOf(well), model.volumes)).ok).to.equal(true);
-    expect((await redundant(labOf({ ...well, b: { 0: 'Secondary' } }), model.volumes)).ok).to.equal(false);
+    expect((await redundant(labOf(well), model)).ok).to.equal(true);
+    expect((await redundant(labOf({ ...well, b: { 0: 'Secondary' } }), model)).ok).to.equal(false);
   });
 });
