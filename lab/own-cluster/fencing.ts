@@ -77,7 +77,8 @@ export function devicesThatCanFence(configuration: Configuration, node: string, 
   const others = nodes.filter((each) => each !== node);
   const bans = locationsOf(configuration).filter((each) => attribute(each, 'score') === '-INFINITY');
   return resourcesOf(configuration, 'fence').filter((device) => {
-    const { id, type, params } = device;
+    const { type, params } = device;
+    const ids = [device, ...device.parents].map(({ id }) => id);
     const hostsIn = (name: string): string[] =>
       valueOf(params, name)
         ?.toLowerCase()
@@ -90,7 +91,7 @@ export function devicesThatCanFence(configuration: Configuration, node: string, 
       (valueOf(params, 'pcmk_host_check') ?? 'static-list') !== 'static-list' ||
       (named?.some((each) => each === node.toLowerCase() || hasPlaceholder(each)) ?? true);
     const isBanned = (other: string): boolean =>
-      bans.some((each) => attribute(each, 'rsc') === id && attribute(each, 'node') === other);
+      bans.some((each) => ids.includes(attribute(each, 'rsc')) && attribute(each, 'node') === other);
     return (
       isListed &&
       !isUnreliableFenceAgent(type) &&

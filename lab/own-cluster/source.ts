@@ -78,8 +78,11 @@ export function isOff(value: string | undefined): boolean {
   return /^(?:off|no?|false|0)$/i.test(value ?? '');
 }
 
-/** Parses a time of heartbeat or Pacemaker, such as 500ms, 10 or 2min; NaN if the value is not a time. */
+/** Parses a time of heartbeat or Pacemaker, such as 500ms, 10, 2min or PT1M30S; NaN if the value is not a time. */
 export function secondsOf(value: string): number {
+  const [iso, days = 0, hours = 0, minutes = 0, seconds = 0] =
+    /^P(?=.*\d)(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?$/.exec(value) ?? [];
+  if (iso) return ((Number(days) * 24 + Number(hours)) * 60 + Number(minutes)) * 60 + Number(seconds);
   const [, amount, unit = 's'] = /^([\d.]+)\s*(ms|s|m|h)?(?:ec|in|r)?$/.exec(value.toLowerCase()) ?? [];
   return (Number(amount) * ({ ms: 1, m: 60_000, h: 3_600_000 }[unit] ?? 1000)) / 1000;
 }

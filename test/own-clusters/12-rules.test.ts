@@ -338,6 +338,13 @@ describe('the rules of the audit', () => {
     ['one-link', edited(heartbeat, 'ha.cf', 'eth0 eth1', 'eth0'), heartbeat],
     ['clients-unwatched', heartbeat, edited(heartbeat, 'ha.cf', /$/, 'ping 203.0.113.1\n')],
     ['no-fencing', crm(/DB_[12].example.com(?: \\\n +delay=4)?/g, '$& meta target-role=stopped'), pacemaker],
+    [
+      'no-fencing',
+      plus(
+        'group power ipmi1 ipmi2\nlocation a power -inf: DB_1.example.com\nlocation b power -inf: DB_2.example.com',
+      ),
+      plus('group power ipmi1 ipmi2'),
+    ],
     ['no-fencing', plus('group power ipmi1 ipmi2 meta target-role=Stopped'), plus('group power ipmi1 ipmi2')],
     ['unwatched', fromTemplate(''), fromTemplate('op monitor interval=20')],
     ['state-stays-behind', withStateIn('/srv/other'), withStateIn('/srv/nfs')],

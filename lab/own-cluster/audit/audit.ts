@@ -53,7 +53,7 @@ const rules: readonly Rule[] = [
 
 /**
  * Returns what is wrong with a cluster, the most serious finding first. A finding that both servers have is reported once.
- * @param answers one for each configuration; if they are omitted, the rules that ask Pacemaker or Corosync find nothing
+ * @param answers what Pacemaker's and Corosync's tools say about each server's files; without them, some rules find nothing
  */
 export function audit(cluster: OwnCluster, answers: readonly Answers[] = []): AuditFinding[] {
   const seen = new Map<string, AuditFinding[]>();

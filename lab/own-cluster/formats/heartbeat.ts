@@ -20,7 +20,7 @@ export function readHaCf(source: Source): Option[] {
       throw unreadable(at, `'${first}' is not a valid ha.cf directive`, 'write a name, a space and a value');
     const isTime = /^(?:keepalive|deadtime|warntime|initdead)$/.test(option.name);
     const hint = 'write seconds, such as 10, or milliseconds, such as 500ms';
-    if (isTime && Number.isNaN(secondsOf(option.value)))
+    if (isTime && !(/^[\d.]/.test(option.value) && secondsOf(option.value) >= 0))
       throw unreadable(at, `'${option.value}' is not a valid time`, hint);
     return option;
   });

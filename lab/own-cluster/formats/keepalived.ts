@@ -12,6 +12,7 @@ import {
   type Place,
   type Source,
 } from '../source.ts';
+import { groupBy } from '../../util/group-by.ts';
 import type { ResourceLine } from './heartbeat.ts';
 import { expandInCommand } from '../input/shell-scripts.ts';
 
@@ -184,14 +185,21 @@ function resourcesIn(commands: readonly Line[], fstab: Source | undefined): Reso
     const [, variable, value = ''] = /^(?:export )?(\w+)=([^\s$`]*)$/.exec(text) ?? [];
     if (variable !== undefined) variables.set(variable, value);
     return text.split(/[;&|]+/).flatMap((command) => {
-      const promoted = /\bdrbdadm\b.* primary (?:-\S+ +)*([\w.-]+)/.exec(command)?.[1];
+      const program = /^[\s{(]*(?:(?:if|then|else|do|until|while|sudo|!) +)*(?:\S*\/)?(\S*)/.exec(
+        command,
+      )?.[1];
+      if (['echo', 'printf', 'logger'].includes(program ?? '') && !/`|\$\(/.test(command)) return [];
+      const operands = /\bdrbdadm\b.* primary ([\w. -]+)/.exec(command.replace(/ \d>.*/, ''))?.[1];
+      // After any other program, further words may be part of a message: die "drbdadm primary r0 failed".
+      const promoted =
+        operands?.match(/(?<!\S)\w\S*/g)?.slice(0, program === 'drbdadm' ? undefined : 1) ?? [];
       const mount = mountOf(command, fstab);
       const units =
         /\bsystemctl (?:-\S+ +)*(?:re)?start ([\w@. -]+)/.exec(command)?.[1] ??
         /(?:\bservice |\/etc\/init\.d\/)([\w.-]+) (?:re)?start\b/.exec(command)?.[1];
       const force = /--force|--overwrite-data-of-peer/.test(command) ? 'true' : undefined;
       return [
-        ...(promoted === undefined ? [] : [resource('drbddisk', { drbd_resource: promoted, force }, at)]),
+        ...promoted.map((name) => resource('drbddisk', { drbd_resource: name, force }, at)),
         ...(mount === undefined ? [] : [resource('Filesystem', mount, at)]),
         ...(units?.match(/(?<!\S)[a-z][\w@.-]*/gi) ?? []).map((unit) =>
           resource(unit.replace(/\.service$/, ''), {}, at),
@@ -199,5 +207,8 @@ function resourcesIn(commands: readonly Line[], fstab: Source | undefined): Reso
       ];
     });
   });
-  return found.filter((each, n) => found.findIndex(({ id }) => id === each.id) === n);
+  // A script may try a plain promotion first, and then force it. The forced one is the risk, so keep that.
+  return [...groupBy(found, ({ id }) => id).values()].map(
+    (same) => same.find(({ params }) => valueOf(params, 'force')) ?? same[0],
+  );
 }

@@ -32,7 +32,8 @@ export function readPcsScript(source: Source): PcsScript {
       const expanded = expandInCommand(statement, variables);
       const [program = '', ...all] = (
         expanded
-          .replace(/^\s*(?:(?:sudo|export|then|do|else)\s+)+|\s\d?>\s*\S*\s*$/g, '')
+          .replace(/^\s*(?:(?:sudo|export|then|do|else)\s+)+/, '')
+          .replace(/("[^"]*"|'[^']*')|\s\d?>+\s*\S*/g, '$1') // Drop redirections, unless they are quoted.
           .match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []
       ).map((word) => word.replace(/"([^"]*)"|'([^']*)'|\\(.)/g, '$1$2$3'));
       const [, name, value = ''] = /^(\w+)=([^$`]*)$/.exec(program) ?? [];

@@ -32,7 +32,7 @@ export function nodesToSimulate(configuration: Configuration): string[] {
   return [first, first === 'server2' ? 'server1' : 'server2'];
 }
 
-/** Returns the nodes with a replica of this DRBD resource according to the DRBD files, or else those it is not banned from. */
+/** Returns the nodes with a replica of this DRBD resource according to the DRBD files. If they name too few, uses Pacemaker's constraints. */
 export function replicaNodesOf(
   configuration: Configuration,
   disk: Resource,
@@ -91,7 +91,7 @@ export function simulationCaveat(configuration: Configuration, cib: Cib): string
   return undefined;
 }
 
-/** Guesses that a DRBD resource is stacked if it is colocated with an address. It then runs on one node of each site. */
+/** Guesses whether this is stacked DRBD, which replicates between two sites and follows a floating address at each of them. */
 function isStacked(configuration: Configuration, cib: Cib, disk: Resource): boolean {
   return cib.constraints.some(
     ({ kind, leader, follower, hasRole }) =>

@@ -1,0 +1,39 @@
+import { expect } from 'chai';
+import { readKeepalived } from '../../../lab/own-cluster/formats/keepalived.ts';
+import { readPcsScript } from '../../../lab/own-cluster/formats/pcs.ts';
+import { secondsOf, valueOf } from '../../../lab/own-cluster/source.ts';
+
+describe("the promotions in keepalived's script", () => {
+  const conf = 'vrrp_instance a {\n notify_master /etc/keepalived/start.sh\n}\n';
+  for (const [text, expected] of [
+    ['drbdadm primary r0 || drbdadm primary --force r0', 'r0 forced'],
+    ['if ! /sbin/drbdadm primary r1 r2 2>/dev/null; then exit 1; fi', 'r1, r2'],
+    ['drbdadm primary r0 || die "drbdadm primary r0 failed"', 'r0'],
+    ['drbdadm primary r0 || { echo "try drbdadm primary --force r0"; exit 1; }', 'r0'],
+    ['logger "$(drbdadm primary r0 2>&1)"', 'r0'],
+  ] as const)
+    it(`are ${expected} in: ${text}`, () => {
+      const { instances } = readKeepalived({ file: 'keepalived.conf', kind: 'keepalived', text: conf }, [
+        { file: 'start.sh', kind: 'copied', text },
+      ]);
+      const found = instances[0]?.resources.map(({ id, params }) =>
+        valueOf(params, 'force') ? `${id} forced` : id,
+      );
+      expect(found?.join(', ')).to.equal(expected);
+    });
+});
+
+describe('a pcs command in a script', () => {
+  for (const redirection of ['>/dev/null 2>&1', '>> setup.log 2> errors', '&>/dev/null'])
+    it(`has the same arguments with ${redirection}`, () => {
+      const text = `pcs resource meta a note="b > c" ${redirection}`;
+      const [command] = readPcsScript({ file: 'setup.sh', kind: 'pcs', text }).commands;
+      expect(command?.words).to.deep.equal(['resource', 'meta', 'a', 'note=b > c']);
+    });
+});
+
+describe('a time of Pacemaker', () => {
+  it('may be an ISO 8601 duration', () => {
+    expect(['PT30S', 'P1DT1H1M', '2min', 'PT'].map(secondsOf)).to.deep.equal([30, 90_060, 120, NaN]);
+  });
+});
