@@ -23,6 +23,8 @@ export interface WriterData {
    * Absent if the writer was never restarted.
    */
   restarts?: readonly { atMs: number; sequence: number }[];
+  /** Set if the last operation never returned: the time at which lab stopped waiting for it. */
+  abandonedMs?: number;
 }
 
 /** A program on a client that writes records at a fixed rate and reports each operation. */

@@ -3,7 +3,12 @@ import type { Check } from '../check.ts';
 /** Checks that the client that locked a file kept its lock for the whole run, and that no other client obtained it. */
 export const locksKept: Check = {
   name: 'locks-kept',
-  judge({ locks, settings }) {
+  judge({ locks, settings, clients }) {
+    if (locks?.outcome === 'none' && clients.some(({ workload }) => workload === 'nfs-append'))
+      return {
+        verdict: 'pass',
+        message: 'locks were not tested; to test them, choose NFS with twin.address',
+      };
     if (locks === null)
       // A lock test is only expected of NFS stacks, which are recognised by their setting nfs.mountOptions.
       return 'nfs.mountOptions' in settings

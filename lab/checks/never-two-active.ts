@@ -22,7 +22,7 @@ const kinds = ['address', 'announcement', 'service', 'replica'] as const;
  */
 export const neverTwoActive: Check = {
   name: 'never-two-active',
-  judge({ tenures: periods, events }) {
+  judge({ tenures: periods, events, clients }) {
     const overlaps = longestOfEach(overlapsOf(periods));
     if (overlaps.length > 0) return { verdict: 'fail', message: overlaps.map(describeOverlap).join('; ') };
     if (periods.length === 0)
@@ -31,9 +31,7 @@ export const neverTwoActive: Check = {
     if (missed !== undefined)
       return { verdict: 'unknown', message: `some network traffic was not recorded: ${missed.text}` };
     const unwatched = events.find(
-      (event) =>
-        event.kind === 'monitor-ended' &&
-        periods.some((period) => period.of === 'replica' && period.node === event.node),
+      ({ kind, node }) => kind === 'monitor-ended' && clients.every(({ name }) => name !== node),
     );
     if (unwatched !== undefined)
       return {

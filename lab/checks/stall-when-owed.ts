@@ -1,7 +1,7 @@
 import type { Check } from '../check.ts';
 import { highest } from '../results/figures.ts';
 import { maxStallIn } from '../results/record.ts';
-import { gapsOfRun } from '../results/stalls-outside-windows.ts';
+import { gapsOfRun, stallsOutside } from '../results/stalls-outside-windows.ts';
 import { historyOf, secondsWithoutSafeServer } from '../results/state/history.ts';
 import { becauseIn } from '../results/state/story/outages.ts';
 
@@ -14,6 +14,9 @@ export const stallWhenOwed: Check = {
   judge(record) {
     if (record.windows.length === 0) return { verdict: 'unknown', message: 'no stall was measured' };
     const [limit, history] = [maxStallIn(record), historyOf(record)];
+    const endless = stallsOutside(record).find(({ open, window }) => open && window === null);
+    if (limit === undefined && endless)
+      return { verdict: 'unknown', message: `${endless.client} was still blocked when the writers stopped` };
     if (limit === undefined) return { verdict: 'pass', message: 'no limit was set with --max-stall' };
     // A window lists only the longest stall of each client. That one may be unavoidable, so check the shorter ones too.
     const all = [...record.windows.flatMap(({ stalls }) => stalls), ...gapsOfRun(record)];

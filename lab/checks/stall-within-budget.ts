@@ -1,6 +1,6 @@
 import { worstFirst, type Check, type Judgement } from '../check.ts';
 import type { RunRecord, Window } from '../results/record.ts';
-import { stallsOutside, toleratedSeconds, type OutsideStall } from '../results/stalls-outside-windows.ts';
+import { limitOutsideWindows, stallsOutside, type OutsideStall } from '../results/stalls-outside-windows.ts';
 import { becauseIn } from '../results/state/story/outages.ts';
 import { highest } from '../results/figures.ts';
 
@@ -21,7 +21,7 @@ function judgeOutside(stall: OutsideStall, record: RunRecord): Judgement {
   const span = `from ${seconds(startMs / 1000)} to ${neverEnded ? 'the end of the run' : seconds(endMs / 1000)}`;
   return {
     verdict: 'fail',
-    message: `${client} stalled for ${seconds(length)}${neverEnded ? '' : ' outside the measured windows'}, ${span}${becauseIn(record, startMs, endMs)}; the limit there is ${seconds(toleratedSeconds)}`,
+    message: `${client} stalled for ${seconds(length)}${neverEnded ? '' : ' outside the measured windows'}, ${span}${becauseIn(record, startMs, endMs)}; the limit there is ${seconds(limitOutsideWindows(record))}`,
   };
 }
 

@@ -48,10 +48,18 @@ export function callInWords({ error, output }: FailedCall): string {
 }
 
 /** Returns the longest time without a successful call, after the first success. Gaps in which the client rebooted are ignored. */
-export function longestGapMs({ samples, restartsMs = [], isBack, stoppedMs }: Application): number {
+export function longestGapMs({
+  samples,
+  restartsMs = [],
+  isBack,
+  stoppedMs,
+  unfinished,
+}: Application): number {
   const ends = [
     ...samples.endMs.filter((_, n) => samples.error[n] === null),
     ...(isBack === false ? [stoppedMs] : []),
+    // application.pl gives the last call ten more seconds before it cuts it off.
+    ...(isBack === true && unfinished ? [stoppedMs + 10_000] : []),
   ];
   return ends.reduce((longest, endMs, n) => {
     const fromMs = ends[n - 1] ?? endMs;

@@ -19,9 +19,9 @@ export function digestOf(record: RunRecord): string {
   return createHash('sha256').update(JSON.stringify(happened)).digest('hex').slice(0, 16);
 }
 
-/** Returns the events without `client-tries`, which is derived from other events. */
+/** Returns the events without `client-tries` and `write-hangs`, which follow from other data and which older records lack. */
 export function observedIn({ events }: RunRecord): TimelineEvent[] {
-  return events.filter(({ kind }) => kind !== 'client-tries');
+  return events.filter(({ kind }) => kind !== 'client-tries' && kind !== 'write-hangs');
 }
 
 /** Returns a key for comparing events. It omits the text of events from lab and its writers (`probe`), which may be reworded. */

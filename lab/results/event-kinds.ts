@@ -17,7 +17,7 @@ export type EventKind =
   | 'never-at-rest' // the cluster kept changing after the scenario
   | 'moved-unmeasured' // the service moved after the writers had stopped
   | 'whole-again' // a health check that failed at the end of the scenario passed soon after
-  | 'replica-not-read' // a replica that should have the writes could not be read
+  | 'replica-not-read' // the writes could not be read back from a replica or a client
   | 'replicas-not-compared'
   | 'monitor-ended'
   // faults
@@ -34,6 +34,7 @@ export type EventKind =
   | 'schedule-not-made-up' // a client writes again, but too slowly to catch up
   | 'writer-returned'
   | 'writes-fail'
+  | 'write-hangs' // a write had not returned when the run ended
   | 'client-tries' // all attempts of a client during a stall
   | 'lock-taken'
   | 'lock-lost'

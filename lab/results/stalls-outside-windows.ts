@@ -1,4 +1,4 @@
-import type { ClientResult, RunRecord } from './record.ts';
+import { maxStallIn, type ClientResult, type RunRecord } from './record.ts';
 import type { Stall } from './stall.ts';
 
 /** A time in which a client got no acknowledgement. */
@@ -17,16 +17,21 @@ export interface OutsideStall extends Gap {
 /** The longest acceptable stall when no fault blocks the clients. DRBD suspends I/O for a moment while it reconnects. */
 export const toleratedSeconds = 5;
 
+/** Returns the longest acceptable stall outside the windows, in seconds. --max-stall can lower it, but not raise it. */
+export const limitOutsideWindows = (record: RunRecord): number =>
+  Math.min(toleratedSeconds, maxStallIn(record) ?? Infinity);
+
 /**
- * Returns the stalls longer than `toleratedSeconds` that end outside every window, or never end. Stalls before the first
+ * Returns the stalls longer than `limitOutsideWindows` that end outside every window, or never end. Stalls before the first
  * window do not count. A stall that ends inside a window belongs to that window.
  * @returns the longest first
  */
-export function stallsOutside({ clients, windows }: Pick<RunRecord, 'clients' | 'windows'>): OutsideStall[] {
-  const outside = gapsOfRun({ clients, windows }).flatMap((gap) => {
+export function stallsOutside(record: RunRecord): OutsideStall[] {
+  const [{ windows }, limit] = [record, limitOutsideWindows(record)];
+  const outside = gapsOfRun(record).flatMap((gap) => {
     const { client, startMs, endMs, seconds, open } = gap;
     const within = windows.find((window) => window.startMs <= endMs && endMs <= window.endMs);
-    if (seconds <= toleratedSeconds || (within && (!open || within.without === client))) return [];
+    if (seconds <= limit || (within && (!open || within.without === client))) return [];
     const cutShort = windows.findLast(
       (window) =>
         startMs <= window.endMs &&
@@ -40,16 +45,22 @@ export function stallsOutside({ clients, windows }: Pick<RunRecord, 'clients' | 
 
 /**
  * Returns the gaps of all clients from the first window on. A write that hangs for good leaves no sample. Its gap is taken to last
- * until the last window ends, or for as long as other clients kept writing.
+ * until the last window ends, or for as long as other clients kept writing. If that window did not see the write hang, the gap lasts
+ * until lab stopped waiting for it.
  */
-export function gapsOfRun({ clients, windows }: Pick<RunRecord, 'clients' | 'windows'>): Gap[] {
-  const { endMs = 0, without: excludedClient } = windows.at(-1) ?? {};
+export function gapsOfRun({ clients, windows, events }: RunRecord): Gap[] {
+  const { endMs = 0, without: excludedClient, stalls = [] } = windows.at(-1) ?? {};
+  const unmeasuredHangs = events.filter(
+    ({ kind, node }) => kind === 'write-hangs' && !stalls.some(({ client, open }) => open && client === node),
+  );
   const lastWriteMs = Math.max(...clients.map(({ samples }) => samples.startMs.at(-1) ?? 0));
   return clients.flatMap((each) => {
     const { name: client, service, samples } = each;
     const stoppedEarly =
       lastWriteMs - (samples.endMs.at(-1) ?? 0) > 1000 * toleratedSeconds + samples.intervalMs;
-    const untilMs = stoppedEarly && client !== excludedClient ? Math.max(endMs, lastWriteMs) : endMs;
+    const hungUntilMs = unmeasuredHangs.find(({ node }) => node === client)?.atMs;
+    const knownUntilMs = hungUntilMs ?? (stoppedEarly ? lastWriteMs : 0);
+    const untilMs = client === excludedClient ? endMs : Math.max(endMs, knownUntilMs);
     return gapsOf(each, windows[0]?.startMs, untilMs).map((gap) => ({ ...gap, client, service }));
   });
 }

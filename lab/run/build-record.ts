@@ -48,7 +48,7 @@ export interface RunMaterial extends Pick<
 export function buildRecord(material: RunMaterial): RunRecord {
   const { spec, scenario, lab, journal, data, stage } = material;
   const durationMs = round(journal.nowMs());
-  const seen = [...journal.events, ...writerEvents(data), ...lockEvents(material.locks)].sort(
+  const seen = [...journal.events, ...writerEvents(material), ...lockEvents(material.locks)].sort(
     (a, b) => a.atMs - b.atMs,
   );
   const empty = { ...emptyRecord(spec, scenario, material.broken), accelerator: lab.accelerator };
@@ -237,30 +237,34 @@ function clientResult(
   };
 }
 
-/** Returns an event for each series of failed writes. */
-function writerEvents(data: readonly WriterData[]): TimelineEvent[] {
-  return data.flatMap((writer) =>
-    failingStretches(writer.samples).map((stretch) => ({
-      atMs: round(stretch.startMs),
-      uncertaintyMs: 0,
-      source: 'probe' as const,
-      node: writer.client,
-      kind: 'writes-fail',
-      text: `${stretch.operations} writes fail with ${stretch.error}`,
-    })),
-  );
+/** Returns an event that a client reported, or nothing if it did not happen. */
+function clientEvent(
+  atMs: number | null,
+  node: string | null,
+  kind: EventKind,
+  text: string,
+): TimelineEvent[] {
+  if (atMs === null || node === null) return [];
+  return [{ atMs: round(atMs), uncertaintyMs: 0, source: 'probe', node, kind, text }];
+}
+
+function writerEvents({ data, broken }: RunMaterial): TimelineEvent[] {
+  return data.flatMap(({ client, samples, abandonedMs = null }) => [
+    ...failingStretches(samples).flatMap(({ startMs, operations, error }) =>
+      clientEvent(startMs, client, 'writes-fail', `${operations} writes fail with ${error}`),
+    ),
+    // In a run that broke, a silent writer may only have lost its connection to lab.
+    ...(broken === null ? clientEvent(abandonedMs, client, 'write-hangs', 'the last write still hangs') : []),
+  ]);
 }
 
 function lockEvents(lock: RunRecord['locks']): TimelineEvent[] {
   if (lock === null) return [];
-  const event = (atMs: number | null, node: string | null, kind: EventKind, text: string): TimelineEvent[] =>
-    atMs === null || node === null
-      ? []
-      : [{ atMs: round(atMs), uncertaintyMs: 0, source: 'probe', node, kind, text }];
+  const { holder } = lock;
   return [
-    ...event(lock.takenMs, lock.holder, 'lock-taken', `${lock.holder ?? ''} takes a file lock`),
-    ...event(lock.lostMs, lock.contender, 'lock-lost', lock.reason),
-    ...event(lock.releasedMs, lock.holder, 'lock-released', `${lock.holder ?? ''} releases its file lock`),
+    ...clientEvent(lock.takenMs, holder, 'lock-taken', `${holder ?? ''} takes a file lock`),
+    ...clientEvent(lock.lostMs, lock.contender, 'lock-lost', lock.reason),
+    ...clientEvent(lock.releasedMs, holder, 'lock-released', `${holder ?? ''} releases its file lock`),
   ];
 }
 

@@ -8,6 +8,7 @@ import { noKernelCrash } from '../checks/no-kernel-crash.ts';
 import { stallWhenOwed } from '../checks/stall-when-owed.ts';
 import { stallWithinBudget } from '../checks/stall-within-budget.ts';
 import type { CheckResult, RunRecord } from '../results/record.ts';
+import { stallsOutside } from '../results/stalls-outside-windows.ts';
 import { lacksReplicas } from '../results/twin-facts.ts';
 import type { Scenario } from '../scenario.ts';
 import { replicasIdentical } from '../checks/replicas-identical.ts';
@@ -73,8 +74,10 @@ function judgeServices(record: RunRecord, results: readonly CheckResult[]): Chec
         ? []
         : { ...window, stalls: window.stalls.filter(({ client }) => names.includes(client)) },
     );
-    const own = judge({ ...record, clients, windows }, checks);
-    const longest = Math.max(0, ...windows.flatMap(({ stalls }) => stalls.map(({ seconds }) => seconds)));
+    const ofService = { ...record, clients, windows };
+    const own = judge(ofService, checks);
+    const stalls = [...windows.flatMap((window) => window.stalls), ...stallsOutside(ofService)];
+    const longest = Math.max(0, ...stalls.map(({ seconds }) => seconds));
     const loss = clients.some(({ lost }) => lost === null)
       ? 'loss unknown'
       : `${clients.reduce((sum, { lost, damaged }) => sum + (lost ?? 0) + (damaged ?? 0), 0)} writes lost`;

@@ -1,6 +1,6 @@
 import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { StartWriter } from '../probe.ts';
+import type { RunningWriter, StartWriter } from '../probe.ts';
 import type { Lab } from '../provider.ts';
 import type { RunRecord } from '../results/record.ts';
 import type { Scenario, Stage } from '../scenario.ts';
@@ -28,7 +28,7 @@ import { labDirectory, markDirty, readLabJson } from './lab-folder.ts';
 import { newSession } from './session.ts';
 import type { LabSpec } from './spec.ts';
 import { openStage, type OpenStage } from './stage.ts';
-import { placementFingerprint, isMoving } from './stage-rest.ts';
+import { placementFingerprint, isMoving, wasReleasedAfter } from './stage-rest.ts';
 import { whyUnsupported } from '../stack/provider-support.ts';
 import { bringUp } from './up.ts';
 
@@ -146,7 +146,14 @@ async function measure(
       await progress.step('wait for the last calls of the applications', () =>
         applications.conclude(recovered && isAtRest, inner),
       );
+    // If a stall began after the last window, keep the writers running, so that its whole length is measured.
+    const measuredMs = opened.result.windows.at(-1)?.endMs ?? Infinity;
+    const silentMs = journal.nowMs() - 1000 - stack.workload(settings).intervalMs;
+    const hasStalled = ({ away, lastAcknowledgedMs: ms = -Infinity }: RunningWriter): boolean =>
+      !away && ms > measuredMs - 1000 && ms < silentMs;
+    if (recovered && isAtRest && running.writers.some(hasStalled)) await waitForClients(stage, progress);
     const data = await session.stopWriters();
+    const stoppedMs = journal.nowMs();
     let placement = placementFingerprint(waiting.watch.state);
     const hasMoved = (): boolean =>
       isMoving(waiting) || placementFingerprint(waiting.watch.state) !== placement;
@@ -164,10 +171,8 @@ async function measure(
       });
     await readBack();
     // If the service has moved since the writers stopped, read back again. Waiting for such a move up front would slow every run.
-    if (isAtRest && hasMoved()) {
-      const text =
-        'the service moved after the writers had stopped, so that stall was not measured; end the scenario with stage.rest()';
-      journal.note({ source: 'lab', kind: 'moved-unmeasured', text });
+    const movedLate = isAtRest && hasMoved();
+    if (movedLate) {
       isAtRest = await finishMove();
       placement = placementFingerprint(waiting.watch.state);
       await readBack();
@@ -179,6 +184,12 @@ async function measure(
         readVersions(lab, stack.versionsCommand),
       ]);
     });
+    // The service may also have moved away and back, or moved while the final state was read.
+    if (isAtRest && (movedLate || wasReleasedAfter(stoppedMs, journal.events))) {
+      const text =
+        'the service moved after the writers had stopped, so that stall was not measured; end the scenario with stage.rest()';
+      journal.note({ source: 'lab', kind: 'moved-unmeasured', text });
+    }
   };
 
   let failure: { error: unknown } | undefined;

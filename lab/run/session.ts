@@ -12,6 +12,7 @@ import { startObservers, type Observers } from './observers.ts';
 import { join } from 'node:path';
 import { HostError } from '../util/errors.ts';
 import type { FaultParts } from './stage-faults.ts';
+import { ensureRunning } from './writers.ts';
 
 interface SessionParts {
   spec: LabSpec;
@@ -73,6 +74,7 @@ export function newSession(parts: SessionParts): Session {
     },
 
     stopWriters: async () => {
+      ensureRunning(writers);
       data = await together(writers.map((writer) => () => writer.stop()));
       return data;
     },

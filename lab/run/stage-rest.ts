@@ -1,9 +1,11 @@
 import { isActive, isPrimary, serversThat, type ClusterState } from '../results/state/cluster-state.ts';
+import { historyOf } from '../results/state/history.ts';
+import type { TimelineEvent } from '../results/timeline.ts';
 import type { WaitContext } from './cluster-waits.ts';
 import { isRedundant } from './stage-cluster.ts';
 import type { StageFaults } from './stage-faults.ts';
 
-/** How long a healthy cluster must stay unchanged to count as at rest. If a failback is delayed, this time starts when it is due. */
+/** How long a healthy cluster must stay unchanged to count as at rest. If a timer will trigger a failback, these 15 s start when it expires. */
 const healthyForMs = 15_000;
 
 function isHealthy(state: ClusterState): boolean {
@@ -30,6 +32,13 @@ export function isMoving({ watch }: WaitContext): boolean {
 /** Returns a string that changes whenever the primary role or a service address moves to another server. */
 export function placementFingerprint({ servers }: ClusterState): string {
   return JSON.stringify(Object.values(servers).map((server) => [isPrimary(server), server.addresses]));
+}
+
+/** Returns true if a server gave up the primary role or a service address after this time. */
+export function wasReleasedAfter(ms: number, events: readonly TimelineEvent[]): boolean {
+  return historyOf({ events: events.toSorted((a, b) => a.atMs - b.atMs) })
+    .filter(({ event }) => event.atMs > ms && ['demoted', 'address-removed'].includes(event.kind))
+    .some(({ before, state }) => placementFingerprint(before) !== placementFingerprint(state));
 }
 
 /**

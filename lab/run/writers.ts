@@ -115,15 +115,14 @@ async function waitForAll(
   whyNotDone: (writer: RunningWriter) => string | undefined,
 ): Promise<void> {
   const waitedFor = new Map<RunningWriter, string>();
-  const poll = (): PollResult<RunningWriter | undefined> => {
-    const exited = writers.find((writer) => writer.ended);
+  const poll = (): PollResult<true> => {
     waitedFor.clear();
     for (const writer of writers) {
       const what = writer.away ? undefined : whyNotDone(writer);
       if (what !== undefined) waitedFor.set(writer, `${writer.client}: ${what}`);
     }
-    return waitedFor.size === 0 || exited !== undefined
-      ? { done: true, value: exited }
+    return waitedFor.size === 0 || writers.some((writer) => writer.ended)
+      ? { done: true, value: true }
       : { done: false, state: [...waitedFor.values()].join(', ') };
   };
   const progress = (): string =>
@@ -134,6 +133,12 @@ async function waitForAll(
     else if (labClock.nowMs() - lastProgressMs >= blockedMs) whileBlocked?.(awaited, found);
     await pause(100, signal);
   };
-  const ended = await waitFor(awaited, poll, { timeoutMs, signal, between });
+  await waitFor(awaited, poll, { timeoutMs, signal, between });
+  ensureRunning(writers);
+}
+
+/** Throws if a writer has died. Its silence says nothing about the cluster. */
+export function ensureRunning(writers: readonly RunningWriter[]): void {
+  const ended = writers.find((writer) => writer.ended);
   if (ended !== undefined) throw new InfrastructureError(`the writer on ${ended.client} ended unexpectedly`);
 }

@@ -91,11 +91,15 @@ async function readByClients(
       const machine = lab.machine(name);
       const { stdout, stderr } = await machine.exec(read(others, reader), options);
       // `-` stands for any file that could not be opened, so find out whether it is really missing.
-      const unopened = others.filter((_, n) => stdout.split('\n')[n] === '-').map(({ path }) => shellQuote(path));
+      const unopened = others
+        .filter((_, n) => stdout.split('\n')[n] === '-')
+        .map(({ path }) => shellQuote(path));
       const retry = `LC_ALL=C cat ${unopened.join(' ')} >/dev/null || :`;
       const errors = stderr + (unopened.length > 0 ? (await machine.exec(retry, options)).stderr : '');
       const error = /^(?:base64|cat): (?!.*No such file)(.+)/m.exec(errors)?.[1];
-      return error ? `${name} could not read the data: ${error}` : parseEncoded(stdout, clientReader(name), others);
+      return error
+        ? `${name} could not read the data: ${error}`
+        : parseEncoded(stdout, clientReader(name), others);
     }),
   );
 }

@@ -72,7 +72,7 @@ export function timeLimits(model: ClusterModel): Timeouts {
 
 /**
  * Returns the timers that must expire before lab concludes that the cluster manager will take no further action.
- * `quietMs` is raised to at least the time that DRBD needs to drop a silent peer and try to reconnect (connect-int, 10 s).
+ * `quietMs` is how long nothing must happen. It is at least the time that DRBD needs to drop a silent peer and try to reconnect (connect-int, 10 s).
  */
 export function waitsOf({ manager: { waits }, volumes }: ClusterModel): Waits {
   const drbdMs = volumes.map(({ silenceMs = drbdSilenceMs }) => silenceMs + 10_000);

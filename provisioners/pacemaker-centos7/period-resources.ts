@@ -77,7 +77,7 @@ export function fenceCommands(servers: readonly string[]): string[] {
 }
 
 /** Returns the commands of the article's last section, which runs the NFS server on both nodes; none if the setting `nfsserver` is `agent`. */
-export function clonedCommands(settings: Settings): string[] {
+export function cloneNfsCommands(settings: Settings): string[] {
   const mode = textSetting(settings, 'nfsserver');
   if (mode === 'agent') return [];
   const removal = [

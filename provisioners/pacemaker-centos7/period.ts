@@ -8,7 +8,7 @@ import { drbdFencing, fenceAgentSteps, fences } from '../parts/pacemaker/fencing
 import { section } from './article.ts';
 import { periodFiles } from './period-files.ts';
 import {
-  clonedCommands,
+  cloneNfsCommands,
   drbdCommand,
   fenceCommands,
   groupAddCommand,
@@ -214,7 +214,7 @@ function clients(settings: Settings): PlanSection {
 }
 
 function cloned(settings: Settings): PlanSection {
-  const commands = clonedCommands(settings);
+  const commands = cloneNfsCommands(settings);
   return {
     title: 'An NFS server on both nodes',
     articleSection: section.cloned,

@@ -115,7 +115,7 @@ function clientSetupOf(layout: Layout, clients: Client[]): ClientSetup {
     throw new NoTwinError(
       layout.address.at,
       `no file system moves with the address; the resources that do are: ${layout.group.map(({ type }) => type).join(', ')}`,
-      'add the resource or script that mounts it; if the service needs no file system, add its script or unit, and set twin.port in lab.yaml',
+      'include the resource or script that mounts it in your files; if the service needs no file system, include its script or unit, and set twin.port in lab.yaml',
     );
   return (protocol === 'smb' ? sambaClientSetup : recordClientSetup)(layout, clients, folder);
 }

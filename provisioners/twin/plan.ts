@@ -69,7 +69,7 @@ export function sectionsOf(design: Design, settings: Settings, secrets: Secrets)
       ...tickleFolders.map(({ folder }) => `mkdir -p ${folder}`),
     ]),
     manager.section(settings, secrets, servesCommand(design)),
-    // Wait for portblock's connection list only if the clients mount something (`attach`). Other clients do not stay connected.
+    // Clients with a mount (`attach`) stay connected. Wait until portblock has saved their connections, which it resets after a failover. Other clients do not stay connected.
     {
       title: 'Clients',
       steps: [

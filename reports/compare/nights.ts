@@ -24,7 +24,7 @@ export interface ComparedNight {
 }
 
 /** A cell of one night, with the verdicts of its measured runs. */
-export interface CellSide extends Record<Verdict, number> {
+export interface CellCounts extends Record<Verdict, number> {
   runs: number;
   /** The number of attempts that ended in an infrastructure failure. They are not counted in `runs`. */
   infrastructure: number;
@@ -37,8 +37,8 @@ export interface CellSide extends Record<Verdict, number> {
 export interface CellComparison {
   cell: string;
   /** null if that night does not have the cell. */
-  a: CellSide | null;
-  b: CellSide | null;
+  a: CellCounts | null;
+  b: CellCounts | null;
   /** The median stall of the first window in each night. */
   stall: SecondsPair;
   /** The difference between the stalls, as a fraction of the stall in night a. */
@@ -54,14 +54,14 @@ export interface CellComparison {
 
 export interface NightComparison {
   kind: 'nights';
-  a: NightSide;
-  b: NightSide;
+  a: NightSummary;
+  b: NightSummary;
   comparable: boolean;
   warnings: string[];
   cells: CellComparison[];
 }
 
-type NightSide = { night: string } & Pick<Night, 'startedAt' | 'hostClass' | 'provider' | 'seed'>;
+type NightSummary = { night: string } & Pick<Night, 'startedAt' | 'hostClass' | 'provider' | 'seed'>;
 
 /** Package versions by a run's `versionsDigest`; undefined if no record with that digest is available. */
 type VersionsByDigest = ReadonlyMap<string, RunRecord['versions'] | undefined>;
@@ -74,8 +74,8 @@ export function compareNights(
   const keys = [...new Set([...a.night.cells, ...b.night.cells].map(({ key }) => key))];
   return {
     kind: 'nights',
-    a: sideOf(a.night),
-    b: sideOf(b.night),
+    a: summaryOfNight(a.night),
+    b: summaryOfNight(b.night),
     comparable: a.night.hostClass === b.night.hostClass,
     warnings: [
       ...hostWarning(a.night.hostClass, b.night.hostClass),
@@ -89,7 +89,7 @@ export function compareNights(
   };
 }
 
-function sideOf({ id, startedAt, hostClass, provider, seed }: Night): NightSide {
+function summaryOfNight({ id, startedAt, hostClass, provider, seed }: Night): NightSummary {
   return { night: id, startedAt, hostClass, provider, seed };
 }
 
@@ -131,7 +131,7 @@ function runsOf(key: string, { night, runs }: ComparedNight): RunSummary[] {
   return measuredRuns(night, key, new Map(runs.map((run) => [run.id, run])));
 }
 
-function countsOf(key: string, { night, runs }: ComparedNight, measured: RunSummary[]): CellSide | null {
+function countsOf(key: string, { night, runs }: ComparedNight, measured: RunSummary[]): CellCounts | null {
   if (!night.cells.some((each) => each.key === key)) return null;
   const broken = night.attempts.filter((each) => each.cell === key && each.outcome === 'infrastructure');
   const all = [...measured, ...runs.filter(({ id }) => broken.some(({ run }) => run === id))];

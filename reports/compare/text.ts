@@ -1,4 +1,4 @@
-import type { CellComparison, CellSide, NightComparison } from './nights.ts';
+import type { CellComparison, CellCounts, NightComparison } from './nights.ts';
 import type { Difference, RunComparison, RunSide, SecondsPair, WindowComparison } from './runs.ts';
 import { printable } from '../../lab/util/printable.ts';
 import { shortSeconds, signedPercent, signedSeconds } from '../shared/figures.ts';
@@ -149,7 +149,7 @@ function nightBlocks(comparison: NightComparison, width: number, paint: Paint): 
   ];
 }
 
-function passCountText(side: CellSide | null): string {
+function passCountText(side: CellCounts | null): string {
   if (side === null) return 'not planned';
   if (side.runs === 0) return side.infrastructure > 0 ? 'failed to run' : 'not run';
   return `${side.pass} of ${side.runs}`;

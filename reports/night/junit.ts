@@ -85,7 +85,7 @@ function systemOutLines(cell: CellView): string[] {
 function runLine(run: RunView): string {
   const { summary, attempt, verdict } = run;
   const stall = summary?.stallSeconds ?? null;
-  const measured = stall === null ? 'no stall' : `stall ${shortSeconds(stall)}`;
+  const measured = stall === null ? 'no stall measured' : `stall ${shortSeconds(stall)}`;
   const result = attempt.outcome === 'infrastructure' ? `not measured: ${whyNotMeasured(summary)}` : measured;
   const errors = errorList(summary?.errors ?? {});
   return `${runName(run)} (${attempt.run}): ${verdict}, ${result}${errors === '' ? '' : `, errors ${errors}`}`;

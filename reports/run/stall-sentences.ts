@@ -1,7 +1,7 @@
 import { highest, sum } from '../../lab/results/figures.ts';
 import { isClientPhase, phaseLabel } from '../../lab/results/phases.ts';
 import { maxStallIn, worstOf, type RunRecord, type Window } from '../../lab/results/record.ts';
-import { toleratedSeconds } from '../../lab/results/stalls-outside-windows.ts';
+import { limitOutsideWindows, toleratedSeconds } from '../../lab/results/stalls-outside-windows.ts';
 import { historyOf, secondsWithoutSafeServer } from '../../lab/results/state/history.ts';
 import { outagesOf, type Outage } from '../../lab/results/state/story/outages.ts';
 import { counted } from '../../lab/util/counted.ts';
@@ -34,7 +34,7 @@ export function isOverLimit(outage: Outage, record: RunRecord): boolean {
   if (!failedStallCheck(record)) return false;
   return record.checks.some(({ name }) => name === 'stall-when-owed')
     ? outage.seconds - secondsWithoutSafeServer(historyOf(record), outage) > (maxStallIn(record) ?? Infinity)
-    : outage.seconds > (budgetOf(outage, record)?.seconds ?? toleratedSeconds);
+    : outage.seconds > (budgetOf(outage, record)?.seconds ?? limitOutsideWindows(record));
 }
 
 export function stallSentences(record: RunRecord): string[] {
@@ -116,7 +116,7 @@ export function limitSentence(record: RunRecord): string {
   const hasStallCheck = record.checks.some(({ name }) => stallChecks.includes(name));
   if (record.windows.length === 0 || (main === undefined && budget === undefined)) return '';
   const maxStall = maxStallIn(record);
-  if (maxStall !== undefined && hasStallCheck && (budget !== undefined || !hasBudgetCheck))
+  if (maxStall !== undefined && hasStallCheck && (budget || !hasBudgetCheck || maxStall < toleratedSeconds))
     return `The limit for a stall is ${shortSeconds(maxStall)} (--max-stall)${hasBudgetCheck ? '' : ', not counting time when no server could safely run the service'}.`;
   if (!hasBudgetCheck)
     return `This scenario has no limit for a stall${hasStallCheck ? '; --max-stall sets one' : '; to set one, add the check stallWithinBudget'}.`;

@@ -38,7 +38,7 @@ export function storiesOf(record: RunRecord): Story[] {
   const { happenings } = happeningsOf(record);
   const hasLostWrites = happenings.length > 0 && hasLoss(record.clients);
   if (outages.length === 0 && (hasLostWrites || happenings.some(isTrouble))) {
-    const title = 'What happened, since the run began';
+    const title = 'What happened (times count from the start of the run)';
     return [{ title, seconds: 0, windows: [], isMain: true, rows: rowsOf(happenings, 0) }];
   }
   const worstOutage = mainOutage(record);
@@ -76,8 +76,8 @@ export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] 
   const at = (ms: number): number => Math.round(ms - zeroMs) / 1000;
   const quoted = ({ node, program, text, times, atMs }: Quote, row: Happening): string => {
     const source = [row.text.includes(node) ? '' : node, program].filter(Boolean).join(' ');
-    const isApart = atMs !== undefined && Math.abs(atMs - row.atMs) >= longWaitMs;
-    const note = times > 1 ? ` (${times}+ times)` : isApart ? ` (at ${at(atMs).toFixed(1)} s)` : '';
+    const needsOwnTime = atMs !== undefined && Math.abs(atMs - row.atMs) >= longWaitMs;
+    const note = times > 1 ? ` (${times}+ times)` : needsOwnTime ? ` (at ${at(atMs).toFixed(1)} s)` : '';
     return (source && `${source}: `) + text + note;
   };
   return story.flatMap((happening) => {

@@ -21,6 +21,7 @@ import {
   messageOf,
   ignoring,
 } from '../../util/errors.ts';
+import { measurementSound } from '../../checks/measurement-sound.ts';
 import { stallWhenOwed } from '../../checks/stall-when-owed.ts';
 import { faultsWindow, servedWhenOwed, stepsTaken } from './checks.ts';
 import { slowStart } from './slow-start.ts';
@@ -72,6 +73,7 @@ export function scenarioOf({ name, title, steps }: NamedSteps): Scenario {
     checks: [
       stepsTaken,
       ...(steps.every((each) => operatorActions.includes(each.do)) ? [] : [faultsProven]),
+      measurementSound,
       neverTwoActive,
       servedWhenOwed,
       stallWhenOwed,

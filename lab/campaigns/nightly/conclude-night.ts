@@ -14,6 +14,12 @@ import { makeFolder } from '../../util/make-folder.ts';
 import { nightsOfShards } from '../../results/night-shards.ts';
 import type { Night } from '../../results/night.ts';
 import { mergeFolders, type Merged } from '../../results/store/merge-folders.ts';
+import type { RunSummary } from '../../results/run-summary.ts';
+import type { Store } from '../../results/store.ts';
+import { summaryOf } from '../../results/summarise.ts';
+import { judgeRun } from '../../run/judge-run.ts';
+import { figuresOf, type NightRuns } from './regressions/night-figures.ts';
+import { failedChecks } from './regressions/other-findings.ts';
 import { runsWithOtherVersions } from './regressions/suspects.ts';
 import { notificationOf, type notify } from './webhook.ts';
 
@@ -62,7 +68,8 @@ export async function concludeNight(
   for (const each of notes) note(`note: ${each}`);
   const gathered = gatherNight(nightId, sources, rules);
   const versions = await versionsOf(store, runsWithOtherVersions({ ...gathered, rules }));
-  const judgement = judgeNight({ ...gathered, rules, versionsOf: (run) => versions.get(run) });
+  const history = await recheckedHistory(store, { ...gathered, rules });
+  const judgement = judgeNight({ ...gathered, history, rules, versionsOf: (run) => versions.get(run) });
   const report = judgedNight(gathered, judgement);
 
   const noteIfFails = (failure: string, work: () => Promise<void>): Promise<void> =>
@@ -93,6 +100,21 @@ export async function concludeNight(
       if (problem !== undefined) note(`note: ${problem}`);
     });
   return { judgement, report, exitCode: exitCodeOfNight(judgement, baselineProblem) };
+}
+
+/** Applies today's checks to accepted runs that passed a check which failed tonight. The check may just have become stricter. */
+async function recheckedHistory(store: Store, night: NightRuns): Promise<NightRuns['history']> {
+  const rechecked = new Map<string, RunSummary[]>();
+  for (const { cell, runs, history } of figuresOf(night)) {
+    const failedTonight = runs.flatMap(failedChecks);
+    for (const [n, run] of history.entries()) {
+      if (failedTonight.every((name) => failedChecks(run).includes(name))) continue;
+      const record = await store.readRecord(run.id).catch(() => undefined);
+      if (record) history[n] = { ...run, failed: summaryOf(judgeRun(record, undefined), run.night).failed };
+    }
+    rechecked.set(cell.key, history);
+  }
+  return rechecked;
 }
 
 /** Recognises a report that lab wrote, by the night id that every report contains. */

@@ -18,6 +18,7 @@ import { makeFolder } from '../../util/make-folder.ts';
 import { hostClock } from '../../util/lab-clock.ts';
 import { hostClassOf } from '../../results/host-class.ts';
 import { worstOf, type RunRecord } from '../../results/record.ts';
+import { windowsOfAllServices } from '../../results/service-windows.ts';
 import { cameUp, cannotComeUp, runUnattended, type RunHost } from '../../run/run-once.ts';
 import { down } from '../../run/run.ts';
 import type { LabSpec } from '../../run/spec.ts';
@@ -206,7 +207,7 @@ export function resultOf(record: RunRecord): AttemptResult {
     run: record.id,
     outcome,
     verdict: record.verdict,
-    stallSeconds: worstOf(record.windows)?.stallSeconds ?? record.stallSeconds,
+    stallSeconds: worstOf(windowsOfAllServices(record))?.stallSeconds ?? record.stallSeconds,
     hostClass: cameUp(record) ? hostClassOf(record) : null,
     labUp: cameUp(record),
     isLabBroken: cannotComeUp(record),

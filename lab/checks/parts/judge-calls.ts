@@ -44,7 +44,7 @@ export function judgeCalls(
     parts.push({
       verdict: isOverLimit ? 'fail' : 'pass',
       message:
-        `${parts.length === problems.length ? who : 'it'} went ${worst.isBack === false ? 'at least' : 'up to'} ` +
+        `${parts.length === problems.length ? who : 'it'} went ${worst.isBack === false || worst.unfinished ? 'at least' : 'up to'} ` +
         `${stallSeconds.toFixed(1)} s without a success (${worst.client}${isOverLimit ? `; the limit is ${limit} s` : ''})` +
         (failed === 0 ? `, and none of ${counted(errors.length, 'call')} failed` : ''),
     });

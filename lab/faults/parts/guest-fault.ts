@@ -10,7 +10,7 @@ export interface GuestFault {
   title: string;
   /** Used in the names of the fault's files on the node, so that two faults of the same kind can be active at once. */
   id: string;
-  /** A program that must be running before the fault is injected. Otherwise healing would start it on the wrong node. */
+  /** For a fault that stops a daemon: checks that the daemon runs on this node, so that healing does not start it on a standby. */
   mustRun?: { what: string; command: string };
   /** Commands for a POSIX sh, run with `set -e`. */
   inject: string;
@@ -21,7 +21,7 @@ export interface GuestFault {
   /** Turns the output of that check into a sentence for the report, e.g. "only 82 MiB of memory are available". */
   proof: (output: string) => string;
   healed: OutputCheck;
-  /** The fault is stored on a disk and survives a reboot. Other faults end when their node reboots. */
+  /** The fault survives a reboot, which deletes its undo script. A scenario can still heal it; `lab heal` can only for disk-full. */
   outlastsBoot?: true;
 }
 

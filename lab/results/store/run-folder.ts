@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { hostFailure } from '../../util/errors.ts';
 import { worstOf, type RunRecord } from '../record.ts';
+import { windowsOfAllServices } from '../service-windows.ts';
 import { RunSummary } from '../run-summary.ts';
 import type { IndexEntry } from './index-file.ts';
 import { recordFile, writeRecord } from './record-files.ts';
@@ -56,9 +57,9 @@ export async function writeRun(
   }
 }
 
-function resultOf({ verdict, windows }: RunRecord): string {
-  const seconds = worstOf(windows)?.stallSeconds ?? null;
-  return seconds === null ? verdict : `${verdict}, worst stall ${seconds.toFixed(1)} s`;
+function resultOf(record: RunRecord): string {
+  const seconds = worstOf(windowsOfAllServices(record))?.stallSeconds ?? null;
+  return seconds === null ? record.verdict : `${record.verdict}, worst stall ${seconds.toFixed(1)} s`;
 }
 
 /** Lists the folders that may hold a run. Skips sweeps, `nights`, and hidden folders such as half-written runs. */

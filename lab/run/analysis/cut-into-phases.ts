@@ -24,7 +24,7 @@ interface Ending {
  *
  * The first phase begins with the stall. Each one ends at the first matching event after the previous phase. There are three exceptions:
  * - If the only match came during an earlier phase, this phase took 0 s.
- * - If the only match clearly came after the stall, the client did not wait for it, and the phase is not observed.
+ * - An event after the stall (allowing for clock errors) did not delay the client, so its phase gets `observed: false`.
  * - If no event matches, the phase is not observed. Its time is part of the next observed phase, which lists it in `includes`.
  *
  * The last phase ends with the stall. Its name is the first of these that applies:

@@ -151,8 +151,7 @@ function withClientEvidence(phase: Phase, client: string | null, { events, clien
   const lastError = error.findLast(
     (each, n) => each !== null && (ends[n] ?? 0) < endMs && (ends[n] ?? 0) > startMs - 1000,
   );
-  // `timeo` is only the initial guess. An earlier pass, deciding-timer.ts, replaces it whenever the captured packets identify a timer,
-  // even if that is the RPC timeout. So if there are packets and the guess is still here, they did not confirm it.
+  // `timer` starts as the guess 'timeo'. If packets were captured and deciding-timer.ts left it unchanged, they did not confirm it.
   const isUnconfirmedGuess = timer === 'timeo' && segments.length > 0;
   const isTooBrief = timer === undefined && endMs - startMs < 500;
   // In these cases, keep the phase, but do not name a setting as its cause.
@@ -242,15 +241,15 @@ function relabelIfUnconfirmed(
   if (endMs - startMs < longWaitMs || name === 'open') return [phase];
   // `includes` lists earlier phases whose end was not observed. If one of them is a server-side phase, the delay may belong to that phase.
   if (includes.some((each) => !isClientPhase(each))) return [unexplained];
-  // If a demotion ended the phase, the takeover was rolled back, so a phase such as `mount` may contain no mount at all.
+  // If a demotion ended the phase, the takeover was rolled back, so the step that names the phase (e.g. the mount) may never have run.
   const isRolledBack = eventSince(endMs - 1, ({ kind }) => kind === 'demoted');
   if (isRolledBack && actionPhases.includes(name)) return [unexplained];
   // In the phase `outage`, clients are blocked without a takeover, by DRBD or by the fault itself. If the service address was removed,
-  // they were not waiting for DRBD, so keep the phase only if it ended with the fault.
+  // they were not waiting for DRBD, so keep the phase only if it ended when the fault was lifted.
   const isBlockedWithoutTakeover = name === 'outage';
   const lostAddress = eventSince(startMs - 1000, ({ kind }) => kind === 'address-removed');
-  const endedWithFault = eventSince(endMs, ({ kind }) => kind === 'fault-lifted');
-  if (isBlockedWithoutTakeover && lostAddress && !endedWithFault) return [unexplained];
+  const endedWhenLifted = eventSince(endMs, ({ kind }) => kind === 'fault-lifted');
+  if (isBlockedWithoutTakeover && lostAddress && !endedWhenLifted) return [unexplained];
   // If the phase ended just after an operator command or the end of a fault, no timer or cluster action explains its length.
   const endedByScenario = eventSince(endMs - 1500, ({ kind }) => kind === 'order' || kind === 'fault-lifted');
   if (endedByScenario && (actionPhases.includes(name) || isClientPhase(name))) return [unexplained];

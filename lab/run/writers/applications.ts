@@ -98,6 +98,13 @@ export function applicationsOf(lab: Lab, stack: Stack, settings: Settings, zeroM
         onLiveClients().every((each) => newSuccesses(each) >= requiredSuccesses(each) || each.writer.ended),
       );
       const callers = onLiveClients();
+      const died = callers.find(
+        ({ writer, result }) => writer.ended && result.failures.at(-1)?.error !== 'FLOOD',
+      );
+      if (died)
+        throw new InfrastructureError(
+          `lab's program that makes the calls on ${died.job.client} ended unexpectedly`,
+        );
       for (const each of callers) each.result.isBack = newSuccesses(each) > 0;
       await Promise.all(running.map((each) => each.stop()));
       for (const each of callers) await verify(each, timeoutMs, signal);

@@ -135,7 +135,10 @@ export async function startWriterProgram(
       isExitExpected = false;
     },
     stop: async (): Promise<WriterData> => {
-      await running?.stop(15_000 + operationMs);
+      // The program exits as soon as its current operation returns.
+      const [askedMs, timeoutMs] = [labClock.nowMs(), 15_000 + operationMs];
+      const exitCode = await running?.stop(timeoutMs);
+      const isStuck = exitCode === null && !isExitExpected && labClock.nowMs() - askedMs > timeoutMs / 2;
       const samples = runs.flatMap((run) => onRunClock(run, client, zeroMs));
       const ledger: LedgerEntry[] = [...confirmed]
         .sort((a, b) => a - b)
@@ -143,7 +146,8 @@ export async function startWriterProgram(
       const restarts = runs
         .slice(1)
         .map(({ startedMs, first }) => ({ atMs: startedMs - zeroMs, sequence: first }));
-      return { client, intervalMs, samples, ledger, path, ...(restarts.length > 0 && { restarts }) };
+      const data = { client, intervalMs, samples, ledger, path, ...(restarts.length > 0 && { restarts }) };
+      return isStuck ? { ...data, abandonedMs: labClock.nowMs() - zeroMs } : data;
     },
   };
 }

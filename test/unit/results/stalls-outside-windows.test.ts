@@ -46,8 +46,23 @@ describe('stalls outside of the windows', () => {
     const [window] = record.windows;
     if (window === undefined) throw new Error('no window');
     expect(
-      stallsOutside({ clients: brief, windows: [{ ...window, startMs: 5000, endMs: 60_000 }] }),
+      stallsOutside({ ...record, clients: brief, windows: [{ ...window, startMs: 5000, endMs: 60_000 }] }),
     ).to.deep.equal([]);
+  });
+
+  it('count from --max-stall if that is below 5 s', () => {
+    const found = (limit: number, stallMs: number) => {
+      const record = exampleRecord();
+      const budget = { seconds: limit, terms: [{ name: 'max-stall', seconds: limit, from: '' }] };
+      const times = [2000, 2100 + stallMs];
+      const samples = { intervalMs: 100, dueMs: times, startMs: times, endMs: times, error: [null, null] };
+      return stallsOutside({
+        ...record,
+        clients: record.clients.map((client) => ({ ...client, samples })),
+        windows: record.windows.map((window) => ({ ...window, startMs: 0, endMs: 1000, budget })),
+      }).map(({ seconds }) => seconds);
+    };
+    expect([found(3, 4000), found(4, 4000), found(30, 6000)]).to.deep.equal([[4, 4], [], [6, 6]]);
   });
 
   it('reach to the last operation of a client that only fails', () => {

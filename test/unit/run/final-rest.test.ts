@@ -3,6 +3,7 @@ import { judgeRun } from '../../../lab/run/judge-run.ts';
 import { labDirectory, withLock } from '../../../lab/run/lab-folder.ts';
 import { runOnLab } from '../../../lab/run/scenario-run.ts';
 import type { TimelineEvent } from '../../../lab/results/timeline.ts';
+import type { Stage } from '../../../lab/scenario.ts';
 import type { MonitorEvent } from '../../../lab/stack.ts';
 import { labClock, setLabClock } from '../../../lab/util/lab-clock.ts';
 import { silent } from '../../../lab/util/progress.ts';
@@ -21,7 +22,7 @@ const waits = {
 };
 
 /** Runs a scenario of 10 s on a clock that jumps. Reading back takes 2 s. Times are in seconds. */
-async function run(events: readonly TimelineEvent[]) {
+async function run(events: readonly TimelineEvent[], writers?: Parameters<typeof fakeWriters>[0]) {
   let nowMs = 0;
   const timers = new Set<{ atMs: number; act: () => void }>();
   const restore = setLabClock({
@@ -50,9 +51,9 @@ async function run(events: readonly TimelineEvent[]) {
     },
   });
   const { spec, remove } = fakeSpec(fake.lab, stack);
-  const { startWriter } = fakeWriters();
+  const { startWriter } = fakeWriters(writers);
   let ticking: NodeJS.Timeout | undefined;
-  const play = async (): Promise<void> => {
+  const play = async (stage: Stage): Promise<void> => {
     for (const { atMs, node = '', source, kind, subject, text } of [...healthy, ...events])
       labClock.after(atMs, () => {
         fake.machine(node).say('events', JSON.stringify({ source, kind, subject, text }), nowMs);
@@ -66,7 +67,9 @@ async function run(events: readonly TimelineEvent[]) {
       }
     };
     ticking = setInterval(tick, 0);
-    await pause(10_000);
+    if (writers)
+      await stage.window({ name: 'w', title: 'w', from: 'nfs01', cause: 'none' }, () => pause(2000));
+    await pause(10_000 - nowMs);
   };
   try {
     const scenario = { name: 'a', title: 'a', question: '', needs: [], checks: [], run: play };
@@ -89,6 +92,7 @@ async function run(events: readonly TimelineEvent[]) {
       expect(judgeRun(record, checks).checks).to.have.deep.members(record.checks);
     return {
       ...times,
+      ...(record.broken !== null && { broken: record.broken }),
       verdict,
       isJudged: record.final !== null,
       steps: record.events.filter(({ kind }) => kind === 'step').length,
@@ -135,6 +139,31 @@ describe('the end of a run', () => {
       verdict: 'unknown',
       isJudged: true,
     });
+  });
+
+  it('is no pass if the server gives up its role for a moment after the writers have stopped', async () => {
+    const events = [
+      drbd(10.5, 'nfs01', 'role:Secondary'),
+      drbd(11, 'nfs01', 'role:Primary'),
+      event(11.5, 'nfs01', 'serving'),
+    ];
+    expect(await run(events)).to.deep.equal({ ...clean, verdict: 'unknown' });
+  });
+
+  it('waits for the end of a stall that began after the last window, but not of one that a window saw', async () => {
+    const blockedSince = (lastAcknowledgedMs: number) => ({
+      lastAcknowledgedMs,
+      get acknowledged() {
+        return labClock.nowMs() < 40_000 ? 0 : 100;
+      },
+    });
+    expect((await run([], blockedSince(7000))).stopped).to.equal(40);
+    expect((await run([], blockedSince(500))).stopped).to.equal(10);
+    expect((await run([], blockedSince(9900))).stopped).to.equal(10);
+  });
+
+  it('does not judge a run in which a writer has died', async () => {
+    expect((await run([], { ended: true })).broken).to.equal('the writer on sv01 ended unexpectedly');
   });
 
   it('does not judge a cluster that keeps moving its service', async () => {

@@ -261,6 +261,6 @@ function comparableFails(
   return failedChecks(run).filter((name) => !skipped.includes(name));
 }
 
-function failedChecks({ failed }: RunSummary): string[] {
+export function failedChecks({ failed }: RunSummary): string[] {
   return failed.flatMap(({ name, verdict }) => (verdict === 'fail' ? [name] : []));
 }

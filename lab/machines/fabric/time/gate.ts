@@ -12,7 +12,7 @@ import { InfrastructureError } from '../../../util/errors.ts';
 const instructions = {
   /** Run until a given time. The instruction carries frames and serial data, each with the time at which it reaches the guest. */
   run: 0,
-  /** Keep the guest stopped, but let QEMU's main loop handle monitor commands and forwarded ports until the fabric sends `report`. */
+  /** Keep the guest stopped, but let QEMU's main loop handle monitor commands and forwarded ports until the next instruction. */
   serve: 1,
   /** End `serve` and send a new report, because the main loop may have woken the guest. */
   report: 2,

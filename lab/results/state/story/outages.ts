@@ -1,7 +1,7 @@
 import { isClientPhase, phaseFacts } from '../../phases.ts';
 import { highest } from '../../figures.ts';
 import { hasLoss, type Phase, type RunRecord, type Window } from '../../record.ts';
-import { toleratedSeconds, gapsOf, gapsOfRun, type Gap } from '../../stalls-outside-windows.ts';
+import { limitOutsideWindows, gapsOf, gapsOfRun, type Gap } from '../../stalls-outside-windows.ts';
 import type { Period } from '../../timeline.ts';
 import { obstaclesDuring } from '../obstacles.ts';
 import { before, clientsStillWrite, nextMs } from './find-events.ts';
@@ -60,7 +60,8 @@ function shareOf({ startMs, endMs }: Period, test: (ms: number) => boolean): num
 }
 
 /** Returns the stalls that count as outages. If stalls of the same service overlap, only the longest is kept. */
-function stallsOf({ clients, windows }: RunRecord): Gap[] {
+function stallsOf(record: RunRecord): Gap[] {
+  const { windows } = record;
   const isOutage = (gap: Gap): boolean => {
     const { client, startMs, open, seconds } = gap;
     const isClientExcluded = windows.some(
@@ -69,9 +70,9 @@ function stallsOf({ clients, windows }: RunRecord): Gap[] {
     const isMeasured = windows.some(({ stalls }) =>
       stalls.some((each) => each.client === client && Math.abs(each.startMs - startMs) < 1),
     );
-    return !isClientExcluded && (isMeasured || open || seconds > toleratedSeconds);
+    return !isClientExcluded && (isMeasured || open || seconds > limitOutsideWindows(record));
   };
-  const all = gapsOfRun({ clients, windows }).filter(isOutage);
+  const all = gapsOfRun(record).filter(isOutage);
   const longest: Gap[] = [];
   for (const gap of all.sort((a, b) => b.seconds - a.seconds))
     if (!longest.some((each) => each.service === gap.service && overlapMs(each, gap.startMs, gap.endMs) > 0))

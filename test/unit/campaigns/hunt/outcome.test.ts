@@ -4,6 +4,7 @@ import { fenceDevice } from '../../../../lab/faults/fence-device.ts';
 import { stallWhenOwed } from '../../../../lab/checks/stall-when-owed.ts';
 import { servedWhenOwed, stepsTaken } from '../../../../lab/campaigns/hunt/checks.ts';
 import { outcomeOf } from '../../../../lab/campaigns/hunt/outcome.ts';
+import { scenarioOf } from '../../../../lab/campaigns/hunt/scenario.ts';
 import { withDetails } from '../../../../lab/results/event-details.ts';
 import { migrateEvents } from '../../../../lab/results/older-details.ts';
 import { addMissingServers } from '../../../../lab/results/hunt-ids.ts';
@@ -45,7 +46,7 @@ function recordOf(
     clients: base.clients.map((client) => ({
       ...client,
       lost: 3,
-      samples: { ...client.samples, endMs, error: endMs.map(() => null) },
+      samples: { ...client.samples, startMs: endMs, endMs, error: endMs.map(() => null) },
     })),
     windows: base.windows.slice(0, 1).map((each) => ({
       ...each,
@@ -64,6 +65,14 @@ const outcome = (...given: Parameters<typeof recordOf>) =>
   outcomeOf(recordOf(...given), [{ do: 'power-off', on: 'active' }]);
 
 describe('the outcome of a try', () => {
+  it('is inconclusive if the host was overloaded', () => {
+    const { checks } = scenarioOf({ name: 'a', steps: [] });
+    const results = judge({ ...smallRecord(), host: { steal: '50' } }, checks);
+    const found = results.find(({ name }) => name === 'measurement-sound');
+    expect(found?.verdict).to.equal('unknown');
+    expect(found?.message).to.include('withheld 50.0 %');
+  });
+
   it('has the same facts about each moment as the migration finds in its words', () => {
     const diskless = [
       event(2, 'nfs01', 'fault-injected', 'disk-error'),
@@ -166,7 +175,7 @@ describe('the outcome of a try', () => {
 
   describe('if the only running server has old data from 10 s on', () => {
     const withErrorAt = (seconds: number) => {
-      const record = recordOf([...cut, ...crash], [4, 5, 6, 9, 9.875, 30], {
+      const record = recordOf([...cut, ...crash], [4, 5, 6, 9, 9.875, 30, 70], {
         failed: ['no-failed-operation'],
       });
       for (const { samples } of record.clients)
@@ -174,7 +183,7 @@ describe('the outcome of a try', () => {
       return outcomeOf(record, []);
     };
     const withLockLostAt = (seconds: number) => {
-      const record = recordOf([...cut, ...crash], [9], { failed: ['locks-kept'] });
+      const record = recordOf([...cut, ...crash], [9, 70], { failed: ['locks-kept'] });
       const locks = record.locks ?? expect.fail('no locks');
       const tries = [{ startMs: 1000, endMs: 1001, result: 'refused' }];
       return outcomeOf({ ...record, locks: { ...locks, tries, lostMs: 1000 * seconds } }, []);

@@ -18,6 +18,16 @@ export const cases: CheckCases = {
       record: withLock({ mountOptions: 'rw,vers=3,nolock,local_lock=all' }),
     },
     { what: 'clients without NFS', record: exampleRecord({ locks: noNfsLock }) },
+    {
+      what: 'NFS as an additional service',
+      record: exampleRecord({
+        locks: noNfsLock,
+        clients: exampleRecord().clients.map((each, n) => ({
+          ...each,
+          workload: n === 0 ? 'smb-append' : 'nfs-append',
+        })),
+      }),
+    },
   ],
   condemns: [
     {

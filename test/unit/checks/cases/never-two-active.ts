@@ -139,6 +139,10 @@ export const cases: CheckCases = {
       record: exampleRecord({ events: [monitorEnded('nfs02')] }),
     },
     {
+      what: 'a standby whose promotion could not have been seen',
+      record: { ...withPeriods(held('replica', 'nfs01', 0, 9000)), events: [monitorEnded('nfs02')] },
+    },
+    {
       what: 'network events that were missed',
       record: exampleRecord({
         events: [

@@ -15,6 +15,13 @@ export const cases: CheckCases = {
   ],
   condemns: [
     { what: 'a stall over the limit', record: run([1, 2, 47, 48]) },
+    {
+      what: 'a last call that hangs beyond the limit',
+      record: run([1, 2], {
+        stoppedMs: 25_000,
+        unfinished: { call: 2, atMs: 3000, error: null, output: '' },
+      }),
+    },
     { what: 'a client that never comes back', record: run([1, 2, 90], { isBack: false }) },
   ],
   leavesUnknown: [

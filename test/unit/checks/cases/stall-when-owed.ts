@@ -18,5 +18,8 @@ export const cases: CheckCases = {
     { what: 'a stall that exceeds the limit only because no server had power', record: withLimit(73) },
   ],
   condemns: [{ what: 'an avoidable stall after a longer, unavoidable one', record: withLimit(71) }],
-  leavesUnknown: [{ what: 'a run without windows', record: brokenRecord() }],
+  leavesUnknown: [
+    { what: 'a run without windows', record: brokenRecord() },
+    { what: 'a write that still hangs at the end, without a limit', record: galleryRun('late-hang') },
+  ],
 };

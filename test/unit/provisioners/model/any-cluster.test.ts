@@ -7,6 +7,7 @@ import { heartbeatSarge } from '../../../../provisioners/heartbeat-sarge.ts';
 import { layout } from '../../../../provisioners/heartbeat-sarge/layout.ts';
 import type { ClusterModel, Reachable } from '../../../../provisioners/model/cluster-model.ts';
 import { targetsOf } from '../../../../provisioners/model/fault-targets.ts';
+import { printEncoded } from '../../../../provisioners/model/replicas.ts';
 import { readBack } from '../../../../provisioners/model/read-back.ts';
 import { healthOf, activeServers, redundant } from '../../../../provisioners/model/server-state.ts';
 import { addressPart } from '../../../../provisioners/model/parts.ts';
@@ -119,6 +120,33 @@ describe('a cluster with three servers, two services and a helper', () => {
     );
     expect(replicas).to.include({ identical: true });
   });
+
+  for (const [what, path, texts, error] of [
+    ['a missing file as empty', '/no/such/file', [''], undefined],
+    ['a file that cannot be opened as unread', '/dev/null/file', [], 'Not a directory'],
+    ['a file that fails while it is read as unread', '/', [], 'Is a directory'],
+  ] as const)
+    it(`counts ${what}`, async () => {
+      const { stored: _stored, ...home } = model.services[0];
+      const services = [{ ...home, clients: { ...home.clients, read: () => printEncoded([path]) } }] as const;
+      const exec = (command: string) => {
+        const { stdout, stderr } = execaSync('sh', ['-c', command], { env: { LC_ALL: 'C' } });
+        return Promise.resolve({ stdout, stderr, status: 0 });
+      };
+      const lab: Reachable = {
+        topology,
+        machine: (name) => (name === 'sv01' ? { exec } : labOf(well).machine(name)),
+      };
+      const writer = { client: 'sv01', intervalMs: 100, samples: [], ledger: [], path };
+      const found = await readBack(
+        { ...model, volumes: [], services },
+        lab,
+        [writer],
+        AbortSignal.timeout(10_000),
+      );
+      expect(found.texts.map(({ text }) => text)).to.deep.equal(texts);
+      expect(found.unread?.[0]?.split(': ').at(-1)).to.equal(error);
+    });
 
   it('ends the split brain of a second DRBD resource on the server where it is secondary', () => {
     const volumes = model.volumes.map((each) => ({ ...each, resource: `r${each.minor}` }));

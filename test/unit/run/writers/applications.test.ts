@@ -98,6 +98,11 @@ describe('an application on the clients', function () {
     rmSync(root, { recursive: true });
   });
 
+  it('is not blamed if the program that calls it dies', async () => {
+    const error = await failureOf(judged('[ $LAB_CALL != 3 ] || kill $(cut -d" " -f4 /proc/$PPID/stat)'));
+    expect(error.message).to.include('makes the calls on sv01 ended unexpectedly');
+  });
+
   it('gets its files and its environment, and is verified with the numbers of its successes', async () => {
     writeFileSync(
       join(root, 'my call'),

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 import { InfrastructureError } from '../../../../lab/util/errors.ts';
+import { hostClock, setLabClock } from '../../../../lab/util/lab-clock.ts';
 import { crcOf, payloadOf } from '../../../../lab/run/writers/written-records.ts';
 import { startWriter } from '../../../../lab/run/writers/start-writer.ts';
 import { failureOf } from '../../../fakes/failure.ts';
@@ -77,6 +78,27 @@ describe('a writer', () => {
     await Promise.resolve();
     expect([writer.ended, writer.away]).to.deep.equal([true, false]);
   });
+
+  for (const { what, waits, isHalted, abandonedMs } of [
+    { what: 'reports a last write that never returns', waits: true, isHalted: false, abandonedMs: 19_000 },
+    { what: 'reports no hanging write if the scenario halted its client', waits: true, isHalted: true },
+    { what: 'reports no hanging write if it was killed', waits: false, isHalted: false },
+  ])
+    it(what, async () => {
+      const { lab, machine } = fakeLab();
+      let nowMs = 5000;
+      const stop = (timeoutMs: number) => {
+        if (waits) nowMs += timeoutMs;
+        return Promise.resolve(null);
+      };
+      const sv01 = machine('sv01');
+      const stream = sv01.stream.bind(sv01);
+      sv01.stream = async (...args) => ({ ...(await stream(...args)), stop });
+      const writer = await startWriter(lab, 'sv01', workload, 1000);
+      if (isHalted) writer.leave();
+      const restore = setLabClock({ ...hostClock, nowMs: () => nowMs });
+      expect((await writer.stop().finally(restore)).abandonedMs).to.equal(abandonedMs);
+    });
 
   it('quotes the folder for the shell', async () => {
     const { lab, machine } = fakeLab();

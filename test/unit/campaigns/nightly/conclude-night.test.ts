@@ -1,0 +1,48 @@
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect } from 'chai';
+import { concludeNight } from '../../../../lab/campaigns/nightly/conclude-night.ts';
+import { stallWithinBudget } from '../../../../lab/checks/stall-within-budget.ts';
+import { Rules } from '../../../../lab/results/judgement.ts';
+import type { RunRecord } from '../../../../lab/results/record.ts';
+import { judgeRun } from '../../../../lab/run/judge-run.ts';
+import { recordWithStallOutside } from '../../../fixtures/bad-records.ts';
+import { keepWhole, nightOf } from '../../../fixtures/night-folders.ts';
+import { exampleRecord } from '../../../fixtures/record.ts';
+
+describe('a night in which a check fails that all accepted runs passed', () => {
+  let out = '';
+  beforeEach(async () => (out = await mkdtemp(join(tmpdir(), 'lab-night-'))));
+  afterEach(() => rm(out, { recursive: true }));
+
+  async function conclude(day: number, { clients, windows, checks, verdict }: RunRecord) {
+    const changes = { clients, windows, checks, verdict };
+    const run = { stack: 'heartbeat-sarge', scenario: 'hard-halt', stallSeconds: 28, changes };
+    const { id } = await keepWhole(out, nightOf([run, run], { id: `night-202611${day}T010000Z` }));
+    const { judgement } = await concludeNight(
+      { out, nightId: id, rules: Rules.parse({}), accept: 'unchanged' },
+      {
+        writers: [],
+        notify: () => Promise.resolve(undefined),
+        note: (text) => expect.fail(text),
+        signal: new AbortController().signal,
+      },
+    );
+    const finding = judgement.cells[0]?.findings.find(({ kind }) => kind === 'verdict-rate');
+    return `${judgement.verdict}: ${finding?.message ?? ''}`;
+  }
+  const failing = () => judgeRun(recordWithStallOutside(), [stallWithinBudget]);
+
+  it('is a regression if they still pass it', async () => {
+    await conclude(21, exampleRecord());
+    expect(await conclude(22, failing())).to.match(/^regressed: .*first time: stall-within-budget$/);
+  });
+
+  it('is unchanged if their records show the same stall, which an older lab overlooked', async () => {
+    await conclude(21, { ...recordWithStallOutside(), verdict: 'pass' });
+    expect(await conclude(22, failing())).to.match(
+      /^unchanged: 2 runs failed because the rules are stricter/,
+    );
+  });
+});
