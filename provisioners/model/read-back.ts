@@ -94,7 +94,7 @@ async function readByClients(
       const unopened = others
         .filter((_, n) => stdout.split('\n')[n] === '-')
         .map(({ path }) => shellQuote(path));
-      const retry = `LC_ALL=C cat ${unopened.join(' ')} >/dev/null || :`;
+      const retry = `LC_ALL=C cat ${unopened.join(' ')} >/dev/null && echo 'cat: the first attempt failed' >&2; :`;
       const errors = stderr + (unopened.length > 0 ? (await machine.exec(retry, options)).stderr : '');
       const error = /^(?:base64|cat): (?!.*No such file)(.+)/m.exec(errors)?.[1];
       return error

@@ -121,14 +121,23 @@ describe('a cluster with three servers, two services and a helper', () => {
     expect(replicas).to.include({ identical: true });
   });
 
-  for (const [what, path, texts, error] of [
+  for (const [what, path, texts, error, firstPath = path] of [
+    [
+      'a file that appears on the second attempt as unread',
+      '/dev/null',
+      [],
+      'the first attempt failed',
+      '/no/such/file',
+    ],
     ['a missing file as empty', '/no/such/file', [''], undefined],
     ['a file that cannot be opened as unread', '/dev/null/file', [], 'Not a directory'],
     ['a file that fails while it is read as unread', '/', [], 'Is a directory'],
   ] as const)
     it(`counts ${what}`, async () => {
       const { stored: _stored, ...home } = model.services[0];
-      const services = [{ ...home, clients: { ...home.clients, read: () => printEncoded([path]) } }] as const;
+      const services = [
+        { ...home, clients: { ...home.clients, read: () => printEncoded([firstPath]) } },
+      ] as const;
       const exec = (command: string) => {
         const { stdout, stderr } = execaSync('sh', ['-c', command], { env: { LC_ALL: 'C' } });
         return Promise.resolve({ stdout, stderr, status: 0 });
