@@ -128,7 +128,7 @@ function observations(window: Window, record: RunRecord): Html {
 export function storySection(record: RunRecord): Html {
   const stories = storiesOf(record).map(({ title, rows }) => {
     const cells = rows.map(({ at, event, note, quotes = [] }) => [
-      `${at.toFixed(1)}\u00a0s`,
+      `${(Math.abs(at) < 0.05 ? 0 : at).toFixed(1)}\u00a0s`,
       [event, ...quotes.map((quote) => h`<br><code class="note">${quote}</code>`)],
       note.split(' ').map((word) => h`<code class="keep">${word}</code> `),
     ]);

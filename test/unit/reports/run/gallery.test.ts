@@ -273,6 +273,7 @@ describe('the gallery of real failures', () => {
   });
 
   it('has the story on the page', () => {
+    expect(renderHtml(galleryRun('late-hang'))).not.to.include('-0.0\u00a0s');
     expect(renderHtml(galleryRun('busy-mount'))).to.match(
       /What happened[^]*begins to stop files[^]*unmount \/srv\/app[^]*crm\.txt:19/,
     );
