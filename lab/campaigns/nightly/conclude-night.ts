@@ -102,7 +102,7 @@ export async function concludeNight(
   return { judgement, report, exitCode: exitCodeOfNight(judgement, baselineProblem) };
 }
 
-/** Applies today's checks to accepted runs that passed a check which failed tonight. The check may just have become stricter. */
+/** Rechecks the stalls, data and locks of accepted runs that passed a check which failed tonight: it may have become stricter. */
 async function recheckedHistory(store: Store, night: NightRuns): Promise<NightRuns['history']> {
   const rechecked = new Map<string, RunSummary[]>();
   for (const { cell, runs, history } of figuresOf(night)) {
