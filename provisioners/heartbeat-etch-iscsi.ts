@@ -1,23 +1,27 @@
-import type { Settings, Stack } from '../lab/stack.ts';
+import type { Settings, Stack, Health } from '../lab/stack.ts';
 import { phase } from '../lab/stack/phase-marker.ts';
-import { flagSetting } from '../lab/stack/settings.ts';
+import { flagSetting, textSetting } from '../lab/stack/settings.ts';
 import { article } from './heartbeat-etch-iscsi/article.ts';
 import { lunClients, storedInLuns } from './heartbeat-etch-iscsi/clients.ts';
 import { currentPlan } from './heartbeat-etch-iscsi/current.ts';
-import { serverHealth } from './heartbeat-etch-iscsi/health.ts';
 import { layout, topology } from './heartbeat-etch-iscsi/layout.ts';
 import { periodPlan } from './heartbeat-etch-iscsi/period.ts';
-import { settings, validate } from './heartbeat-etch-iscsi/settings.ts';
+import { settings, validate, targetOf } from './heartbeat-etch-iscsi/settings.ts';
 import { termsOf } from './model/budget.ts';
-import type { ClusterModel, Part } from './model/cluster-model.ts';
+import type { ClusterModel, Part, Reachable } from './model/cluster-model.ts';
 import { addressPart, mountPart } from './model/parts.ts';
+import { queryServers, serverNames } from './model/server-state.ts';
 import { stackOf } from './model/stack-of.ts';
 import { commonService, volumeOf } from './parts/cluster/machines.ts';
+import { bondProblems } from './parts/guest/bonding.ts';
+import { condition, conditionFromProblems } from './parts/guest/conditions.ts';
+import { mysqlAddress, mysqlProblems, mysqlQuery } from './parts/guest/mysql.ts';
 import { storagePhases } from './parts/heartbeat/haresources-takeover.ts';
 import { heartbeatLinks } from './parts/heartbeat/heartbeat-media.ts';
 import { heartbeat } from './parts/heartbeat/manager.ts';
 import { safeSettings } from './parts/heartbeat/safeguards.ts';
 import { iscsiPort } from './parts/iscsi/iscsi-initiator.ts';
+import { showTarget, targetProblems } from './parts/iscsi/iscsi-target.ts';
 import { nfsdPart } from './parts/nfs/service.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
 
@@ -95,4 +99,52 @@ function cluster(values: Settings): ClusterModel {
     packages: ['lvm2', 'mariadb-server', 'e2fsprogs'],
     files: ['/etc/tgt/conf.d/lab.conf', '/etc/network/interfaces.d/bond0', '/etc/iscsi/iscsid.conf'],
   };
+}
+
+/** Checks the bond and MySQL on each server, and that exactly one server serves the iSCSI target. */
+async function serverHealth(lab: Reachable, values: Settings, signal?: AbortSignal): Promise<Health> {
+  const commands = { bond: `cat /proc/net/bonding/${layout.nic}`, target: showTarget, mysql: mysqlQuery };
+  const answers = await queryServers(lab, serverNames(lab), () => [{ commands }], signal);
+  const isolation = textSetting(values, 'mysql.isolation');
+  const conditions = answers.flatMap((answer): Health => {
+    const { server } = answer;
+    if ('error' in answer)
+      return [
+        conditionFromProblems(
+          `${server} reports on its bond, target and MySQL`,
+          `${server} does not respond`,
+          [answer.error],
+        ),
+      ];
+    return [
+      ...(lab.topology.nodes.find(({ name }) => name === server)?.bonds ?? []).map((bond) =>
+        conditionFromProblems(
+          `${server}: ${bond.name} is up with ${bond.slaves.join(', ')}`,
+          `${bond.name} of ${server} is degraded`,
+          bondProblems(answer.output('bond'), bond, textSetting(values, 'bond.mode')),
+        ),
+      ),
+      conditionFromProblems(
+        `${server}: MySQL runs with ${isolation}, reachable at ${mysqlAddress} only`,
+        `MySQL on ${server} does not run as configured`,
+        mysqlProblems(answer.output('mysql'), isolation),
+      ),
+    ];
+  });
+  const targets = answers.map((answer) => ({
+    server: answer.server,
+    problems: 'error' in answer ? ['no answer'] : targetProblems(answer.output('target'), targetOf(values)),
+  }));
+  const serving = targets.filter(({ problems }) => problems.length === 0).map(({ server }) => server);
+  const luns = layout.lunNames.join(', ');
+  const found =
+    serving.join(' and ') ||
+    targets.map(({ server, problems }) => `${server}: ${problems.join(', ')}`).join('; ');
+  const isRight =
+    serving.length === 1 && (flagSetting(values, 'iscsi.ha') || serving[0] === layout.preferred);
+  const problem =
+    serving.length === 0
+      ? `no server serves ${luns}: ${found}`
+      : `unexpectedly, ${luns} are served by ${found}`;
+  return [...conditions, condition(`one server serves ${luns}`, found, !isRight && problem)];
 }

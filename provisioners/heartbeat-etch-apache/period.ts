@@ -5,7 +5,7 @@ import type { PlanContent } from '../model/plan.ts';
 import { file, packages, run } from '../parts/guest/steps.ts';
 import { hasSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
 import { timeLine } from '../parts/heartbeat/heartbeat-steps.ts';
-import { vagrantNicNote, drbdConfStep, initialSyncStep, notRun } from '../parts/period-edition.ts';
+import { drbdConfStep, initialSyncStep, introductionWith } from '../parts/period-edition.ts';
 import { section } from './article.ts';
 
 const servers = ['debian1', 'debian2'];
@@ -14,11 +14,9 @@ const servers = ['debian1', 'debian2'];
 export function periodPlan(settings: Settings): PlanContent {
   return {
     title: 'Serveur Linux haute disponibilité, on Debian Etch (4.0)',
-    introduction: [
-      notRun,
+    introduction: introductionWith(
       'Clients reach the servers on eth0. A crossover cable connects the eth1 cards of the two servers. The article names no client.',
-      vagrantNicNote,
-    ],
+    ),
     sections: [
       {
         title: 'How it works',

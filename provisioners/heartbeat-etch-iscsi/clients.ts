@@ -1,20 +1,14 @@
 import type { WriterData } from '../../lab/probe.ts';
 import type { Advice } from '../../lab/results/record.ts';
 import type { Health, Settings } from '../../lab/stack.ts';
-import { flagSetting, numberSetting } from '../../lab/stack/settings.ts';
+import { flagSetting } from '../../lab/stack/settings.ts';
 import { hexToken } from '../../lab/util/lab-token.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
 import type { Clients, Reachable, Stored } from '../model/cluster-model.ts';
 import { relativeToMount, parseEncoded, replicaReader } from '../model/replicas.ts';
 import { clientsReadEachOther, filesIn, onEachClient } from '../parts/cluster/clients.ts';
 import { clients } from '../parts/cluster/machines.ts';
-import {
-  awaitDisk,
-  initiatorBehaviour,
-  initiatorTimes,
-  loginCommand,
-  type Portal,
-} from '../parts/iscsi/iscsi-initiator.ts';
+import { awaitDisk, initiatorBehaviour, loginCommand, type Portal } from '../parts/iscsi/iscsi-initiator.ts';
 import { diskOf, layout, lunFiles, lunOf, portal } from './layout.ts';
 
 const mountPoint = layout.clientMountPoint;
@@ -38,18 +32,13 @@ export function lunClients(settings: Settings): Clients {
   const ha = flagSetting(settings, 'iscsi.ha');
   const at = portal(ha);
   // With iscsi.ha=off, reports advise switching it on, instead of giving the default advice on timeouts.
-  const reconnection = initiatorBehaviour(initiatorTimes(settings), ha ? undefined : [enableHa]);
+  const initiator = initiatorBehaviour(settings, mountPoint, ha ? undefined : [enableHa]);
   return {
-    ...reconnection,
+    ...initiator,
     terms: (outageSeconds, takeover) => [
-      ...reconnection.terms(outageSeconds, takeover),
+      ...initiator.terms(outageSeconds, takeover),
       ...(ha ? [] : [noFailoverTerm]),
     ],
-    workload: {
-      kind: 'block-append',
-      directory: mountPoint,
-      intervalMs: numberSetting(settings, 'probe.intervalMs'),
-    },
     health: async (lab, { thorough, signal }) => [
       ...(await sessionHealth(lab, at, signal)),
       ...(thorough ? await writeHealth(lab, signal) : []),

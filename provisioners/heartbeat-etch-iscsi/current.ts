@@ -1,7 +1,7 @@
 import { serversOf } from '../../lab/machines/topology.ts';
 import type { PlanSection } from '../../lab/stack/plans/plan.ts';
 import type { Secrets, Settings } from '../../lab/stack.ts';
-import { flagSetting, numberSetting } from '../../lab/stack/settings.ts';
+import { flagSetting, numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
 import { firstStart } from '../parts/cluster/drbd-steps.ts';
 import { loopDiskService, loopDiskSteps } from '../parts/cluster/loop-disk.ts';
@@ -26,7 +26,7 @@ import { targetConf, targetDropIn, targetResourceScript } from '../parts/iscsi/i
 import { defaultNfsTimes } from '../parts/nfs/nfs-client.ts';
 import { section } from './article.ts';
 import { diskOf, layout, lunFiles, lunOf, portal, topology } from './layout.ts';
-import { bondOptions, mysqlOptions, targetOf } from './settings.ts';
+import { bondOptions, targetOf } from './settings.ts';
 
 const machines = topology();
 const { clientMountPoint, nfsMountPoint, nic, resource } = layout;
@@ -55,7 +55,7 @@ export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
         title: 'MySQL',
         articleSection: section.mysql,
         text: 'openQRM needs it. As in the article, each server has its own database outside the cluster. root logs in through the socket and has no password.',
-        steps: mysqlSteps(servers, mysqlOptions(settings)),
+        steps: mysqlSteps(servers, textSetting(settings, 'mysql.isolation')),
       },
       target(settings),
       {

@@ -9,12 +9,12 @@ import {
   sizeSetting,
 } from '../parts/cluster/cluster-settings.ts';
 import { bondModes, type BondOptions } from '../parts/guest/bonding.ts';
-import type { MysqlOptions } from '../parts/guest/mysql.ts';
 import {
   allEditions,
   flag,
   mebibytesBetween,
   millisecondsBetween,
+  onOffSetting,
   oneOf,
 } from '../parts/guest/setting-values.ts';
 import { systemSetting } from '../parts/guest/system.ts';
@@ -65,13 +65,10 @@ export const settings: readonly Setting[] = [
     defaults: { period: 40, current: 16 },
     schema: mebibytesBetween(8, 16_384),
   },
-  {
-    name: 'iscsi.writeCache',
-    description:
-      'Whether the target confirms writes that are only in its memory. With on, a failover can lose confirmed writes.',
-    defaults: allEditions(false),
-    schema: flag,
-  },
+  onOffSetting(
+    'iscsi.writeCache',
+    'Whether the target confirms writes that are only in its memory. With on, a failover can lose confirmed writes.',
+  ),
   ...initiatorSettings,
   {
     name: 'mysql.isolation',
@@ -137,8 +134,4 @@ export function targetOf(values: Settings): FileTarget {
     files: lunFiles(flagSetting(values, 'iscsi.ha')),
     writeCache: flagSetting(values, 'iscsi.writeCache'),
   };
-}
-
-export function mysqlOptions(values: Settings): MysqlOptions {
-  return { isolation: textSetting(values, 'mysql.isolation'), bindAddress: '127.0.0.1' };
 }

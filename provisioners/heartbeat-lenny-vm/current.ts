@@ -30,7 +30,7 @@ import { section } from './article.ts';
 import { guest, layout, topology } from './layout.ts';
 
 const machines = topology();
-const { crossoverNic, device, mountPoint, resource, vm } = layout;
+const { crossoverNic, device, guestFiles, mountPoint, resource, vm } = layout;
 
 /** Returns the plan that builds the cluster from the how-to article (see article.ts) on today's Debian. */
 export function currentPlan(settings: Settings): PlanContent {
@@ -128,14 +128,6 @@ function vmSection(settings: Settings): PlanSection {
     stopSeconds: numberSetting(settings, 'vm.stopSeconds'),
     startSeconds,
   };
-  const source = (name: string): string => `${layout.guestFiles}/${name}`;
-  const paths = {
-    server: source('server'),
-    boot: source('boot'),
-    network: source('network'),
-    shutdown: source('shutdown'),
-    inittab: source('inittab'),
-  };
   return {
     title: 'Virtual machine',
     articleSection: section.vmware,
@@ -152,16 +144,16 @@ function vmSection(settings: Settings): PlanSection {
         'systemctl daemon-reload',
         'systemctl restart rsyslog.service',
       ]),
-      file([first], paths.server, guestServer(), {
+      file([first], `${guestFiles}/server`, guestServer(), {
         why: 'This web server runs in the virtual machine. It confirms a write after syncing it to disk.',
       }),
-      file([first], paths.boot, guestBoot(), {
+      file([first], `${guestFiles}/boot`, guestBoot(), {
         why: 'The article recommends checking the disks of virtual machines after a takeover. Here every boot does that.',
       }),
-      file([first], paths.network, guestNetwork(guest)),
-      file([first], paths.shutdown, guestShutdown()),
-      file([first], paths.inittab, guestInittab(guest)),
-      run([first], `Create the disk of ${layout.vm}`, whileMounted(layout, 'ext4', guestDisk(guest, paths)), {
+      file([first], `${guestFiles}/network`, guestNetwork(guest)),
+      file([first], `${guestFiles}/shutdown`, guestShutdown()),
+      file([first], `${guestFiles}/inittab`, guestInittab(guest)),
+      run([first], `Create the disk of ${vm}`, whileMounted(layout, 'ext4', guestDisk(guest, guestFiles)), {
         why: 'The programs on it are copies of the server’s. heartbeat will promote and mount the device, so it must be unmounted and Secondary.',
         timeoutMs: 300_000,
       }),

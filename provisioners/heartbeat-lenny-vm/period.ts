@@ -4,7 +4,7 @@ import { flagSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
 import { timeLine } from '../parts/heartbeat/heartbeat-steps.ts';
-import { vagrantNicNote, drbdConfStep, notRun } from '../parts/period-edition.ts';
+import { drbdConfStep, introductionWith } from '../parts/period-edition.ts';
 import { section } from './article.ts';
 import { heartbeatDefaults } from './settings.ts';
 
@@ -16,11 +16,9 @@ const servers = [main, backup];
 export function periodPlan(settings: Settings): PlanContent {
   return {
     title: 'Redundante Servervirtualisierung, on Debian Lenny (5.0)',
-    introduction: [
-      notRun,
+    introduction: introductionWith(
       'The office reaches the servers on eth0. A cable connects the eth1 cards of the two servers. The article names no client, and no virtual machine.',
-      vagrantNicNote,
-    ],
+    ),
     sections: [
       {
         title: 'The project',

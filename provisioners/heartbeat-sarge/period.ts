@@ -12,7 +12,7 @@ import {
   timeSection,
   howtoDrbdConf,
 } from '../parts/heartbeat/nfs-howto-period.ts';
-import { vagrantNicNote, drbdConfStep, initialSyncStep, notRun } from '../parts/period-edition.ts';
+import { drbdConfStep, initialSyncStep, introductionWith } from '../parts/period-edition.ts';
 import { section } from './article.ts';
 
 const servers = ['server1', 'server2'];
@@ -22,11 +22,9 @@ export function periodPlan(settings: Settings): PlanContent {
   const serialLine = hasSerialLine(settings) ? [`baud ${defaultBaud}`, `serial ${serialPort}`] : [];
   return {
     title: 'Setting Up A Highly Available NFS Server, on Debian Sarge (3.1)',
-    introduction: [
-      notRun,
+    introduction: introductionWith(
       'The commands assume Debian as it was in 2005; the network card is eth0, as in the article.',
-      vagrantNicNote,
-    ],
+    ),
     sections: [
       { title: 'My setup', articleSection: section.setup, steps: [] },
       base,

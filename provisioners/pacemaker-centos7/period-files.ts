@@ -1,4 +1,7 @@
+import type { Settings } from '../../lab/stack.ts';
+import { numberSetting, textSetting } from '../../lab/stack/settings.ts';
 import { pacemakerHandlers, type DrbdFencing } from '../parts/cluster/drbd.ts';
+import { drbdFencing } from '../parts/pacemaker/fencing.ts';
 
 /** Returns DRBD's `disk` and `handlers` sections if the settings ask for a resync rate or fencing. The article has neither. */
 function diskAndHandlers(rateMib: number, fencing: DrbdFencing): string {
@@ -21,12 +24,12 @@ export const periodFiles = {
 192.168.33.20 nfsvip
 `,
 
-  resource: (protocol: string, rateMib: number, fencing: DrbdFencing): string => `resource nfs
+  resource: (settings: Settings): string => `resource nfs
 {
-    protocol ${protocol};
+    protocol ${textSetting(settings, 'drbd.protocol')};
     device /dev/drbd0;
     meta-disk internal;
-${diskAndHandlers(rateMib, fencing)}
+${diskAndHandlers(numberSetting(settings, 'drbd.resyncRate'), drbdFencing(settings))}
     on nfs01 {
         address 192.168.33.21:7791;
         disk /dev/loop0;
@@ -39,11 +42,11 @@ ${diskAndHandlers(rateMib, fencing)}
 }
 `,
 
-  corosyncConf: (tokenMs: number): string => `totem {
+  corosyncConf: (settings: Settings): string => `totem {
     version: 2
     crypto_cipher: none
     crypto_hash: none
-    token: ${tokenMs}
+    token: ${numberSetting(settings, 'token')}
     rrp_mode: active
     transport: udpu
 

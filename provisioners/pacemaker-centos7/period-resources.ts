@@ -20,45 +20,38 @@ export function propertyCommands(settings: Settings): string[] {
 export function drbdCommand(settings: Settings): string {
   const interval = numberSetting(settings, 'drbd.monitorInterval');
   const delay = numberSetting(settings, 'drbd.monitorDelay');
-  return [
-    'sudo pcs -f output.cib resource create drbd ocf:linbit:drbd \\',
-    '  drbd_resource="nfs" drbdconf="/etc/drbd.conf" \\',
-    '    op start timeout="240s" on-fail="restart" \\',
-    '    op stop  timeout="100s" on-fail="block" \\',
-    `    op monitor interval="${interval}s" timeout="20s" start-delay="${delay === 60 ? '1m' : `${delay}s`}" on-fail="restart" \\`,
-    '      --master meta notify="true"',
-  ].join('\n');
+  return `sudo pcs -f output.cib resource create drbd ocf:linbit:drbd \\
+  drbd_resource="nfs" drbdconf="/etc/drbd.conf" \\
+    op start timeout="240s" on-fail="restart" \\
+    op stop  timeout="100s" on-fail="block" \\
+    op monitor interval="${interval}s" timeout="20s" start-delay="${delay === 60 ? '1m' : `${delay}s`}" on-fail="restart" \\
+      --master meta notify="true"`;
 }
 
 export function groupCommands(settings: Settings): string[] {
   const interval = numberSetting(settings, 'monitorInterval');
   const delay = numberSetting(settings, 'nfsserver.monitorDelay');
   return [
-    [
-      'sudo pcs -f output.cib resource create fs ocf:heartbeat:Filesystem \\',
-      '  device="/dev/drbd/by-res/nfs" directory="/drbd/nfs" fstype="xfs" \\',
-      '    op start timeout="60s" on-fail="restart" \\',
-      '    op stop  timeout="60s" on-fail="block" \\',
-      `    op monitor interval="${interval}s" timeout="60s" on-fail="restart"`,
-    ].join('\n'),
-    [
-      'sudo pcs -f output.cib resource create vip ocf:heartbeat:IPaddr2 \\',
-      '  ip="192.168.33.20" cidr_netmask="24" nic="enp0s8" \\',
-      '    op start timeout="20s" on-fail="restart" \\',
-      '    op stop  timeout="20s" on-fail="block" \\',
-      `    op monitor interval="${interval}s" timeout="20s" on-fail="restart"`,
-    ].join('\n'),
-    [
-      'sudo pcs -f output.cib resource create nfsserver ocf:heartbeat:nfsserver \\',
-      '  nfs_shared_infodir="/drbd/nfs/var-lib-nfs" \\',
-      `    op start timeout="${numberSetting(settings, 'nfsserver.startTimeout')}s" \\`,
-      `    op stop  timeout="${numberSetting(settings, 'nfsserver.stopTimeout')}s" \\`,
-      `    op monitor interval="${interval}s" timeout="${numberSetting(settings, 'nfsserver.monitorTimeout')}s" on-fail="restart" start-delay="${delay}s"`,
-    ].join('\n'),
-    [
-      'sudo pcs -f output.cib resource create exportfs ocf:heartbeat:exportfs \\',
-      '  clientspec="192.168.33.0/24" options="rw,no_root_squash" directory="/drbd/nfs/nfsroot" fsid="root"',
-    ].join('\n'),
+    `sudo pcs -f output.cib resource create fs ocf:heartbeat:Filesystem \\
+  device="/dev/drbd/by-res/nfs" directory="/drbd/nfs" fstype="xfs" \\
+    op start timeout="60s" on-fail="restart" \\
+    op stop  timeout="60s" on-fail="block" \\
+    op monitor interval="${interval}s" timeout="60s" on-fail="restart"`,
+
+    `sudo pcs -f output.cib resource create vip ocf:heartbeat:IPaddr2 \\
+  ip="192.168.33.20" cidr_netmask="24" nic="enp0s8" \\
+    op start timeout="20s" on-fail="restart" \\
+    op stop  timeout="20s" on-fail="block" \\
+    op monitor interval="${interval}s" timeout="20s" on-fail="restart"`,
+
+    `sudo pcs -f output.cib resource create nfsserver ocf:heartbeat:nfsserver \\
+  nfs_shared_infodir="/drbd/nfs/var-lib-nfs" \\
+    op start timeout="${numberSetting(settings, 'nfsserver.startTimeout')}s" \\
+    op stop  timeout="${numberSetting(settings, 'nfsserver.stopTimeout')}s" \\
+    op monitor interval="${interval}s" timeout="${numberSetting(settings, 'nfsserver.monitorTimeout')}s" on-fail="restart" start-delay="${delay}s"`,
+
+    `sudo pcs -f output.cib resource create exportfs ocf:heartbeat:exportfs \\
+  clientspec="192.168.33.0/24" options="rw,no_root_squash" directory="/drbd/nfs/nfsroot" fsid="root"`,
   ];
 }
 
@@ -88,11 +81,9 @@ export function cloneNfsCommands(settings: Settings): string[] {
   ];
   const server = 'sudo pcs resource create nfsserver systemd:nfs-server \\\n  op monitor interval="30s"';
   const exportOf = (directory: string): string =>
-    [
-      'sudo pcs resource create exportfs ocf:heartbeat:exportfs \\',
-      `  clientspec="192.168.33.0/24" options="rw,no_root_squash" directory="${directory}" fsid="root" \\`,
-      '  op monitor interval="30s"',
-    ].join('\n');
+    `sudo pcs resource create exportfs ocf:heartbeat:exportfs \\
+  clientspec="192.168.33.0/24" options="rw,no_root_squash" directory="${directory}" fsid="root" \\
+  op monitor interval="30s"`;
   if (mode === 'cloned')
     return [
       ...removal,

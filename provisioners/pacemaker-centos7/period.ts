@@ -4,7 +4,7 @@ import { flagSetting, numberSetting, textSetting } from '../../lab/stack/setting
 import type { PlanContent } from '../model/plan.ts';
 import { loopDiskService, loopDiskUnit } from '../parts/cluster/loop-disk.ts';
 import { file, run, wait } from '../parts/guest/steps.ts';
-import { drbdFencing, fenceAgentSteps, fences } from '../parts/pacemaker/fencing.ts';
+import { fenceAgentSteps, fences } from '../parts/pacemaker/fencing.ts';
 import { section } from './article.ts';
 import { periodFiles } from './period-files.ts';
 import {
@@ -98,15 +98,7 @@ function drbd(settings: Settings): PlanSection {
         'sudo losetup /dev/loop0 /var/opt/drbddisk',
       ]),
       ...(flagSetting(settings, 'autostart') ? bootSteps : []),
-      file(
-        servers,
-        '/etc/drbd.d/nfs.res',
-        periodFiles.resource(
-          textSetting(settings, 'drbd.protocol'),
-          numberSetting(settings, 'drbd.resyncRate'),
-          drbdFencing(settings),
-        ),
-      ),
+      file(servers, '/etc/drbd.d/nfs.res', periodFiles.resource(settings)),
       run(servers, 'Write the meta-data and start DRBD', [
         'sudo drbdadm create-md nfs',
         'sudo systemctl start drbd.service',
@@ -156,11 +148,7 @@ function corosync(settings: Settings): PlanSection {
     title: 'Corosync',
     articleSection: section.corosync,
     steps: [
-      file(
-        servers,
-        '/etc/corosync/corosync.conf',
-        periodFiles.corosyncConf(numberSetting(settings, 'token')),
-      ),
+      file(servers, '/etc/corosync/corosync.conf', periodFiles.corosyncConf(settings)),
       run(servers, 'Start Pacemaker, and Corosync with it', [
         ...(flagSetting(settings, 'autostart') ? ['sudo systemctl enable pacemaker.service'] : []),
         'sudo systemctl start pacemaker.service',

@@ -76,8 +76,7 @@ function drbd(settings: Settings): Element {
   const resource = primitive('drbd', 'ocf:linbit:drbd', {
     params: { drbd_resource: layout.resource, drbdconf: '/etc/drbd.conf' },
     operations: [
-      { name: 'start', interval: 0, timeout: 240, onFail: 'restart' },
-      { name: 'stop', interval: 0, timeout: 100, onFail: 'block' },
+      ...startStop(240, 100),
       // The article leaves these three timeouts to pcs, which takes them from the agent.
       ...timeouts({ promote: 90, demote: 90, notify: 90 }),
       {
@@ -129,10 +128,10 @@ function exportfs(settings: Settings): Element {
   });
 }
 
-function startStop(timeout: number): Operation[] {
+function startStop(startSeconds: number, stopSeconds = startSeconds): Operation[] {
   return [
-    { name: 'start', interval: 0, timeout, onFail: 'restart' },
-    { name: 'stop', interval: 0, timeout, onFail: 'block' },
+    { name: 'start', interval: 0, timeout: startSeconds, onFail: 'restart' },
+    { name: 'stop', interval: 0, timeout: stopSeconds, onFail: 'block' },
   ];
 }
 

@@ -65,11 +65,12 @@ export function drbdConfStep(
   return file(servers, '/etc/drbd.conf', text);
 }
 
-/** Sentences that the introductions of the period plans share. */
-export const notRun =
-  'These are the original commands and files of the article, which have not been run. Only what cannot work as printed was corrected; see the errata.';
-export const vagrantNicNote =
-  'If you create the machines with lab vagrantfile, Vagrant takes eth0, so the number of each network card is one higher than in these files.';
+/** Returns the introduction of a period plan. `setup` describes the article's machines. */
+export const introductionWith = (setup: string): string[] => [
+  'These are the original commands and files of the article, which have not been run. Only what cannot work as printed was corrected; see the errata.',
+  setup,
+  'If you create the machines with lab vagrantfile, Vagrant takes eth0, so the number of each network card is one higher than in these files.',
+];
 
 export function initialSyncStep(servers: readonly string[], hours: number, why: string): PlanStep {
   const isConsistent = "cat /proc/drbd; grep -q 'cs:Connected .* ld:Consistent' /proc/drbd";

@@ -27,11 +27,10 @@ export function clientsOf({ servers, networks }: Layout): Client[] {
   return networks.clients.map((address, n) => ({ name: `${namePrefix}${n + 1}`, address }));
 }
 
+type Host = Pick<Helper, 'name' | 'addresses' | 'routed'> & { role: 'server' | 'helper' };
+
 /** Servers and helpers, each with an address on every network. */
-function hostsOf({
-  servers,
-  networks,
-}: Layout): (Pick<Helper, 'name' | 'addresses' | 'routed'> & { role: 'server' | 'helper' })[] {
+function hostsOf({ servers, networks }: Layout): Host[] {
   return [
     ...servers.map(({ node: name }, s) => ({
       name,

@@ -98,14 +98,12 @@ function corosyncHints({ configuration: { corosync, cib }, mainFile }: Input, se
     );
     const address = valueOf(interfaces[ring]?.options, 'bindnetaddr');
     if (ofServers[0] === undefined && address === undefined) return [];
-    return [
-      {
-        use: 'heartbeat',
-        ofServers,
-        address: isIPv4(ofServers[0] ?? '') ? undefined : address,
-        at: corosync?.sections[0]?.at ?? mainFile,
-      },
-    ];
+    return {
+      use: 'heartbeat',
+      ofServers,
+      address: isIPv4(ofServers[0] ?? '') ? undefined : address,
+      at: corosync?.sections[0]?.at ?? mainFile,
+    };
   });
 }
 

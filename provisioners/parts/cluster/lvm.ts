@@ -50,15 +50,13 @@ export function volumeSteps(nodes: readonly string[], volume: Volume, sizeMib: n
 }
 
 export function lvmConf(physicalVolume: string): string {
-  return [
-    'devices {',
-    `\tglobal_filter = [ "a|^${physicalVolume}$|", "r|.*|" ]`,
-    '}',
-    'global {',
-    '\tevent_activation = 0',
-    '}',
-    '',
-  ].join('\n');
+  return `devices {
+\tglobal_filter = [ "a|^${physicalVolume}$|", "r|.*|" ]
+}
+global {
+\tevent_activation = 0
+}
+`;
 }
 
 function volumeGroupUnit({ group, after, before }: Volume): string {

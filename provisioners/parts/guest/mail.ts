@@ -4,23 +4,19 @@ import type { EventKind } from '../../../lab/results/event-kinds.ts';
 
 /** Returns OpenSMTPD's smtpd.conf(5) for the host that delivers mail to local mailboxes. */
 export function mailHostConf(listenOn: string): string {
-  return [
-    'listen on lo',
-    `listen on ${listenOn}`,
-    'action keep mbox',
-    'match from any for local action keep',
-    '',
-  ].join('\n');
+  return `listen on lo
+listen on ${listenOn}
+action keep mbox
+match from any for local action keep
+`;
 }
 
 /** smtpd.conf(5) of a machine that relays all its mail to `host`. */
 export function mailRelayConf(host: string): string {
-  return [
-    'listen on lo',
-    `action forward relay host smtp://${host}`,
-    'match from local for any action forward',
-    '',
-  ].join('\n');
+  return `listen on lo
+action forward relay host smtp://${host}
+match from local for any action forward
+`;
 }
 
 /** Parses a line of /var/log/mail.log (OpenSMTPD 6.8). Returns an event if mail from a server was delivered to a mailbox. */

@@ -51,15 +51,13 @@ export function initiatorTimes(values: Settings): InitiatorTimes {
 
 /** Returns iscsid.conf for open-iscsi 2.1. Omitted options keep their defaults. */
 export function iscsidConf(times: InitiatorTimes): string {
-  return [
-    'iscsid.startup = /bin/systemctl start iscsid.socket',
-    'node.startup = manual',
-    `node.session.timeo.replacement_timeout = ${times.replacementTimeout}`,
-    `node.conn[0].timeo.login_timeout = ${times.loginTimeout}`,
-    `node.conn[0].timeo.noop_out_interval = ${times.noopInterval}`,
-    `node.conn[0].timeo.noop_out_timeout = ${times.noopTimeout}`,
-    '',
-  ].join('\n');
+  return `iscsid.startup = /bin/systemctl start iscsid.socket
+node.startup = manual
+node.session.timeo.replacement_timeout = ${times.replacementTimeout}
+node.conn[0].timeo.login_timeout = ${times.loginTimeout}
+node.conn[0].timeo.noop_out_interval = ${times.noopInterval}
+node.conn[0].timeo.noop_out_timeout = ${times.noopTimeout}
+`;
 }
 
 export interface Portal {
@@ -122,14 +120,17 @@ export function initiatorTerms(
   return terms.map((term) => ({ ...term, phases: ['reconnect'] }));
 }
 
-/** Describes how open-iscsi clients behave in a takeover. `shorten` is the report's advice on reconnecting sooner. */
+/** Describes open-iscsi clients that write to `directory`. `shorten` is the report's advice on reconnecting sooner. */
 export function initiatorBehaviour(
-  times: InitiatorTimes,
-  shorten = fasterReconnect(times),
-): Pick<Clients, 'phases' | 'terms' | 'timing' | 'monitors'> {
+  settings: Settings,
+  directory: string,
+  shorten = fasterReconnect(initiatorTimes(settings)),
+): Pick<Clients, 'workload' | 'phases' | 'terms' | 'timing' | 'monitors'> {
+  const times = initiatorTimes(settings);
   const { noopInterval, noopTimeout, loginTimeout } = times;
   const governedBy = `iscsi.noopInterval=${noopInterval}, iscsi.noopTimeout=${noopTimeout}, iscsi.loginTimeout=${loginTimeout}`;
   return {
+    workload: { kind: 'block-append', directory, intervalMs: numberSetting(settings, 'probe.intervalMs') },
     phases: () => [phase('reconnect', { governedBy, shorten })],
     terms: (downtimeSeconds, { emulated }) => initiatorTerms(downtimeSeconds, times, emulated),
     // With pings, the time to reconnect does not depend on the length of the outage.

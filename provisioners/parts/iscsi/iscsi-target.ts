@@ -39,16 +39,14 @@ export function targetConf({ iqn, files, writeCache }: FileTarget): string {
  * @param address the service address, which is up before the target starts
  */
 export function targetDropIn(address: string): string {
-  return [
-    '[Service]',
-    'ExecStart=',
-    'ExecStart=/usr/sbin/tgtd -f --iscsi portal=127.0.0.1:3260',
-    `ExecStartPost=/usr/sbin/tgtadm --lld iscsi --op new --mode portal --param portal=${address}:3260`,
-    'ExecStop=',
-    'KillSignal=SIGKILL',
-    'SuccessExitStatus=SIGKILL',
-    '',
-  ].join('\n');
+  return `[Service]
+ExecStart=
+ExecStart=/usr/sbin/tgtd -f --iscsi portal=127.0.0.1:3260
+ExecStartPost=/usr/sbin/tgtadm --lld iscsi --op new --mode portal --param portal=${address}:3260
+ExecStop=
+KillSignal=SIGKILL
+SuccessExitStatus=SIGKILL
+`;
 }
 
 /**

@@ -55,21 +55,17 @@ function program(file: string, values?: Record<string, string>): string {
 
 /** Returns the inittab for busybox. Ctrl-Alt-Del powers the virtual machine off; the node sends it to stop the machine. */
 export function guestInittab({ port, uploads }: Pick<Guest, 'port' | 'uploads'>): string {
-  return [
-    '::sysinit:/etc/boot',
-    `::respawn:/usr/bin/perl /srv/server ${port} ${guestWebRoot} ${uploads} /etc/network`,
-    '::ctrlaltdel:/bin/poweroff',
-    '::shutdown:/etc/shutdown',
-    '',
-  ].join('\n');
+  return `::sysinit:/etc/boot
+::respawn:/usr/bin/perl /srv/server ${port} ${guestWebRoot} ${uploads} /etc/network
+::ctrlaltdel:/bin/poweroff
+::shutdown:/etc/shutdown
+`;
 }
 
-type GuestFile = 'server' | 'boot' | 'network' | 'shutdown' | 'inittab';
-
-/** Returns the commands that create the disk on a node. @param files where the guest's own files are on that node */
-export function guestDisk({ image, sizeMib, uploads }: Guest, files: Record<GuestFile, string>): string[] {
+/** Returns the commands that create the disk on a node. @param sources the folder with the guest's own files on that node */
+export function guestDisk({ image, sizeMib, uploads }: Guest, sources: string): string[] {
   const folder = image.slice(0, image.lastIndexOf('/'));
   const pages = `${guestWebRoot.slice(1)}${uploads}`;
-  const values = { image, sizeMib, folder, pages, ...files };
+  const values = { image, sizeMib, folder, pages, sources };
   return guestCommands(new URL('guest-disk.sh', import.meta.url), values);
 }

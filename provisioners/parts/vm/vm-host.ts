@@ -68,9 +68,8 @@ export function vmShutdownProgram(): string {
  * announces the address. Proxy ARP answers only for this address, because no other address of the subnet is routed over another interface.
  * `start` returns when the web server of the virtual machine answers.
  */
-export function vmResourceScript({ address, port, nic, tap, startSeconds }: VmHost): string {
-  const values = { address, port, nic, tap, startSeconds };
-  return guestProgram(new URL('vm-resource.sh', import.meta.url), values);
+export function vmResourceScript(vm: VmHost): string {
+  return guestProgram(new URL('vm-resource.sh', import.meta.url), { ...vm });
 }
 
 /** Maps console lines to events: kernel messages (Linux 6.1), and the `vm: ` lines that the guest's scripts print. */

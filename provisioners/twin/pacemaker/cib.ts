@@ -51,8 +51,8 @@ function drbdIds({ configuration }: Layout, name: string): Ids {
 export function firstResourceOf(layout: Layout): Ids & { isPromoted: boolean } {
   const [replicated] = layout.storage.resources;
   if (replicated !== undefined) return { ...drbdIds(layout, replicated.name), isPromoted: true };
-  const [{ id, parents } = layout.address] = layout.group;
-  return { primitive: id, outermost: parents.at(-1)?.id ?? id, isPromoted: false, isAdded: false };
+  const [first = layout.address] = layout.group;
+  return { primitive: first.id, outermost: outermostOf(first).id, isPromoted: false, isAdded: false };
 }
 
 /** Returns the user's configuration of Pacemaker, with the changed settings and the stand-ins. */

@@ -5,7 +5,6 @@ import { statementsOf, valueOf, firstLineOf, type Source } from '../../../lab/ow
 import { file, run } from '../../parts/guest/steps.ts';
 import { plainWord, NoTwinError, type Input } from '../input.ts';
 import { clientsCanUse, printEach, type Preparation, type ClientSetup } from './service.ts';
-import { numberSetting } from '../../../lab/stack/settings.ts';
 import {
   awaitDisk,
   diskPath,
@@ -122,12 +121,7 @@ export function iscsiClientSetup(layout: Layout, clients: Client[]): ClientSetup
       ),
     ],
     model: (settings) => ({
-      ...initiatorBehaviour(initiatorTimes(settings)),
-      workload: {
-        kind: 'block-append',
-        directory: '/mnt',
-        intervalMs: numberSetting(settings, 'probe.intervalMs'),
-      },
+      ...initiatorBehaviour(settings, '/mnt'),
       health: clientsCanUse(() => 'date >/mnt/.health && sync /mnt/.health'),
       attach: (client) =>
         ['set -e', ...connect(client), `mountpoint -q /mnt || mount ${part} /mnt`].join('\n'),

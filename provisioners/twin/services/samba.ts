@@ -4,7 +4,7 @@ import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
 import type { Clients } from '../../model/cluster-model.ts';
 import { printEncoded } from '../../model/replicas.ts';
-import { allEditions, oneOf, wholeSecondsBetween } from '../../parts/guest/setting-values.ts';
+import { allEditions, oneOf, wholeSeconds } from '../../parts/guest/setting-values.ts';
 import { file, run, wait } from '../../parts/guest/steps.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../machines.ts';
@@ -20,9 +20,7 @@ const settings: Setting[] = [
   {
     name: 'smb.echoInterval',
     description: 'Silence after which a client checks its connection.',
-    unit: 's',
-    defaults: allEditions(60),
-    schema: wholeSecondsBetween(1, 600),
+    ...wholeSeconds(allEditions(60), { min: 1, max: 600 }),
   },
 ];
 

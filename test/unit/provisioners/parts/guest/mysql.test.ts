@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { mysqlConf, mysqlProblems } from '../../../../../provisioners/parts/guest/mysql.ts';
 
-const wanted = { isolation: 'READ-COMMITTED', bindAddress: '127.0.0.1' };
+const wanted = 'READ-COMMITTED';
 
 function answer({ isolation = 'READ-COMMITTED', bind = '127.0.0.1', listens = ['127.0.0.1'] } = {}): string {
   return [

@@ -41,13 +41,7 @@ const host: VmHost = {
 };
 
 describe('the scripts of a virtual machine', () => {
-  const disk = guestDisk(guest, {
-    server: '/s',
-    boot: '/b',
-    network: '/n',
-    shutdown: '/d',
-    inittab: '/i',
-  }).join('\n');
+  const disk = guestDisk(guest, '/sources').join('\n');
   for (const [what, script] of Object.entries({
     'making its disk': disk,
     'looking into its disk': printFromDisk("/data/it's one.img", ['/srv/www/a']),
