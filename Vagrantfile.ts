@@ -2,7 +2,8 @@ import { addressOf } from './lab/machines/topology.ts';
 import { baseBoxLines, boxSource, defaultBootTimeoutSeconds } from './lab/providers/vagrantfile/box.ts';
 import { dialects } from './lab/providers/vagrantfile/dialects.ts';
 import { block, rubyComment, rubyString } from './lab/providers/vagrantfile/ruby.ts';
-import { nicsInOrder } from './lab/providers/vagrantfile/machine.ts';
+import { addressOptions, nicsInOrder } from './lab/providers/vagrantfile/machine.ts';
+import { networkName } from './lab/providers/vagrantfile/names.ts';
 import { oldSshPreamble, oldSshSettings } from './lab/providers/vagrantfile/old-ssh.ts';
 import type { VagrantProvider, VagrantfileRequest } from './lab/providers/vagrantfile/request.ts';
 import {
@@ -42,19 +43,29 @@ function draftOf(request: VagrantfileRequest): Draft {
     ...oldSshPreamble(request.platform),
   ];
   const body = block('Vagrant.configure("2") do |config|', [
-    ...box(request),
+    `config.vm.box = ${rubyString(request.box.name)}`,
+    ...boxSource(request),
+    ...baseBoxLines(request),
+    ...rubyComment('Keep the version of the box, so that results stay comparable.'),
+    'config.vm.box_check_update = false',
     '',
     `config.vm.boot_timeout = ${options.bootTimeoutSeconds ?? defaultBootTimeoutSeconds}`,
     ...rubyComment('No folders are shared with the host.'),
     'config.vm.synced_folder ".", "/vagrant", disabled: true',
-    ...ssh(request),
+    ...rubyComment("At the first boot, each machine gets its own key instead of Vagrant's well-known one."),
+    'config.ssh.insert_key = true',
+    ...oldSshSettings(request.platform),
     '',
     ...dialect.shared(request),
     ...topology.nodes.flatMap((node) => [
       '',
       ...block(`config.vm.define ${rubyString(node.name)} do |node|`, [
         `node.vm.hostname = ${rubyString(node.name)}`,
-        ...nicsInOrder(node).flatMap((nic) => dialect.nic(request, nic)),
+        ...nicsInOrder(node).flatMap((nic) => [
+          'node.vm.network "private_network",',
+          `                ${addressOptions(nic)},`,
+          `                ${dialect.networkOptions(networkName(request.lab, nic.network))}`,
+        ]),
         ...dialect.machine(request, node),
       ]),
     ]),
@@ -77,23 +88,5 @@ function headerComment({ lab, topology, platform, provider }: VagrantfileRequest
         `Address ${addressOf(address)} on ${network} is the service address. The cluster sets it on the active server.`,
       ),
     ),
-  ];
-}
-
-function box(request: VagrantfileRequest): string[] {
-  return [
-    `config.vm.box = ${rubyString(request.box.name)}`,
-    ...boxSource(request),
-    ...baseBoxLines(request),
-    ...rubyComment('Keep the version of the box, so that results stay comparable.'),
-    'config.vm.box_check_update = false',
-  ];
-}
-
-function ssh({ platform }: VagrantfileRequest): string[] {
-  return [
-    ...rubyComment("At the first boot, each machine gets its own key instead of Vagrant's well-known one."),
-    'config.ssh.insert_key = true',
-    ...oldSshSettings(platform),
   ];
 }

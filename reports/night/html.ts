@@ -6,7 +6,7 @@ import { formatDuration } from '../../lab/util/duration.ts';
 import { h, type Content, type Html } from '../shared/html.ts';
 import { noticeSection, regressionSection, runList } from './page/findings.ts';
 import { nightStyle } from './page/style.ts';
-import { cellsInRow, cellWords, nightView, nightWords, type CellView, type NightView } from './view.ts';
+import { cellWords, nightView, type CellView, type NightView } from './view.ts';
 import { badge, chartHeight, renderPage, table, nonBreaking, wallTime } from '../shared/page.ts';
 import { sum } from '../../lab/results/figures.ts';
 import { assignments, shortSeconds, signedPercent } from '../shared/figures.ts';
@@ -15,7 +15,7 @@ import { isVirtual } from '../../lab/results/host-class.ts';
 /** Renders a night as a self-contained page that links to the pages of its runs. */
 export function renderNightHtml(report: NightReport): string {
   const view = nightView(report);
-  const { night, judgement } = report;
+  const { night } = report;
   const body = h`<a class="skip" href="#matrix">Skip to the matrix</a>
 ${header(view)}
 <main>
@@ -28,11 +28,11 @@ ${cellSection(view)}
 ${factSection(view)}
 </main>
 <footer class="note"><p>Night ${night.id}. docs/nightly.md explains this page.</p></footer>`;
-  return renderPage(`${nightWords[judgement.verdict].word}: ${night.id}`, body, { ownStyle: nightStyle });
+  return renderPage(`${view.verdictWord.word}: ${night.id}`, body, { ownStyle: nightStyle });
 }
 
-function header({ report: { night, judgement } }: NightView): Html {
-  return h`<header class="top"><p class="what">${badge(judgement.verdict, nightWords[judgement.verdict])} <b>${night.id}</b></p>
+function header({ report: { night, judgement }, verdictWord }: NightView): Html {
+  return h`<header class="top"><p class="what">${badge(judgement.verdict, verdictWord)} <b>${night.id}</b></p>
 <h1>${nonBreaking(judgement.sentence)}</h1>
 <p class="meta">${night.hostClass} · ${night.provider} · <time datetime="${night.startedAt}">${wallTime(night.startedAt)}</time> · ${lengthOf(night)}${
     night.shard !== null && ` · shard ${night.shard.index} of ${night.shard.of}`
@@ -75,7 +75,7 @@ function figure(name: string, value: number, note: string, tone: 'fail' | 'unkno
 function matrixSection(view: NightView): Html {
   const rows = view.rows.map(
     (row) =>
-      h`<tr role="row"><th scope="row" role="rowheader">${row}</th>${cellsInRow(view, row).map(matrixCell)}</tr>\n`,
+      h`<tr role="row"><th scope="row" role="rowheader">${row}</th>${view.cellsInRow(row).map(matrixCell)}</tr>\n`,
   );
   return h`<section aria-labelledby="matrix"><h2 id="matrix" tabindex="-1">Stacks and scenarios</h2>
 <p class="note">Each cell shows tonight's median stall, its change from the accepted history, the verdict, and the medians of the last nights. – means that the stack is not tested with this scenario.</p>

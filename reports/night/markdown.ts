@@ -2,17 +2,7 @@ import type { NightReport } from '../../lab/results/night-report.ts';
 import { shortSeconds, signedPercent } from '../shared/figures.ts';
 import { escapeMarkdown, tableLine } from '../shared/markdown.ts';
 import { counted } from '../../lab/util/counted.ts';
-import {
-  cellsInRow,
-  cellWords,
-  detailsOf,
-  gapText,
-  nightView,
-  nightWords,
-  stallChange,
-  type CellView,
-  type NightView,
-} from './view.ts';
+import { cellWords, detailsOf, nightView, stallChange, type CellView, type NightView } from './view.ts';
 
 /** Limits each section, because GitHub accepts at most 1 MiB for a job summary. */
 const maxSectionLines = 200;
@@ -21,8 +11,8 @@ const maxSectionLines = 200;
 export function renderNightMarkdown(report: NightReport): string {
   const view = nightView(report);
   const { night, judgement } = report;
-  const { word, sign } = nightWords[judgement.verdict];
-  const gaps = view.gaps.map((gap) => `- ${escapeMarkdown(gapText(gap))}`);
+  const { word, sign } = view.verdictWord;
+  const gaps = view.gaps.map((gap) => `- ${escapeMarkdown(gap.text)}`);
   const changes = view.changes.map(
     (each) => `- ${escapeMarkdown(each.change)} (${counted(each.cells.length, 'cell')})`,
   );
@@ -44,7 +34,7 @@ function matrix(view: NightView): string {
   const head = ['Stack', ...view.scenarios.map(escapeMarkdown)];
   const rows = view.rows.map((row) => [
     `**${escapeMarkdown(row)}**`,
-    ...cellsInRow(view, row).map((cell) => (cell === undefined ? '-' : matrixCell(cell))),
+    ...view.cellsInRow(row).map((cell) => (cell === undefined ? '-' : matrixCell(cell))),
   ]);
   return [head, head.map(() => '---'), ...rows].map(tableLine).join('\n');
 }

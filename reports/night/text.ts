@@ -12,17 +12,7 @@ import {
   type Paint,
   type Style,
 } from '../shared/terminal-text.ts';
-import {
-  cellsInRow,
-  cellWords,
-  detailsOf,
-  gapText,
-  nightView,
-  nightWords,
-  stallChange,
-  type CellView,
-  type NightView,
-} from './view.ts';
+import { cellWords, detailsOf, nightView, stallChange, type CellView, type NightView } from './view.ts';
 
 const bad: Style = ['bold', 'red'];
 const styles: Readonly<Record<keyof typeof cellWords | 'incomplete', Style>> = {
@@ -40,10 +30,10 @@ export function renderNightText(report: NightReport, options: Layout): string {
   const { width, paint } = screenOf(options);
   const view = nightView(report);
   const { verdict, sentence } = report.judgement;
-  const gaps = view.gaps.flatMap((gap) => hanging('  ', gapText(gap), width));
+  const gaps = view.gaps.flatMap((gap) => hanging('  ', gap.text, width));
   return paragraphs([
     [
-      `${paint(styles[verdict], nightWords[verdict].word.toUpperCase())}  ${paint('bold', printable(report.night.id))}`,
+      `${paint(styles[verdict], view.verdictWord.word.toUpperCase())}  ${paint('bold', printable(report.night.id))}`,
       ...wrap(sentence, width),
     ],
     matrixLines(view, width, paint),
@@ -58,7 +48,7 @@ function matrixLines(view: NightView, width: number, paint: Paint): string[] {
   if (view.cells.length === 0) return [];
   const inMatrix = (cell: CellView | undefined): string =>
     cell === undefined ? '-' : `${figuresOf(cell)}${cellWords[cell.judged.verdict].sign}`;
-  const rows = view.rows.map((row) => [row, ...cellsInRow(view, row).map(inMatrix)]);
+  const rows = view.rows.map((row) => [row, ...view.cellsInRow(row).map(inMatrix)]);
   const [head = '', ...lines] = aligned([['', ...view.scenarios], ...rows]);
   if (Math.max(head.length, ...lines.map((line) => line.length)) <= width) {
     const { sign } = cellWords.regressed;

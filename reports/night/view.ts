@@ -50,14 +50,19 @@ export interface Gap {
   /** The affected runs, e.g. `run 2` or `3 runs`; empty for an unusable record. */
   runs: string;
   why: string;
+  /** `skipped: heartbeat-sarge/hard-halt, 2 runs: no time left`. */
+  text: string;
 }
 
 /** The data of a night, prepared for all report formats. */
 export interface NightView {
   report: NightReport;
+  verdictWord: VerdictWord;
   /** Names of rows and columns of the matrix, in the order of the plan. */
   rows: readonly string[];
   scenarios: readonly string[];
+  /** Returns the cells in a row of the matrix, one for each scenario. */
+  cellsInRow(row: string): (CellView | undefined)[];
   cells: readonly CellView[];
   regressed: readonly CellView[];
   /** Cells that did not regress, but have an improvement or a notice. */
@@ -69,10 +74,14 @@ export interface NightView {
 
 export function nightView(report: NightReport): NightView {
   const cells = report.night.cells.map((cell, i) => cellView(cell, `cell-${i + 1}`, report));
+  const scenarios = [...new Set(cells.map(({ cell }) => cell.scenario))];
   return {
     report,
+    verdictWord: nightWords[report.judgement.verdict],
     rows: [...new Set(cells.map(({ row }) => row))],
-    scenarios: [...new Set(cells.map(({ cell }) => cell.scenario))],
+    scenarios,
+    cellsInRow: (row) =>
+      scenarios.map((name) => cells.find((each) => each.row === row && each.cell.scenario === name)),
     cells,
     regressed: cells.filter(({ judged }) => judged.verdict === 'regressed'),
     noticed: cells.filter(
@@ -85,13 +94,6 @@ export function nightView(report: NightReport): NightView {
       .map((change) => ({ change, cells: cells.filter(({ judged }) => judged.suspects.includes(change)) }))
       .sort((a, b) => b.cells.length - a.cells.length),
   };
-}
-
-/** Returns the cells in a row of the matrix, one for each scenario. */
-export function cellsInRow({ scenarios, cells }: NightView, row: string): (CellView | undefined)[] {
-  return scenarios.map((scenario) =>
-    cells.find((each) => each.row === row && each.cell.scenario === scenario),
-  );
 }
 
 function gapsOf(cells: readonly CellView[], { setAside: unusableRecords }: NightReport): Gap[] {
@@ -107,7 +109,7 @@ function gapsOf(cells: readonly CellView[], { setAside: unusableRecords }: Night
 }
 
 function gap(kind: Gap['kind'], name: string, runs: string, why: string): Gap {
-  return { kind, name, runs, why };
+  return { kind, name, runs, why, text: `${kind}: ${name}${runs === '' ? '' : `, ${runs}`}: ${why}` };
 }
 
 function cellView(cell: NightCell, id: string, report: NightReport): CellView {
@@ -182,7 +184,7 @@ export const cellWords: Readonly<Record<CellJudgement['verdict'], VerdictWord>> 
   unknown: { word: 'unknown', sign: '?' },
 };
 
-export const nightWords: Readonly<Record<Judgement['verdict'], VerdictWord>> = {
+const nightWords: Readonly<Record<Judgement['verdict'], VerdictWord>> = {
   ...cellWords,
   incomplete: { word: 'incomplete', sign: '?' },
 };
@@ -236,9 +238,4 @@ function phaseChange(phase: NonNullable<CellJudgement['phase']>): string {
   const { name, beforeSeconds, nowSeconds, governedBy } = phase;
   const setting = governedBy === null ? '' : ` (${governedBy})`;
   return `largest change: ${phaseLabel(name)}, ${shortSeconds(beforeSeconds)} -> ${shortSeconds(nowSeconds)}${setting}`;
-}
-
-/** `skipped: heartbeat-sarge/hard-halt, 2 runs: no time left`. */
-export function gapText({ kind, name, runs, why }: Gap): string {
-  return `${kind}: ${name}${runs === '' ? '' : `, ${runs}`}: ${why}`;
 }

@@ -5,7 +5,7 @@ import { happeningsOf } from '../../lab/results/state/story/happenings.ts';
 import { definitionOf } from '../../lab/results/state/story/name-settings.ts';
 import type { Script } from '../../lab/results/twin-facts.ts';
 import { withoutTokens } from '../../lab/util/secrets.ts';
-import { wrap } from '../shared/terminal-text.ts';
+import { packed, wrap } from '../shared/terminal-text.ts';
 import { mainOutage } from './stall-sentences.ts';
 
 /**
@@ -63,18 +63,9 @@ function renderExcerpt(code: Script, story: readonly Happening[], height: number
       .slice(from, from + length)
       .map(({ text, line }) => `${line}│ ${withoutTokens(text)}`);
     const title = `${code[0]?.file ?? ''}${length < code.length ? ' (part)' : ''}`;
-    const lines = packed([title, ...numbered], width - 4);
+    const parts = [title, ...numbered].flatMap((each) => wrap(each, width - 4));
+    const lines = packed(parts, width - 4);
     if (lines.length <= height) return lines.map((line, n) => (n === 0 ? '  ' : '    ') + line);
   }
   return [];
-}
-
-/** Joins several numbered source lines into one line of the screen where they fit. */
-function packed(statements: readonly string[], width: number): string[] {
-  const lines: string[] = [];
-  for (const part of statements.flatMap((each) => wrap(each, width))) {
-    const fits = (lines.at(-1)?.length ?? width) + 2 + part.length <= width;
-    lines.push(fits ? `${lines.pop() ?? ''}  ${part}` : part);
-  }
-  return lines;
 }

@@ -62,6 +62,16 @@ export function hanging(lead: string, text: string, width: number): string[] {
   return wrap(text, Math.max(20, width - lead.length)).map((line, i) => (i === 0 ? lead : indent) + line);
 }
 
+/** Joins parts into one line, two spaces apart, as long as they fit. */
+export function packed(parts: readonly string[], width: number): string[] {
+  const lines: string[] = [];
+  for (const part of parts) {
+    const fits = (lines.at(-1)?.length ?? width) + 2 + part.length <= width;
+    lines.push(fits ? `${lines.pop() ?? ''}  ${part}` : part);
+  }
+  return lines;
+}
+
 /** Aligns rows in columns, two spaces apart. The first column is left-aligned, and the others are right-aligned. */
 export function aligned(rows: readonly (readonly string[])[]): string[] {
   const cells = rows.map((row) => row.map(printable));

@@ -1,7 +1,6 @@
 import type { CommandUnknownOpts, Option } from '@commander-js/extra-typings';
-import { renderBash } from '../completion/bash.ts';
+import { renderBash, renderZsh } from '../completion/bash-zsh.ts';
 import { renderFish } from '../completion/fish.ts';
-import { renderZsh } from '../completion/zsh.ts';
 import { createProgram, type CliContext, type Examples, type Subcommand } from '../program.ts';
 import { printResult } from '../output.ts';
 import { choiceOf } from '../options.ts';

@@ -8,8 +8,8 @@ import { printable, printableLines } from '../../util/printable.ts';
 import { silent } from '../../util/progress.ts';
 import { openScreen, type Row, type ScreenOptions } from '../terminal/screen.ts';
 import { flatSteps } from '../terminal/progress.ts';
-import { painter } from '../output.ts';
 import { variantNameOf } from '../../campaigns/nightly/lab-name.ts';
+import { packed } from '../../../reports/shared/terminal-text.ts';
 
 type RepeatState =
   'pending' | 'measured' | 'running' | 'pass' | 'fail' | 'unknown' | 'infrastructure' | 'left-out';
@@ -38,13 +38,8 @@ interface NightViewOptions extends Omit<ScreenOptions, 'style'> {
  * Shows a running night. `live`: a matrix of all cells, with the current step of each run below it, and a permanent line for each
  * finished attempt. `plain`: a line for each start, step and end.
  */
-export function nightView({
-  night,
-  stream,
-  style,
-  fits,
-  nowMs = () => performance.now(),
-}: NightViewOptions): NightDisplay {
+export function nightView(options: NightViewOptions): NightDisplay {
+  const { night, stream, style, fits } = options;
   if (style === 'quiet')
     return {
       progressOf: () => silent,
@@ -53,7 +48,8 @@ export function nightView({
       },
       end: () => undefined,
     };
-  const paint = painter(style === 'live');
+  const screen = openScreen({ ...options, style }, () => head());
+  const { line, paint, nowMs } = screen;
   const states = statesOf(night);
   const running = new Map<Task, Row>();
   let pending: readonly Task[] = [];
@@ -75,8 +71,6 @@ export function nightView({
     ...matrixLines(night.cells, (cell) => states.get(cell.key) ?? [], stream.columns ?? 80),
     '',
   ];
-  const screen = openScreen({ stream, style, nowMs }, head);
-  const { line } = screen;
   const mark = ({ cell, repeat }: Task, state: RepeatState): void => {
     const row = states.get(cell.key);
     if (row !== undefined) row[repeat - 1] = state;
@@ -183,7 +177,7 @@ export function matrixLines(
   return [
     line('', columnNumbers),
     ...rows.map((row, i) => line(row, body[i] ?? [])),
-    ...wrapped(legend, width - 2).map((each) => `  ${each}`),
+    ...packed(legend, width - 2).map((each) => `  ${each}`),
   ];
 }
 
@@ -195,15 +189,4 @@ function cellText(states: readonly RepeatState[]): string {
     (state) => states.includes(state),
   );
   return `${symbols[worst ?? 'pending']}${states.filter(isOver).length}/${states.length}`;
-}
-
-function wrapped(words: readonly string[], width: number): string[] {
-  const lines: string[] = [];
-  for (const word of words) {
-    const last = lines.at(-1);
-    if (last !== undefined && last.length + 2 + word.length <= width)
-      lines[lines.length - 1] = `${last}  ${word}`;
-    else lines.push(word);
-  }
-  return lines;
 }

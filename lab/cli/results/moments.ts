@@ -20,8 +20,9 @@ const eventOrTime = new RegExp(
 export function momentOf(record: RunRecord, text: string): number {
   const { events, durationMs } = record;
   const faultMs = firstFaultMs(record);
+  const invalid = (message: string): UsageError => new UsageError(message, momentHint(record, faultMs));
   const parts = (offsetOnly.exec(text) ?? eventOrTime.exec(text))?.groups;
-  if (parts === undefined) throw invalidMomentError(record, `${inQuotes(text)} is not a valid event or time`);
+  if (parts === undefined) throw invalid(`${inQuotes(text)} is not a valid event or time`);
   const { kind, nth = '1', minutes, seconds } = parts;
   let atMs = faultMs;
   if (minutes !== undefined) atMs = Number(minutes) * 60_000 + Number(seconds) * 1000;
@@ -29,8 +30,7 @@ export function momentOf(record: RunRecord, text: string): number {
     const found = events.filter((event) => event.kind === kind && event.atMs >= faultMs);
     const event = found[Number(nth) - 1];
     if (event === undefined)
-      throw invalidMomentError(
-        record,
+      throw invalid(
         found.length === 0
           ? `run ${record.id} has no event ${inQuotes(kind)} after its first fault`
           : `after the first fault of run ${record.id}, event ${kind} occurs only ${found.length === 1 ? 'once' : `${found.length} times`}`,
@@ -38,12 +38,9 @@ export function momentOf(record: RunRecord, text: string): number {
     atMs = event.atMs;
   }
   atMs += Number(parts['amount'] ?? 0) * (parts['unit'] === 'ms' ? 1 : 1000);
-  if (atMs <= 0) throw invalidMomentError(record, `${inQuotes(text)} is not after the start of the run`);
+  if (atMs <= 0) throw invalid(`${inQuotes(text)} is not after the start of the run`);
   if (atMs < durationMs) return atMs;
-  throw invalidMomentError(
-    record,
-    `${inQuotes(text)} is at ${moment(atMs)}, but the run lasted ${moment(durationMs)}`,
-  );
+  throw invalid(`${inQuotes(text)} is at ${moment(atMs)}, but the run lasted ${moment(durationMs)}`);
 }
 
 /** Returns when the first fault was injected or the first window opened, whichever is earlier; 0 if there is neither. */
@@ -53,16 +50,12 @@ function firstFaultMs({ faults, windows }: RunRecord): number {
   return known.length === 0 ? 0 : Math.min(...known);
 }
 
-/** Returns an error whose hint lists each kind of event with the time of its first occurrence. */
-function invalidMomentError(record: RunRecord, message: string): UsageError {
-  const faultMs = firstFaultMs(record);
+/** Returns a hint that lists each kind of event with the time of its first occurrence. */
+function momentHint(record: RunRecord, faultMs: number): string {
   const events = record.events.filter(({ atMs, kind }) => atMs >= faultMs && !['log', 'step'].includes(kind));
   const rows = [...groupBy(events, ({ kind }) => kind)].map(([kind, all]) => {
     const [first] = all;
     return [kind, String(all.length), moment(first.atMs), first.node ?? '', first.text.slice(0, 60)];
   });
-  return new UsageError(
-    message,
-    `give an event (promoted; promoted:2 for the second one; promoted-50ms for 50 ms earlier), a time from the report (1:02.5) or seconds since the first fault (12.5).\nEvents since the first fault:\n${table([['event', 'count', 'first at', 'node', 'text'], ...rows])}`,
-  );
+  return `give an event (promoted; promoted:2 for the second one; promoted-50ms for 50 ms earlier), a time from the report (1:02.5) or seconds since the first fault (12.5).\nEvents since the first fault:\n${table([['event', 'count', 'first at', 'node', 'text'], ...rows])}`;
 }

@@ -4,7 +4,7 @@ import { silent, type Progress } from '../../util/progress.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { durationsIn, type Durations } from '../../util/durations.ts';
 import { openScreen, type ScreenOptions } from './screen.ts';
-import { allowsAnimation, painter } from '../output.ts';
+import { allowsAnimation } from '../output.ts';
 import { printable, printableLines } from '../../util/printable.ts';
 import { inSeconds } from '../../results/figures.ts';
 
@@ -46,16 +46,11 @@ export function styleOf({ stderr, env }: CliContext, options: GlobalOptions): Sc
  * Displays steps. The `live` style shows a timer for each running step. A step leaves a permanent line if it fails or is a
  * section: a top-level step, or one with substeps. The `plain` style prints a timestamped line when any step begins or ends.
  */
-export function drawProgress({
-  stream,
-  style,
-  durations,
-  nowMs = () => performance.now(),
-}: ScreenOptions & { durations: Durations }): DrawnProgress {
+export function drawProgress(options: ScreenOptions & { durations: Durations }): DrawnProgress {
+  const { style, durations } = options;
   const isPlain = style === 'plain';
-  const paint = painter(!isPlain);
-  const screen = openScreen({ stream, style, nowMs });
-  const { line } = screen;
+  const screen = openScreen(options);
+  const { line, paint, nowMs } = screen;
 
   /** @param onStep called when a substep begins, which turns the parent step into a section */
   const progressAt = (path: readonly string[], onStep: () => void): Progress => ({

@@ -1,5 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { printable } from '../../util/printable.ts';
+import type { Paint } from '../../../reports/shared/terminal-text.ts';
+import { painter } from '../output.ts';
 import type { OutputStream } from '../program.ts';
 
 export interface Row {
@@ -16,6 +18,8 @@ export interface ScreenOptions {
 }
 
 export interface Screen {
+  nowMs: () => number;
+  paint: Paint;
   /** Prints a permanent line above the rows. */
   line: (text: string) => void;
   /** Shows a row until it is removed. */
@@ -35,7 +39,7 @@ const redrawEveryMs = 100;
  * @param head returns header lines, which are redrawn above the rows; they are omitted if the terminal has too few lines
  */
 export function openScreen(
-  { stream, style, nowMs }: Required<ScreenOptions>,
+  { stream, style, nowMs = () => performance.now() }: ScreenOptions,
   head: () => readonly string[] = () => [],
 ): Screen {
   const openedMs = nowMs();
@@ -72,6 +76,8 @@ export function openScreen(
   };
 
   return {
+    nowMs,
+    paint: painter(style === 'live'),
     line: (text) => {
       if (style === 'live') redraw(`${text}\n`);
       else stream.write(`[+${((nowMs() - openedMs) / 1000).toFixed(1)} s] ${text}\n`);

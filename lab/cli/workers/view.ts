@@ -2,7 +2,6 @@ import { formatDuration } from '../../util/duration.ts';
 import { printable, printableLines } from '../../util/printable.ts';
 import { median } from '../../util/statistics.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
-import { painter } from '../output.ts';
 import { openScreen, type Row, type ScreenOptions } from '../terminal/screen.ts';
 import { flatSteps, styleOf, type DrawnProgress } from '../terminal/progress.ts';
 
@@ -30,14 +29,10 @@ export function progressOfRuns(
  * Shows parallel runs; each top-level step is a run. The `live` style shows the number of finished runs and the time left, then one line
  * per worker. The `plain` style prints a line for each step, with the name of its run.
  */
-export function workersView({
-  stream,
-  style,
-  runs,
-  jobs,
-  nowMs = () => performance.now(),
-}: ScreenOptions & Size): DrawnProgress {
-  const paint = painter(style === 'live');
+export function workersView(options: ScreenOptions & Size): DrawnProgress {
+  const { style, runs, jobs } = options;
+  const screen = openScreen(options, () => [tally()]);
+  const { line, paint, nowMs } = screen;
   const tookMs: number[] = [];
   const rows = new Set<Row>();
   const tally = (): string => {
@@ -52,8 +47,6 @@ export function workersView({
       untilFreeMs.push(medianMs + (untilFreeMs.sort((a, b) => b - a).pop() ?? 0));
     return `${done}, about ${formatDuration(Math.max(1000, ...untilFreeMs) / 1000)} left`;
   };
-  const screen = openScreen({ stream, style, nowMs }, () => [tally()]);
-  const { line } = screen;
   return {
     note: (text) => {
       line(paint('dim', printableLines(text)));

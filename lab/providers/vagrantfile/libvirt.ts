@@ -1,8 +1,8 @@
 import type { Disk, Node } from '../../machines/topology.ts';
 import { reconnectEachSecond } from '../../machines/host/qemu-versions.ts';
-import { addressOptions, consoleFile, nodeCpusAndRam, commonCpusAndRam, type Dialect } from './machine.ts';
+import { serialConsole, nodeCpusAndRam, commonCpusAndRam, type Dialect } from './machine.ts';
 import { block, indented, rubyComment, rubyString } from './ruby.ts';
-import { machineName, networkName, safeName, serialCableEnd } from './names.ts';
+import { machineName, safeName, serialCableEnd } from './names.ts';
 import type { VagrantfileRequest } from './request.ts';
 
 export const libvirt: Dialect = {
@@ -30,11 +30,7 @@ export const libvirt: Dialect = {
     ]),
   ],
 
-  nic: ({ lab }, nic) => [
-    'node.vm.network "private_network",',
-    `                ${addressOptions(nic)},`,
-    `                libvirt__network_name: ${rubyString(networkName(lab, nic.network))}, **isolated`,
-  ],
+  networkOptions: (network) => `libvirt__network_name: ${rubyString(network)}, **isolated`,
 
   machine: (request, node) => {
     const settings = [...nodeCpusAndRam(request.topology, node, 'libvirt'), ...devices(request, node)];
@@ -45,7 +41,7 @@ export const libvirt: Dialect = {
 function devices(request: VagrantfileRequest, node: Node): string[] {
   return [
     ...(node.disks ?? []).map((disk) => storage(request, disk)),
-    ...serialConsole(request, node),
+    ...serialConsole(request, node, 'libvirt.serial type: "file", source: { path: CGI.escapeHTML(console) }'),
     ...serialCable(request, node),
   ];
 }
@@ -79,16 +75,6 @@ function storage({ platform }: VagrantfileRequest, disk: Disk): string {
   const bus = rubyString(platform.diskBus ?? 'virtio');
   const serial = rubyString(safeName(disk.name));
   return `libvirt.storage :file, size: "${disk.sizeMib}M", bus: ${bus}, serial: ${serial}, cache: "unsafe"`;
-}
-
-function serialConsole(request: VagrantfileRequest, node: Node): string[] {
-  const file = consoleFile(request, node);
-  if (file === undefined) return [];
-  return [
-    '# ttyS0, the console',
-    `console = ${file}`,
-    'libvirt.serial type: "file", source: { path: CGI.escapeHTML(console) }',
-  ];
 }
 
 /** Loads Ruby's CGI to escape the console's path: vagrant-libvirt 0.11.2 leaves it unescaped (templates/domain.xml.erb). */

@@ -12,12 +12,12 @@ export interface ChosenHardware {
   hasScreen: string;
 }
 
-/** The parts of a Vagrantfile that differ between providers. All functions return lines of Ruby. */
+/** The parts of a Vagrantfile that differ between providers. All functions return Ruby. */
 export interface Dialect {
   /** The settings that all machines share. They go inside `Vagrant.configure`, before the machines. */
   shared(request: VagrantfileRequest, chosen?: ChosenHardware): string[];
-  /** A NIC of a node, inside its `define`. */
-  nic(request: VagrantfileRequest, nic: Nic): string[];
+  /** The options for `vm.network` that connect a NIC to the network with this name. */
+  networkOptions(network: string): string;
   /** The settings of a single machine. They go inside its `define`, after its NICs. */
   machine(request: VagrantfileRequest, node: Node): string[];
   /** The name of the Ruby variable in the provider's blocks, e.g. `vb`. */
@@ -76,12 +76,13 @@ function isUniform(topology: Topology): boolean {
   return new Set(sizes).size === 1;
 }
 
-/** Returns a Ruby expression for the console file of a node; undefined if there is none. */
-export function consoleFile(request: VagrantfileRequest, node: Node): string | undefined {
+/** Returns the lines that write a node's console to a file, if one is kept. `attach` is Ruby that finds its path in `console`. */
+export function serialConsole(request: VagrantfileRequest, node: Node, attach: string): string[] {
   const directory = request.options?.consoleDirectory;
-  if (directory === undefined) return undefined;
+  if (directory === undefined) return [];
   const path = `${directory}/${safeName(node.name)}/console.log`;
   // Accept both path styles, because the Vagrantfile may be used on a different operating system.
   const isAbsolute = posix.isAbsolute(path) || win32.isAbsolute(path);
-  return isAbsolute ? rubyString(path) : `File.join(__dir__, ${rubyString(path)})`;
+  const file = isAbsolute ? rubyString(path) : `File.join(__dir__, ${rubyString(path)})`;
+  return ['# ttyS0, the console', `console = ${file}`, attach];
 }

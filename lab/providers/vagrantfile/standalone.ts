@@ -49,7 +49,8 @@ export function standaloneFolder(
   cluster: StandaloneCluster,
 ): VagrantFolderFile[] {
   const { targets, secretNames } = cluster;
-  const markers = secretNames.map((name) => [name, markerOf(name)] as const);
+  // Dummy secrets in the format that plans require. In the finished scripts, they are replaced with {{placeholders}}.
+  const markers = secretNames.map((name) => [name, shortHash(name, 32)] as const);
   const original = withLifeCycle(cluster.plan(Object.fromEntries(markers)), targets);
   const { plan, topology } =
     cluster.realDisks === true ? withRealDisks(original, machines.topology) : { ...machines, plan: original };
@@ -80,11 +81,6 @@ export function standaloneFolder(
     },
   };
   return cluster.oneFile === true ? [{ path: 'Vagrantfile', text: asOneFile(draft) }] : asFolder(draft);
-}
-
-/** Returns a dummy secret in the format that plans require. In the finished scripts, it is replaced with a {{placeholder}}. */
-function markerOf(name: string): string {
-  return shortHash(name, 32);
 }
 
 /** Returns lib/plan.rb: the constants that describe this cluster to the other Ruby files. */

@@ -1,12 +1,5 @@
 import type { Node } from '../../machines/topology.ts';
-import {
-  addressOptions,
-  consoleFile,
-  nicsInOrder,
-  nodeCpusAndRam,
-  commonCpusAndRam,
-  type Dialect,
-} from './machine.ts';
+import { serialConsole, nicsInOrder, nodeCpusAndRam, commonCpusAndRam, type Dialect } from './machine.ts';
 import { block, rubyComment, rubyString } from './ruby.ts';
 import { machineName, networkName, safeName, serialCableEnd } from './names.ts';
 import type { VagrantfileRequest } from './request.ts';
@@ -31,11 +24,7 @@ export const virtualbox: Dialect = {
       'vb.check_guest_additions = false',
     ]),
 
-  nic: ({ lab }, nic) => [
-    'node.vm.network "private_network",',
-    `                ${addressOptions(nic)},`,
-    `                virtualbox__intnet: ${rubyString(networkName(lab, nic.network))}`,
-  ],
+  networkOptions: (network) => `virtualbox__intnet: ${rubyString(network)}`,
 
   machine: (request, node) =>
     block('node.vm.provider "virtualbox" do |vb|', [
@@ -46,7 +35,9 @@ export const virtualbox: Dialect = {
 };
 
 function devices(request: VagrantfileRequest, node: Node, name: string): string[] {
-  return [...disks(node, name), ...promiscuity(node), ...console(request, node), ...cable(request, node)];
+  const uart = customize('--uart1', '"0x3F8"', '"4"', '"--uartmode1"', '"file"', 'console');
+  const console = serialConsole(request, node, uart);
+  return [...disks(node, name), ...promiscuity(node), ...console, ...cable(request, node)];
 }
 
 function disks({ name: node, disks = [] }: Node, name: string): string[] {
@@ -65,16 +56,6 @@ function promiscuity(node: Node): string[] {
         ]
       : [],
   );
-}
-
-function console(request: VagrantfileRequest, node: Node): string[] {
-  const file = consoleFile(request, node);
-  if (file === undefined) return [];
-  return [
-    '# ttyS0, the console',
-    `console = ${file}`,
-    customize('--uart1', '"0x3F8"', '"4"', '"--uartmode1"', '"file"', 'console'),
-  ];
 }
 
 /**

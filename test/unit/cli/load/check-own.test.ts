@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
 import { scenarios } from '../../../../lab/cli/registry.ts';
-import { unknownStageMembers } from '../../../../lab/cli/load/stage-words.ts';
+import { unknownStageMembers } from '../../../../lab/cli/load/check-own.ts';
 import type { Scenario } from '../../../../lab/scenario.ts';
 import { inFolder, runLab } from '../run-lab.ts';
 
