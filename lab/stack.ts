@@ -224,8 +224,15 @@ export interface Stack {
   service(edition: Edition): Service;
   /** Returns the node that holds the service when all nodes are healthy. */
   preferredActive(edition: Edition): string;
-  /** Checks every condition of a healthy cluster. `thorough` adds the slow checks, such as test writes and fsck. */
-  health(lab: Lab, settings: Settings, options: { thorough: boolean; signal?: AbortSignal }): Promise<Health>;
+  /**
+   * Checks every condition of a healthy cluster. `thorough` adds the slow checks, such as test writes and fsck. `isStarting` accepts
+   * a standby that could not take over, so that a flawed cluster can be started and tested.
+   */
+  health(
+    lab: Lab,
+    settings: Settings,
+    options: { thorough: boolean; isStarting?: boolean; signal?: AbortSignal },
+  ): Promise<Health>;
   /** Returns the nodes that hold the service now. In a split brain there are several. */
   active(lab: Lab): Promise<string[]>;
   /** Checks that both replicas are connected and up to date. `stuck` means that they will not recover without an operator. */

@@ -39,7 +39,10 @@ export const neverTwoActive: Check = {
         message: `${unwatched.node ?? ''} was not monitored after ${inSeconds(unwatched.atMs)}: ${unwatched.text}`,
       };
     const held = kinds.flatMap((of) => holdersOf(of, periods));
-    return { verdict: 'pass', message: `never two servers at a time: ${held.join('; ')}` };
+    return {
+      verdict: 'pass',
+      message: `only one server at a time held each of these, in this order: ${held.join('; ')}`,
+    };
   },
 };
 

@@ -11,7 +11,7 @@ export const twoActiveSeen: Check = {
     if (longest === undefined)
       return {
         verdict: 'unknown',
-        message: 'there was no split brain: only one server at a time was primary',
+        message: 'no split brain was seen: the record never shows two primaries at once',
       };
     const seen = events.find((event) => event.kind === 'both-active');
     const both = `${longest.holders.join(' and ')} were both primary for ${inSeconds(longest.toMs - longest.fromMs)}`;

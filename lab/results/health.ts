@@ -7,6 +7,11 @@ export function problemOf({ what, found, problem }: Health[number]): string {
   return problem ?? `the check "${what}" failed: ${found}`;
 }
 
+/** Returns the problems that pass, because they will end by themselves. */
+export function temporaryProblemsOf(health: Health): string[] {
+  return health.flatMap(({ ok, problem }) => (ok ? (problem ?? []) : []));
+}
+
 /** Returns each problem once, even if both servers report it. */
 export function problemsOf(health: Health): string[] {
   return [...new Set(health.filter(({ ok }) => !ok).map(problemOf))];

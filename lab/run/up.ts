@@ -80,7 +80,11 @@ export async function bringUp(
       const lab = await spec.provider.attach(labRequestOf(spec), signal);
       if (lab !== undefined) {
         try {
-          const health = await spec.stack.health(lab, spec.settings, { thorough: false, signal });
+          const health = await spec.stack.health(lab, spec.settings, {
+            thorough: false,
+            isStarting: true,
+            signal,
+          });
           if (health.every((condition) => condition.ok)) return outcome(lab, 'attached', health);
           progress.note(`the running lab is not healthy: ${problemsOf(health).join('; ')}`);
         } catch (error) {
@@ -223,7 +227,11 @@ async function untilHealthy(
     waitFor(
       `${spec.stack.name} to be healthy`,
       async () => {
-        const health = await spec.stack.health(lab, spec.settings, { thorough, signal: inner });
+        const health = await spec.stack.health(lab, spec.settings, {
+          thorough,
+          isStarting: true,
+          signal: inner,
+        });
         return health.every((condition) => condition.ok)
           ? { done: true, value: health }
           : { done: false, state: problemsOf(health).join('; ') };

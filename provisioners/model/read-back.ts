@@ -31,16 +31,20 @@ export async function readBack(
     if (serviceVolumes.length > 0) compared.push(result.replicas);
   }
   const unread = all.flatMap((each) => each.unread ?? []);
-  // Report the worst comparison: a mismatch ranks above "not compared", which ranks above a match.
+  return {
+    texts: all.flatMap(({ texts }) => texts),
+    ...(all.some((each) => 'unread' in each) && { unread }),
+    replicas: worstOf(compared),
+  };
+}
+
+/** A mismatch is worse than "not compared", which is worse than a match. */
+function worstOf(compared: readonly ReadBackResult['replicas'][]): ReadBackResult['replicas'] {
   const [worst = compared[0] ?? null] = [
     ...compared.filter((each) => each !== null && 'identical' in each && !each.identical),
     ...compared.filter((each) => each === null || !('identical' in each)),
   ];
-  return {
-    texts: all.flatMap(({ texts }) => texts),
-    ...(all.some((each) => 'unread' in each) && { unread }),
-    replicas: worst,
-  };
+  return worst;
 }
 
 async function readService(
@@ -104,19 +108,18 @@ async function readByClients(
   );
 }
 
-/** Compares the replicas of each volume, stopping at the first that differs or cannot be compared. Returns the last result. */
+/** Compares the replicas of each volume, and returns the worst result. */
 async function compareAll(
   volumes: readonly Volume[],
   lab: Reachable,
   active: string,
   signal: AbortSignal,
 ): Promise<ReadBackResult['replicas']> {
-  let replicas: ReadBackResult['replicas'] = null;
+  const compared: ReadBackResult['replicas'][] = [];
   for (const volume of volumes) {
     const servers = serverNames(lab, volume);
     const server = servers.includes(active) ? active : (servers[0] ?? active);
-    replicas = await compareReplicas(lab, server, volume, signal);
-    if (replicas === null || !('identical' in replicas) || !replicas.identical) break;
+    compared.push(await compareReplicas(lab, server, volume, signal));
   }
-  return replicas;
+  return worstOf(compared);
 }

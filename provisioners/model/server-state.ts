@@ -140,12 +140,15 @@ async function allMembers(lab: Reachable, manager: Manager): ReturnType<Stack['r
 export async function healthOf(
   { manager, volumes, services, health }: ClusterModel,
   lab: Reachable,
-  options: { thorough: boolean; signal?: AbortSignal },
+  { isStarting = false, ...options }: Parameters<Stack['health']>[2],
 ): Promise<Health> {
   const servers = serverNames(lab);
   const status = (server: string): Reading<Health> => manager.status(server, othersThan(server, servers));
+  const obstacles = (server: string): Reading<Health>[] =>
+    isStarting || manager.obstacles === undefined ? [] : [manager.obstacles(server)];
   const readings = (server: string): Reading<unknown>[] => [
     status(server),
+    ...obstacles(server),
     ...services.flatMap(({ parts, whileActive }) => [
       ...parts,
       ...(whileActive ? [whileActive(server)] : []),
@@ -159,6 +162,7 @@ export async function healthOf(
     const { found, problems } = replicasOn(lab, volumes, server, answer.output);
     return [
       ...status(server).read(answer.output),
+      ...obstacles(server).flatMap((each) => each.read(answer.output)),
       ...services.flatMap((service) => roleConditions(service, answer, answers, services.length > 1)),
       ...(volumes.some((volume) => serverNames(lab, volume).includes(server))
         ? [condition(`${server}: both replicas are connected and up to date`, found, problems.join('; '))]

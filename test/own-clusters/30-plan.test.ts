@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { execSync } from 'node:child_process';
 import { expect } from 'chai';
 import { collect } from '../../lab/own-cluster/input/collect.ts';
 import { readCluster } from '../../lab/own-cluster/read-cluster.ts';
@@ -6,9 +7,12 @@ import type { Plan } from '../../lab/stack/plans/plan.ts';
 import { cellsOf } from '../../lab/stack/settings-grid.ts';
 import { resolveSettings } from '../../lab/stack/settings.ts';
 import { twinOf } from '../../provisioners/twin/stack.ts';
+import { crmMonXml } from '../fixtures/crm-mon.ts';
+import { membersOf } from '../unit/provisioners/members.ts';
 import {
   below,
   edited,
+  example,
   filesOf,
   folderWith,
   heartbeatWithTgt,
@@ -411,6 +415,65 @@ describe('the plan of a twin', () => {
     expect(await failsBack('script "mountpoint /srv/web"\n weight -5')).to.equal(true);
     expect(await failsBack('script "ping -c1 192.0.2.1"\n weight -30')).to.equal(true);
   });
+
+  it('is unhealthy while the last state that keepalived has logged for its instance is FAULT', async () => {
+    const twin = twinOf(await readCluster(await collect(example('keepalived')), await tools()), {
+      name: 'web',
+      path: '',
+      options: {},
+    });
+    const isInFault = async (...lines: string[]) => {
+      const log = `${folderWith({ log: lines.join('\n') })}/log`;
+      const exec = (script: string) => {
+        const command =
+          /echo '=== vrrp'; [^;]*/.exec(script)?.[0].replace('/var/log/lab-cluster.log', log) ?? ':';
+        return Promise.resolve({ stdout: execSync(command).toString(), stderr: '', status: 0 });
+      };
+      const health = await membersOf(twin).health(
+        { topology: twin.topology('current'), machine: () => ({ exec }) },
+        resolveSettings(twin, 'current', {}),
+        { thorough: false },
+      );
+      return health.some(({ problem }) => problem?.endsWith('is in the FAULT state'));
+    };
+    const [backup, fault] = ['(web) Entering BACKUP STATE', '(web) Entering FAULT STATE'];
+    expect(await isInFault(backup, fault, '(other) Entering BACKUP STATE')).to.equal(true);
+    expect(await isInFault(fault, backup)).to.equal(false);
+  });
+
+  for (const [where, seconds, ok] of [
+    ['', 0, false],
+    ['rsc_defaults', 60, true],
+    ['rsc_defaults', 3600, false],
+    ['service', 60, true],
+    ['address', 60, false],
+  ] as const)
+    it(`${ok ? 'accepts' : 'rejects'} a ban of files with a failure-timeout of ${seconds} s in '${where}'`, async () => {
+      const twin = twinOf(await readCluster(await collect(folderWith(pacemaker)), await tools()), {
+        name: 'db',
+        path: '',
+        options: {},
+      });
+      const history =
+        '<node_history><node name="DB_2.example.com"><resource_history id="files" migration-threshold="1" fail-count="1"/></node></node_history>';
+      const exec = () =>
+        Promise.resolve({
+          stdout: `=== cluster\n${crmMonXml.replace('<failures>', `${history}$&`)}`,
+          stderr: '',
+          status: 0,
+        });
+      const settings = resolveSettings(
+        twin,
+        'current',
+        where ? { [`${where}.failure-timeout`]: `${seconds}s` } : {},
+      );
+      const health = await membersOf(twin).health(
+        { topology: twin.topology('current'), machine: () => ({ exec }) },
+        settings,
+        { thorough: false },
+      );
+      expect(health.find(({ what }) => what === 'db-2 has no lasting ban')).to.include({ ok });
+    });
 
   it('lets a database that listens only on localhost take the connections of the clients', async () => {
     const local =

@@ -29,6 +29,7 @@ export interface Keepalived {
 
 /** A vrrp_instance. `resources` lists its addresses and whatever its scripts promote, mount or start. `node` is always empty. */
 export interface Instance extends ResourceLine {
+  name: string;
   /** The instance's options, including the entries of nested blocks such as unicast_peer. */
   options: Option[];
 }
@@ -88,7 +89,7 @@ export function readKeepalived(source: Source, copied: readonly Source[], fstab?
       const addresses = options
         .filter((each) => each.name === 'virtual_ipaddress')
         .flatMap((each) => addressOf(each, options));
-      return { node: '', at, options, resources: [...addresses, ...resourcesIn(commands, fstab)] };
+      return { name, node: '', at, options, resources: [...addresses, ...resourcesIn(commands, fstab)] };
     });
   const scripts = optionsOf(blocks.flatMap(({ children }) => children)).filter(({ name }) =>
     /^(?:notify\w*|(?:startup_|shutdown_)?script)$/.test(name),

@@ -8,7 +8,7 @@ import { commandOn } from '../../model/fault-targets.ts';
 import { othersThan } from '../../model/server-state.ts';
 import { condition } from '../guest/conditions.ts';
 import { parsePacemakerLine } from './pacemaker-log.ts';
-import { parseStatus, statusCommand } from './pacemaker-status.ts';
+import { parseStatus, statusCommand, type ClusterStatus } from './pacemaker-status.ts';
 import { takeoverDelays, detectionMs, firstPhases, type TakeoverOptions } from './pacemaker-takeover.ts';
 
 export interface PacemakerOptions extends TakeoverOptions {
@@ -25,6 +25,8 @@ export interface PacemakerOptions extends TakeoverOptions {
   monitors: { intervalSeconds: number; timeoutSeconds: number };
   /** The failure-timeout values of the resources, in seconds. After each of them, Pacemaker may retry a failed resource. */
   failureTimeouts: readonly number[];
+  /** Returns the failure-timeout of one resource, or 0. Needed only if the resources differ. */
+  failureTimeoutOf?: (resource: string) => number;
   /** The names of the servers. Needed only if their fencing delays differ. */
   servers?: readonly string[];
   /** The time that a server needs to join, in addition to the failure detection time. */
@@ -37,6 +39,8 @@ export interface PacemakerOptions extends TakeoverOptions {
 
 /** The default of dc-deadtime (pacemaker-controld(7)). */
 export const dcDeadtimeSeconds = 20;
+/** A ban that lasts longer than this is treated as permanent, so runs do not wait for the failback after it. */
+export const longestBanMs = 15 * 60_000;
 
 /** Pacemaker 2.1 or 3.0 with Corosync 3.1. */
 export function pacemaker(settings: Settings, options: PacemakerOptions): Manager {
@@ -49,6 +53,13 @@ export function pacemaker(settings: Settings, options: PacemakerOptions): Manage
     status: (server, others) => ({
       commands: { cluster: statusCommand },
       read: (output) => statusConditions(output('cluster'), server, others, memberOf),
+    }),
+    obstacles: (server) => ({
+      commands: { cluster: statusCommand },
+      read: (output) =>
+        (parseStatus(output('cluster'))?.bans ?? [])
+          .filter(({ node }) => node === memberOf(server))
+          .map((ban) => banCondition(ban, server, options)),
     }),
     networks: { heartbeat: options.networks },
     targets: {
@@ -138,6 +149,20 @@ function movesOf(
   return { standby: (from) => pinTo(othersThan(from, anyOf)[0] ?? from), takeover: pinTo, forget };
 }
 
+/** A ban that soon expires by itself is reported, but does not make the cluster unhealthy. */
+function banCondition(
+  { resource, cause }: ClusterStatus['bans'][number],
+  server: string,
+  { failureTimeouts, failureTimeoutOf }: PacemakerOptions,
+): Health[number] {
+  const seconds = failureTimeoutOf?.(resource) ?? failureTimeouts[0] ?? 0;
+  const expires = cause === 'failures' && seconds > 0 && 1000 * seconds <= longestBanMs;
+  const end = expires ? `failure-timeout=${seconds}s expires` : "you run 'crm_resource --cleanup'";
+  const why = cause === 'failures' ? `for its failures, until ${end}` : "by DRBD's fence-peer handler";
+  const problem = `${resource} is banned from ${server} ${why}`;
+  return { what: `${server} has no lasting ban`, ok: expires, found: problem, problem };
+}
+
 function statusConditions(
   xml: string,
   server: string,
@@ -152,7 +177,7 @@ function statusConditions(
       condition(what, 'Pacemaker does not respond', `Pacemaker on ${server} does not respond`),
     );
   const { online, quorate } = status;
-  const failures = status.ill.join('; ');
+  const failures = status.failing.join('; ');
   const absent = [server, ...others].filter((each) => !online.includes(memberOf(each))).sort();
   return [
     condition(

@@ -33,7 +33,6 @@ export function fsckCommand(image: string): string {
 export function diskProblem(printed: string): string | undefined {
   const [status = '', ...output] = printed.trim().split('\n');
   if (status === '0') return undefined;
-  return status === ''
-    ? 'e2fsck did not run'
-    : `e2fsck ended with status ${status}: ${output.at(-1)?.trim() ?? ''}`;
+  const complaint = output.find((line) => !/^(?:e2fsck \d|Pass \d|\s*$)/.test(line)) ?? '';
+  return status === '' ? 'e2fsck did not run' : `e2fsck ended with status ${status}: ${complaint.trim()}`;
 }

@@ -7,6 +7,7 @@ import type { Ending } from '../../../lab/results/phases.ts';
 import type { MonitorEvent, Settings } from '../../../lab/stack.ts';
 import type { OperatorCommand } from '../../../lab/stack/fault-targets.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
+import { shellQuote } from '../../../lab/util/shell-quote.ts';
 import { termsOf } from '../../model/budget.ts';
 import type { Manager, Timer } from '../../model/cluster-model.ts';
 import { commandOn } from '../../model/fault-targets.ts';
@@ -69,7 +70,7 @@ export function givenUp(layout: Layout, node: string): Hopeless {
 
 function modelOf(layout: Layout, settings: Settings): Manager {
   const { node: server, configuration } = masterOf(layout);
-  const options = configuration.keepalived?.instances[0]?.options;
+  const { options, name = '' } = configuration.keepalived?.instances[0] ?? {};
   const interval = Number(settings['advert_int'] ?? 1);
   // The backup takes over after three intervals plus a skew of less than one interval (RFC 5798, 6.1).
   const deadSeconds = 4 * interval;
@@ -113,6 +114,13 @@ function modelOf(layout: Layout, settings: Settings): Manager {
           output('cluster') !== 'active' && `keepalived does not run on ${server}`,
         ),
       ],
+    }),
+    obstacles: (server) => ({
+      commands: { vrrp: `grep -aiF ${shellQuote(`(${name}) Entering `)} ${clusterLog} | tail -n 1` },
+      read: (output) =>
+        /entering fault/i.test(output('vrrp'))
+          ? [condition(`${server} could take over`, 'FAULT', `keepalived on ${server} is in the FAULT state`)]
+          : [],
     }),
     networks: { heartbeat: layout.networks.heartbeat.map(({ name }) => name) },
     targets: {

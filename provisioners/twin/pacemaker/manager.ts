@@ -9,7 +9,7 @@ import { shellQuote } from '../../../lab/util/shell-quote.ts';
 import { resourcesOf, startedBefore } from '../../../lab/own-cluster/resources.ts';
 import { file, run, wait } from '../../parts/guest/steps.ts';
 import { fenceAgentSteps } from '../../parts/pacemaker/fencing.ts';
-import { dcDeadtimeSeconds, pacemaker } from '../../parts/pacemaker/manager.ts';
+import { dcDeadtimeSeconds, longestBanMs, pacemaker } from '../../parts/pacemaker/manager.ts';
 import { statusCommand } from '../../parts/pacemaker/pacemaker-status.ts';
 import { idleCommand, membersStep, noFailedStartCommand } from '../../parts/pacemaker/pacemaker-steps.ts';
 import { startUnit } from '../boot-script.ts';
@@ -20,7 +20,7 @@ import { cibOf, initialLocationId, firstResourceOf } from './cib.ts';
 import { corosyncConfOf } from './corosync.ts';
 import { behaviourFile, fenceDelays, fenceLevels, fences } from './fence-devices.ts';
 import { leasePhases, leaseTerms } from './lease-wait.ts';
-import { preferenceOf, stickinessOf } from './preference.ts';
+import { metaSetting, preferenceOf, stickinessOf } from './preference.ts';
 import { sbdSettingProblems, sbdSteps, sbdTargets } from './sbd.ts';
 import { quorumDeviceOf, sbdOf } from '../../../lab/own-cluster/fencing.ts';
 import type { HealthCheck } from '../../model/cluster-model.ts';
@@ -29,8 +29,6 @@ import { sbdDisks } from '../shared-disks.ts';
 
 const cibFile = '/root/lab-cib.xml';
 const startTimeoutSeconds = 180;
-/** Runs do not wait for a failback that is due later than this. */
-const latestFailbackMs = 15 * 60_000;
 
 /** Commands that upgrade the CIB. It was read with Pacemaker 2.1, and has elements that 3.0 accepts only after an upgrade. */
 const upgrade = [
@@ -99,11 +97,12 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
         },
         servers: layout.nodes,
         failureTimeouts: timesOf(settings, /\.failure-timeout$/),
+        failureTimeoutOf: (id) => secondsOf(metaSetting(layout, settings, id, 'failure-timeout')),
         joinDelaySeconds: dcDeadtimeSeconds,
         timerSettings: 'consensus' in settings ? ['consensus'] : [],
         memberOf,
       });
-      const afterBanMs = Math.max(0, ...base.waits.retryMs.resource.filter((ms) => ms <= latestFailbackMs));
+      const afterBanMs = Math.max(0, ...base.waits.retryMs.resource.filter((ms) => ms <= longestBanMs));
       const failback = { server: preferred.node, nameInLog: preferred.member, afterBanMs };
       return {
         ...base,

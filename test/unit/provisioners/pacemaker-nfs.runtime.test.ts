@@ -76,6 +76,33 @@ describe('the state of pacemaker-nfs', () => {
     expect(await failed({ nfs01: holding })).to.deep.equal(['nfs02 responds']);
   });
 
+  const history = (threshold: string, count: string) =>
+    `<node_history><node name="nfs02"><resource_history id="fs" orphan="false" migration-threshold="${threshold}" fail-count="${count}"/></node></node_history>`;
+  const ban = (id: string) =>
+    `<bans><ban id="${id}" resource="drbd-master" node="nfs02" weight="-1000000" promoted-only="true"/></bans>`;
+  for (const [what, xml, isBanned, agent = '$&'] of [
+    ['a failed start', history('1000000', '1000000'), true],
+    ['an infinite fail count', history('3', 'INFINITY'), true],
+    ['too many failures', history('3', '3'), true],
+    ['fewer failures', history('3', '2'), false],
+    ['failures without a threshold', history('0', '9'), false],
+    ['failures of a fence device', history('3', '3'), false, 'stonith:fence_lab'],
+    ["a ban by DRBD's handler", ban('drbd-fence-by-handler-r0-rule-drbd-master'), true],
+    ['a ban in the configuration', ban('only-votes'), false],
+  ] as const)
+    it(`reports ${isBanned ? 'a ban, except at the start,' : 'no ban'} if the standby has ${what}`, async () => {
+      const changed = (text: string) =>
+        text.replace('<failures>', `${xml}$&`).replace('ocf:heartbeat:Filesystem', agent);
+      const answers = { nfs01: changed(holding), nfs02: changed(standby) };
+      const conditions = await health(answering(answers), settings(), { thorough: false });
+      // Only bans for failures expire.
+      expect(conditions.flatMap(({ what, ok, problem }) => (problem ? [what, ok] : []))).to.deep.equal(
+        isBanned ? ['nfs02 has no lasting ban', xml.includes('fail-count')] : [],
+      );
+      const atStart = await health(answering(answers), settings(), { thorough: false, isStarting: true });
+      expect(atStart.filter(({ ok }) => !ok)).to.deep.equal([]);
+    });
+
   it('names the servers that serve', async () => {
     expect(await active(answering({ nfs01: standby, nfs02: holding }))).to.deep.equal(['nfs02']);
     const refusing = holding.replace('/data/export\t', '/other\t');

@@ -3,7 +3,15 @@ import { withFinal } from '../check-cases.ts';
 import type { CheckCases } from '../check-cases.ts';
 
 export const cases: CheckCases = {
-  passes: [{ what: 'a healthy lab', record: exampleRecord() }],
+  passes: [
+    { what: 'a healthy lab', record: exampleRecord() },
+    {
+      what: 'a ban that expires',
+      record: withFinal({
+        health: [{ what: 'no lasting ban', ok: true, found: '', problem: 'fs is banned for 60 s' }],
+      }),
+    },
+  ],
   condemns: [
     {
       what: 'one condition that does not hold',

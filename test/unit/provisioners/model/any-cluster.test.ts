@@ -91,6 +91,31 @@ describe('a cluster with three servers, two services and a helper', () => {
     );
   });
 
+  it('finds replicas that differ, although an earlier volume could not be compared', async () => {
+    const {
+      stored: _stored,
+      clients: { read: _read, ...clients },
+      ...home
+    } = model.services[0];
+    const stdout = ' 1: cs:Connected ro:Primary/Secondary ds:UpToDate/UpToDate C\n    ns:0 oos:4\n';
+    const lab: Reachable = {
+      topology,
+      machine: (name) => ({
+        exec: async (command) =>
+          command.includes('drbdadm verify')
+            ? { stdout, stderr: '', status: 0 }
+            : await labOf(well).machine(name).exec(command),
+      }),
+    };
+    const { replicas } = await readBack(
+      { ...model, services: [{ ...home, clients }] },
+      lab,
+      [],
+      AbortSignal.timeout(10_000),
+    );
+    expect(replicas).to.include({ identical: false, found: '4 KiB out of sync' });
+  });
+
   it('compares the replicas although one service has no disk', async () => {
     const {
       stored: _stored,

@@ -3,7 +3,7 @@ import { parseRecord, type RunRecord } from '../../../../lab/results/record.ts';
 import { shownVerdict, verdictSentence } from '../../../../reports/run/verdict.ts';
 import { keptRecord } from '../../../fixtures/kept-records.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
-import { withClients } from '../../checks/check-cases.ts';
+import { withClients, withFinal } from '../../checks/check-cases.ts';
 
 describe('the summary of a run', () => {
   it('does not claim that nothing was lost if nothing was read back', () => {
@@ -11,6 +11,11 @@ describe('the summary of a run', () => {
     const clients = record.clients.map((client) => ({ ...client, lost: null, damaged: null, readBacks: [] }));
     expect(verdictSentence(record)).to.contain('No data was lost');
     expect(verdictSentence({ ...record, clients })).not.to.contain('lost');
+  });
+
+  it('mentions a ban that has not expired yet, although the run passes', () => {
+    const health = [{ what: 'no lasting ban', ok: true, found: '', problem: 'fs is banned for 60 s' }];
+    expect(verdictSentence(withFinal({ health }))).to.contain(' fs is banned for 60 s.');
   });
 
   it('names asynchronous replication beside a loss, and otherwise says that it does not know', () => {

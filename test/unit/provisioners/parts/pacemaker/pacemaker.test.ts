@@ -105,7 +105,12 @@ describe('lines of Corosync and Pacemaker', () => {
 
 describe('the status of Pacemaker', () => {
   it('tells who is online, whether there is quorum, and that nothing is ill', () => {
-    expect(parseStatus(crmMonXml)).to.deep.equal({ online: ['nfs01', 'nfs02'], quorate: true, ill: [] });
+    expect(parseStatus(crmMonXml)).to.deep.equal({
+      online: ['nfs01', 'nfs02'],
+      quorate: true,
+      failing: [],
+      bans: [],
+    });
   });
 
   it('leaves out a node that is away, about to come, or on standby', () => {
@@ -113,7 +118,8 @@ describe('the status of Pacemaker', () => {
       parseStatus(crmMonXml.replace(from, to))?.online;
     expect(changed('id="2" online="true"', 'id="2" online="false"')).to.deep.equal(['nfs01']);
     expect(changed('online="true" standby="false"', 'online="true" standby="true"')).to.deep.equal(['nfs02']);
-    expect(changed('pending="false"', 'pending="true"')).to.deep.equal(['nfs02']);
+    for (const flag of ['pending', 'maintenance', 'shutdown', 'unclean'])
+      expect(changed(`${flag}="false"`, `${flag}="true"`), flag).to.deep.equal(['nfs02']);
   });
 
   it('has no quorum without a controller, or where the controller has none', () => {
@@ -131,7 +137,7 @@ describe('the status of Pacemaker', () => {
       const [name = '', value = ''] = attribute.split('=');
       return parseStatus(
         crmMonXml.replace(tag, tag.replace(new RegExp(` ${name}="\\w+"`), ` ${name}="${value}"`)),
-      )?.ill;
+      )?.failing;
     };
     expect(ill('vip', 'failed=true')).to.deep.equal(['vip failed']);
     expect(ill('drbd', 'blocked=true')).to.deep.equal(['drbd blocked']);
@@ -149,7 +155,12 @@ describe('the status of Pacemaker', () => {
 
   it('knows a cluster without resources', () => {
     const bare = crmMonXml.replace(/<resources>[\s\S]*<\/resources>/, '<resources/>');
-    expect(parseStatus(bare)).to.deep.equal({ online: ['nfs01', 'nfs02'], quorate: true, ill: [] });
+    expect(parseStatus(bare)).to.deep.equal({
+      online: ['nfs01', 'nfs02'],
+      quorate: true,
+      failing: [],
+      bans: [],
+    });
   });
 });
 

@@ -155,7 +155,9 @@ describe('a look into the disk of a virtual machine', () => {
 
   it('finds damage', () => {
     execFileSync('debugfs', ['-w', '-R', 'clri /a', image], { stdio: 'pipe' });
-    expect(diskProblem(sh(fsckCommand(image)))).to.match(/^e2fsck ended with status 4: /);
+    expect(diskProblem(sh(fsckCommand(image)))).to.match(
+      /^e2fsck ended with status 4: Entry 'a' .* deleted\/unused inode/,
+    );
   });
 
   it('does not take silence for a sound disk', () => {
