@@ -4,7 +4,7 @@ import { sectionsOf } from './formats/corosync.ts';
 import { locationsOf, metaOf, resourcesOf } from './resources.ts';
 import { isOff, isOn, optionOf, secondsOf, valueOf, type Option, type Place } from './source.ts';
 import { hasPlaceholder } from './input/placeholders.ts';
-import { attribute } from './tools/element.ts';
+import { attribute, type Element } from './tools/element.ts';
 
 export interface Sbd {
   at: Place;
@@ -75,7 +75,6 @@ export function isUnreliableFenceAgent(type: string): boolean {
 /** Returns the devices with which Pacemaker can fence a node, judging by their parameters and location bans. */
 export function devicesThatCanFence(configuration: Configuration, node: string, nodes: string[]): Resource[] {
   const others = nodes.filter((each) => each !== node);
-  const bans = locationsOf(configuration).filter((each) => attribute(each, 'score') === '-INFINITY');
   return resourcesOf(configuration, 'fence').filter((device) => {
     const { type, params } = device;
     const ids = [device, ...device.parents].map(({ id }) => id);
@@ -91,7 +90,7 @@ export function devicesThatCanFence(configuration: Configuration, node: string, 
       (valueOf(params, 'pcmk_host_check') ?? 'static-list') !== 'static-list' ||
       (named?.some((each) => each === node.toLowerCase() || hasPlaceholder(each)) ?? true);
     const isBanned = (other: string): boolean =>
-      bans.some((each) => ids.includes(attribute(each, 'rsc')) && attribute(each, 'node') === other);
+      locationsOf(configuration).some((each) => ids.includes(attribute(each, 'rsc')) && bans(each, other));
     return (
       isListed &&
       !isUnreliableFenceAgent(type) &&
@@ -99,4 +98,20 @@ export function devicesThatCanFence(configuration: Configuration, node: string, 
       !others.every(isBanned)
     );
   });
+}
+
+/** Returns true if a location constraint always bans its resource from a node. Of rules, only comparisons of node names count. */
+function bans(location: Element, node: string): boolean {
+  const matches = ({ tag, attributes, children }: Element): boolean => {
+    if (tag === 'rule')
+      return attributes['boolean-op'] === 'or'
+        ? children.some(matches)
+        : children.length > 0 && children.every(matches);
+    const { attribute: compared, operation, value = '' } = attributes;
+    if (compared !== '#uname') return attributes['node'] === node;
+    return operation === (value.toLowerCase() === node.toLowerCase() ? 'eq' : 'ne');
+  };
+  return [location, ...location.children].some(
+    (each) => attribute(each, 'score') === '-INFINITY' && matches(each),
+  );
 }

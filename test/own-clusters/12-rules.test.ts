@@ -346,6 +346,16 @@ describe('the rules of the audit', () => {
       plus('group power ipmi1 ipmi2'),
     ],
     ['no-fencing', plus('group power ipmi1 ipmi2 meta target-role=Stopped'), plus('group power ipmi1 ipmi2')],
+    [
+      'no-fencing',
+      plus('location a ipmi1 rule -inf: #uname eq DB_2.example.com'),
+      plus('location a ipmi1 rule -inf: #uname eq DB_1.example.com'),
+    ],
+    [
+      'no-fencing',
+      plus('location a ipmi1 rule -inf: #uname ne DB_1.example.com or defined x'),
+      plus('location a ipmi1 rule -inf: #uname ne DB_1.example.com and defined x'),
+    ],
     ['unwatched', fromTemplate(''), fromTemplate('op monitor interval=20')],
     ['state-stays-behind', withStateIn('/srv/other'), withStateIn('/srv/nfs')],
     ['fence-race', crm('delay=4', 'delay=0'), crm(/fence_ipmilan/g, 'fence_scsi', crm('delay=4', 'delay=0'))],
@@ -375,6 +385,21 @@ describe('the rules of the audit', () => {
     ['racy-unfencing', pacemaker, res('after-resync-target', 'unfence-peer')],
     ['unwatched', heartbeat, edited(heartbeat, 'haresources', 'backup', 'mon')],
   ];
+  it('blame a node in standby only if no other node is left', async () => {
+    const remedies = async (lines: string) =>
+      (
+        await findingsOf(
+          folderWith({
+            'crm.txt': `node 1: a\nnode 2: b attributes standby=on\nprimitive address IPaddr2 params ip=10.0.2.20\nproperty stonith-enabled=false no-quorum-policy=ignore\n${lines}\n`,
+          }),
+        )
+      ).flatMap(({ id, remedy }) => (id === 'no-takeover' ? remedy : []));
+    expect(await remedies('')).to.deep.equal(['The likely cause is that b is in standby or maintenance.']);
+    expect(await remedies('node 3: c\nlocation left address -inf: c')).to.deep.equal([
+      'The likely cause is the constraint left.',
+    ]);
+  });
+
   for (const [id, bad, good] of notes)
     it(`note ${id} only where it applies`, async () => {
       const count = async (files: Files) =>

@@ -1,5 +1,6 @@
 import type { Configuration, Resource } from '../cluster.ts';
 import { wordsOf } from '../formats/heartbeat.ts';
+import { clusterMembersOf } from '../nodes.ts';
 import {
   isCloned,
   isPromotable,
@@ -85,7 +86,7 @@ export const noTakeover: Rule = (configuration, answers) => {
     if (first === undefined) return [];
     for (const each of down) reported.add(each);
     const reversed = reversedColocation(configuration, worstSeverity);
-    const cause = causeOf(configuration, down);
+    const cause = causeOf(configuration, down, failed);
     // A conditional ban, such as a ping rule, is common in working clusters. Do not blame it if there is a better explanation.
     if (reversed.length > 0 && (cause === undefined || cause.isConditional === true)) return reversed;
     const isSerious =
@@ -111,6 +112,7 @@ export const noTakeover: Rule = (configuration, answers) => {
 function causeOf(
   configuration: Configuration,
   down: readonly Resource[],
+  failed: string | undefined,
 ): (Line & { isIntended?: boolean; isConditional?: boolean }) | undefined {
   const { cib } = configuration;
   const metas = (name: string) => down.flatMap((each) => metaOf(configuration, each, name) ?? []);
@@ -130,13 +132,22 @@ function causeOf(
       )?.at ?? down[0]?.at;
     return at && { text, at };
   };
-  const onStandby = descendantsOf(cib?.configuration, 'node').find((node) =>
-    descendantsOf(node, 'nvpair').some(
-      ({ attributes: { name = '', value } }) => /^(?:standby|maintenance)$/.test(name) && isOn(value),
-    ),
-  );
-  if (onStandby !== undefined)
-    return lineWith(`that ${attribute(onStandby, 'uname')} is in standby or maintenance`, 'standby');
+  const onStandby = descendantsOf(cib?.configuration, 'node')
+    .filter((node) =>
+      descendantsOf(node, 'nvpair').some(
+        ({ attributes: { name = '', value } }) => /^(?:standby|maintenance)$/.test(name) && isOn(value),
+      ),
+    )
+    .map((node) => attribute(node, 'uname'));
+  // Standby explains it only if no other node is left. A third node is often in standby on purpose, just to vote.
+  if (
+    onStandby[0] !== undefined &&
+    clusterMembersOf(configuration).every(({ name }) => name === failed || onStandby.includes(name))
+  )
+    return lineWith(
+      `that ${listed(onStandby)} ${onStandby.length > 1 ? 'are' : 'is'} in standby or maintenance`,
+      'standby',
+    );
   const bans = locationsOf(configuration).filter(
     (each) =>
       [each, ...each.children].some((part) => attribute(part, 'score') === '-INFINITY') &&

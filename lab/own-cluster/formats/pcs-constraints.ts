@@ -1,4 +1,4 @@
-import type { Line } from '../source.ts';
+import { isOn, type Line } from '../source.ts';
 import { element, type Element } from '../tools/element.ts';
 
 /** A line of the output of pcs, with the lines that are indented below it. */
@@ -34,9 +34,7 @@ function optionsIn(text: string): Record<string, string> {
       .filter(([, name = '']) => optionNames.includes(name))
       .map(([, name = '', value = '']) => [
         name,
-        /symmetrical|require-all|sequential|influence/.test(name)
-          ? String(/^(?:1|true)$/.test(value))
-          : value,
+        /symmetrical|require-all|sequential|influence/.test(name) ? String(isOn(value)) : value,
       ]),
   );
 }

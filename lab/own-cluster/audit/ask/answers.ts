@@ -53,7 +53,7 @@ export interface Simulations {
   byNode: Simulation[];
   /** Additional simulated starts, in which different DRBD resources have their current data on different nodes. */
   startsWithDisksOnDifferentNodes: Activation[][];
-  /** One resource of each monitored service, with its node before and after it fails. `to` is undefined if it is not restarted. */
+  /** One simulated resource failure for each monitored service: where the resource ran, and where it is restarted, if at all. */
   failures: { resource: Resource; from: string; to: string | undefined }[];
   /** Why the simulation may not match the real servers; undefined if no such reason is known. */
   doubt: string | undefined;
@@ -88,10 +88,10 @@ async function simulate(configuration: Configuration, cib: Cib, tools: Tools): P
   const firstDataNodeIndex = nodes.findIndex(hasData);
   /** Builds a simulation in which `node` fails ('' for none). Resource failures are simulated once, on the first data node. */
   const question = (node: string, initialPrimaryByDisk: (disk: number) => string | undefined) => {
-    const current = new Map(disks.map((disk, n) => [disk, initialPrimaryByDisk(n)]));
+    const primaries = new Map(disks.map((disk, n) => [disk, initialPrimaryByDisk(n)]));
     const failures =
       node === nodes[firstDataNodeIndex] ? monitored.map(({ id, intervalMs }) => ({ id, intervalMs })) : [];
-    return { node, configuration: cibForSimulation(configuration, cib, nodes, node, current), failures };
+    return { node, configuration: cibForSimulation(configuration, cib, nodes, node, primaries), failures };
   };
   const questions = [
     ...nodes.map((node) => question(node, (n) => (replicas[n]?.includes(node) === true ? node : undefined))),
