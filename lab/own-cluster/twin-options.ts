@@ -21,7 +21,9 @@ export const TwinOptions = strictShape({
   clients: z
     .enum(['nfs', 'iscsi', 'smb', 'mariadb', 'postgresql', 'http', 'records', 'connect'])
     .optional()
-    .describe('What the clients do. Default: the first of these that the service offers'),
+    .describe(
+      'What the clients do. Default: connect if port is set, or else the first of these that the service offers',
+    ),
   port: z.int().min(1).max(65_535).optional().describe('TCP port for http and connect'),
   keep: z
     .array(z.string())
@@ -33,7 +35,7 @@ export const TwinOptions = strictShape({
       .string()
       .regex(
         /^https?:\/\/[\w.:/~%+-]+(?: [\w./-]+)+$/,
-        'expected an address without a login, a suite and its components',
+        'expected "URL suite component..."; the URL must not contain a login',
       ),
     key: z.string().describe('File with the key of this source, in ASCII armour'),
     packages: z.array(z.string().regex(/^[a-z0-9][\w.+:=~-]*$/, 'expected name or name=version')).min(1),

@@ -122,6 +122,8 @@ export const Hunt = z.object({
   /** True with `--random`, which chooses every try at random. */
   isRandom: z.boolean().optional(),
   shard: z.object({ index: z.number(), of: z.number() }),
+  /** In a merged hunt: the numbers of the shards that were missing or unfinished. */
+  missingShards: z.array(z.number()).optional(),
   limit: z.object({ tries: z.number().optional(), seconds: z.number().optional() }),
   /** How long the hunt has searched. */
   seconds: z.number(),

@@ -34,6 +34,7 @@ function impliedFor(settings: Settings): Settings {
 
 /** Returns true if the user's files disagree on a setting, e.g. a different `deadtime` per server, and it was not overridden. */
 export function differsBetweenFiles(settings: Settings, name: string): boolean {
+  // The setting `asWritten` lists all such settings, with the value that each has without --set, as `name=value; name=value`.
   return `; ${String(settings['asWritten'])}; `.includes(`; ${name}=${String(settings[name])}; `);
 }
 

@@ -78,7 +78,7 @@ const table = {
     ends: [],
   },
 
-  // a planned move of the service
+  // a planned move of the service; `held-up` is the time for which a write was already blocked, e.g. by a resync
   'held-up': {
     label: 'wait before the move',
     endsWhen: 'the move is ordered',
@@ -200,6 +200,7 @@ const table = {
     endsWhen: 'the server has booted',
     happens: '{node} has booted',
     colour: 1,
+    // A fault that takes a node down counts as healed once the node has booted.
     ends: [['fault-healed']],
   },
   start: startService,
@@ -248,7 +249,12 @@ const table = {
     colour: 5,
     ends: [],
   },
-  unexplained: { label: 'unexplained time', endsWhen: 'something is observed again', colour: 8, ends: [] },
+  unexplained: {
+    label: 'unexplained time',
+    endsWhen: 'lab sees the next event that explains the wait',
+    colour: 8,
+    ends: [],
+  },
 
   // the client reconnects
   arp: {

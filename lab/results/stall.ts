@@ -28,7 +28,7 @@ export interface Sample {
 }
 
 export interface Stall {
-  /** Longest time without an acknowledgement minus the schedule's interval; whole milliseconds, never below 0. */
+  /** Longest time without an acknowledgement minus the schedule's interval; rounded to the millisecond, and never below 0. */
   seconds: number;
   /** When the first acknowledgement was missed: the last one before the gap, plus the interval. */
   startMs: number;

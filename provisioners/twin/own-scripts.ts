@@ -21,7 +21,7 @@ const units: Partial<Record<ResourceKind, string>> = {
   target: 'tgt',
 };
 
-export function recordUnit(service: number): string {
+export function testDaemonUnit(service: number): string {
   return `lab-records${service}`;
 }
 
@@ -30,7 +30,7 @@ export function unitOf({ services }: Layout, resource: Resource): string | undef
   const replaced = services.find(
     ({ serviceType }) => serviceType.protocol === 'records' && serviceType.resource === resource,
   );
-  return replaced === undefined ? units[kindOf(resource)] : recordUnit(replaced.serviceType.number);
+  return replaced === undefined ? units[kindOf(resource)] : testDaemonUnit(replaced.serviceType.number);
 }
 
 /** Agents, scripts and units that the image has, and that need nothing outside of the twin. */
@@ -53,7 +53,9 @@ export function becomesDummy(input: Input, resource: Resource): boolean {
 export function reportIfReplaced(layout: Layout, resource: Resource): boolean {
   const unit = unitOf(layout, resource);
   if (runsUnchanged(layout, resource) || (unit === undefined && kindOf(resource) !== 'other')) return false;
-  const does = unit ? `starts and stops ${unit}.service` : 'does nothing, because the twin does not have it';
+  const does = unit
+    ? `starts and stops ${unit}.service`
+    : 'is not installed in the twin, so its stand-in does nothing';
   layout.addCaveat(resource.at, `${resource.type} ${does}.`);
   return true;
 }
@@ -121,13 +123,13 @@ export function ownScriptSteps(layout: Layout): PlanStep[] {
               secret: true,
             }),
           ];
-        const user = resourcesOf(configuration).find((each) => isScriptOf(each, source));
-        if (user === undefined) return [];
+        const resource = resourcesOf(configuration).find((each) => isScriptOf(each, source));
+        if (resource === undefined) return [];
         const change =
-          kindOf(user) === 'other'
-            ? `The twin does not have ${missingProgramOf(layout, source) ?? ''}, so your ${user.type} gets a stand-in`
-            : `Debian's ${user.type} runs instead of your copy`;
-        layout.addCaveat(user.at, `${change}; to run yours, add the resource to twin.keep in lab.yaml.`);
+          kindOf(resource) === 'other'
+            ? `The twin does not have ${missingProgramOf(layout, source) ?? ''}, so your ${resource.type} gets a stand-in`
+            : `Debian's ${resource.type} runs instead of your copy`;
+        layout.addCaveat(resource.at, `${change}; to run yours, add the resource to twin.keep in lab.yaml.`);
         return [];
       }),
   );

@@ -19,19 +19,22 @@ export function headlineOf({ kind, cause, causeId }: Violation): string {
   return kind === 'two-active' ? labels[kind] : `${labels[kind]}${causeId === undefined ? '' : ':'} ${cause}`;
 }
 
-export function summaryOf({ tries, findings, seconds, isComplete }: Hunt): string {
+export function summaryOf({ tries, findings, seconds, isComplete, missingShards }: Hunt): string {
+  const shards = missingShards ? ` Missing or unfinished shards: ${missingShards.join(', ')}.` : '';
   const states = new Set(
-    tries.flatMap((each) => [each, ...each.outcome.moments].map(({ servers }) => servers.words)),
+    tries.flatMap((each) =>
+      [each, ...each.outcome.moments].map(({ servers: { words: description } }) => description),
+    ),
   );
-  return `${counted(tries.length, 'try', 'tries')} in ${formatDuration(seconds)} reached ${counted(states.size, 'state')} of the cluster. ${findings.length === 0 ? 'No finding' : counted(findings.length, 'finding')}.${isComplete ? '' : ' The hunt is not complete.'}`;
+  return `${counted(tries.length, 'try', 'tries')} in ${formatDuration(seconds)} reached ${counted(states.size, 'state')} of the cluster. ${findings.length === 0 ? 'No finding' : counted(findings.length, 'finding')}.${isComplete ? '' : ' The hunt is not complete.'}${shards}`;
 }
 
 /** Returns the sentences that follow the steps of a finding. */
-export function detailsOf({ harm, seen, firstTry, windows, replay, remedy }: HuntFinding): string[] {
+export function detailsOf({ harm, seen, firstTry, windows: delays, replay, remedy }: HuntFinding): string[] {
   return [
     `Found: ${harm.message}.`,
     `Seen in ${counted(seen, 'try', 'tries')}, first in try ${firstTry}.`,
-    ...windows.map(({ step, holds: longestHarmfulDelay, fails: harmlessDelay }) =>
+    ...delays.map(({ step, holds: longestHarmfulDelay, fails: harmlessDelay }) =>
       longestHarmfulDelay === 0
         ? `It does not happen if step ${step} comes ${harmlessDelay ?? 0} s later.`
         : `It still happens if step ${step} comes ${longestHarmfulDelay} s later${harmlessDelay === null ? '' : `, but not ${harmlessDelay} s`}.`,

@@ -14,7 +14,7 @@ import {
   type CellView,
   type RunView,
 } from './view.ts';
-import { renderJunit, type Problem, type TestCase } from '../shared/junit.ts';
+import { incompleteSuite, renderJunit, type Problem, type TestCase } from '../shared/junit.ts';
 
 /** Renders a night as JUnit XML, with a suite for each stack and a test case for each cell. docs/files.md describes the mapping. */
 export function renderNightJunit(report: NightReport): string {
@@ -32,7 +32,9 @@ export function renderNightJunit(report: NightReport): string {
     const cells = view.cells.filter((cell) => cell.row === row);
     return { name: row, time: timeOf(cells), startedAt, properties, cases: cells.map(caseOf) };
   });
-  return renderJunit({ name: night.id, time: timeOf(view.cells) }, suites);
+  const lacksShard = night.leftOut.some(({ cell }) => !night.cells.some(({ key }) => key === cell));
+  const gaps = lacksShard || night.endedAt === null ? [incompleteSuite(judgement.sentence)] : [];
+  return renderJunit({ name: night.id, time: timeOf(view.cells) }, [...suites, ...gaps]);
 }
 
 /** The length of all runs in seconds, infrastructure failures included. */

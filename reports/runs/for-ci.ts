@@ -3,7 +3,13 @@ import { summaryOf } from '../../lab/results/summarise.ts';
 import { csvOf, summaryColumns, type Column } from '../shared/csv.ts';
 import { reasonsOf, runsSentence, stallText, worstVerdict, type ListedRun } from './listed-run.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
-import { renderJunit, withoutAttachments, type Problem, type TestCase } from '../shared/junit.ts';
+import {
+  incompleteSuite,
+  renderJunit,
+  withoutAttachments,
+  type Problem,
+  type TestCase,
+} from '../shared/junit.ts';
 import { shownVerdict, verdictSentence } from '../run/verdict.ts';
 import { escapeMarkdown, tableLine } from '../shared/markdown.ts';
 import { sum } from '../../lab/results/figures.ts';
@@ -33,14 +39,15 @@ export function renderRunsCsv(runs: readonly ListedRun[]): string {
 }
 
 /** Renders runs as JUnit XML, with a suite for each stack and a test case for each run. */
-export function renderRunsJunit(runs: readonly ListedRun[]): string {
+export function renderRunsJunit(runs: readonly ListedRun[], missing = 0): string {
   const suites = [...groupBy(runs, ({ record }) => record.stack)].map(([stack, own]) => ({
     name: stack,
     time: timeOf(own),
     startedAt: own[0].record.startedAt,
     cases: own.map(caseOf),
   }));
-  return renderJunit({ name: 'lab scenario', time: timeOf(runs) }, suites);
+  const gaps = missing === 0 ? [] : [incompleteSuite(runsSentence(runs, missing))];
+  return renderJunit({ name: 'lab scenario', time: timeOf(runs) }, [...suites, ...gaps]);
 }
 
 function timeOf(runs: readonly ListedRun[]): string {
@@ -78,8 +85,8 @@ function problemOf(record: ListedRun['record']): Problem | undefined {
 const maxRuns = 500;
 
 /** Renders runs as the summary of a CI job, in GitHub's Markdown. */
-export function renderRunsMarkdown(runs: readonly ListedRun[]): string {
-  const verdict = worstVerdict(runs);
+export function renderRunsMarkdown(runs: readonly ListedRun[], missing = 0): string {
+  const verdict = worstVerdict(runs, missing);
   const shown = runs.slice(0, maxRuns);
   const rows = shown.map(({ record }) => [
     escapeMarkdown(record.scenario),
@@ -95,7 +102,7 @@ export function renderRunsMarkdown(runs: readonly ListedRun[]): string {
     ...reasonsOf(record).map((reason) => `  - ${escapeMarkdown(reason)}`),
   ]);
   const parts = [
-    `## ${verdictSigns[verdict]} ${verdict}: ${escapeMarkdown(runsSentence(runs))}`,
+    `## ${verdictSigns[verdict]} ${verdict}: ${escapeMarkdown(runsSentence(runs, missing))}`,
     [head, head.map(() => '---'), ...rows].map(tableLine).join('\n'),
     ...(runs.length > maxRuns ? [`and ${runs.length - maxRuns} more runs`] : []),
     ...(reasons.length === 0 ? [] : [`### Not passed\n\n${reasons.join('\n')}`]),

@@ -20,17 +20,17 @@ const runsStyle = `
 `;
 
 /** Renders the runs of one command as a self-contained page that links to the page of each run. */
-export function renderRunsHtml(runs: readonly ListedRun[]): string {
-  const verdict = worstVerdict(runs);
+export function renderRunsHtml(runs: readonly ListedRun[], missing = 0): string {
+  const verdict = worstVerdict(runs, missing);
   const body = h`<header class="top ${verdict}"><p class="what">${verdictBadge(verdict)} ${[...new Set(runs.map(({ record }) => record.stack))].join(', ')}</p>
-<h1>${nonBreaking(runsSentence(runs))}</h1></header>
+<h1>${nonBreaking(runsSentence(runs, missing))}</h1></header>
 <main>
 ${runSection(runs)}
 ${changeSection(runs)}
 ${summariseRepeats(runs.map(({ record }) => record)).map(distributionSection)}
 </main>
-<footer class="note"><p>Runs of one command, starting with ${runs[0]?.record.id ?? ''}.</p></footer>`;
-  return renderPage(`${verdict}: ${counted(runs.length, 'run')}`, body, { ownStyle: runsStyle });
+<footer class="note"><p>Runs of one command${runs[0] && `, starting with ${runs[0].record.id}`}.</p></footer>`;
+  return renderPage(`${verdict}: ${counted(runs.length + missing, 'run')}`, body, { ownStyle: runsStyle });
 }
 
 /** Renders a row for each run, with a bar for its longest stall, and the reasons if the run did not pass. */

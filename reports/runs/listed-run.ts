@@ -12,19 +12,21 @@ export interface ListedRun {
   page: string;
 }
 
-export function worstVerdict(runs: readonly ListedRun[]): Verdict {
+/** @param missing the number of further runs that did not finish or cannot be read */
+export function worstVerdict(runs: readonly ListedRun[], missing: number): Verdict {
   const counts = countVerdicts(runs.map(({ record }) => record));
+  counts.unknown += missing;
   return (['fail', 'unknown', 'pass'] as const).find((verdict) => counts[verdict] > 0) ?? 'unknown';
 }
 
 /** `5 runs: 4 pass, 1 fail. Writes stall for up to 13.3 s, in hard-halt on heartbeat-sarge.` */
-export function runsSentence(runs: readonly ListedRun[]): string {
-  const counts = Object.entries(countVerdicts(runs.map(({ record }) => record)));
+export function runsSentence(runs: readonly ListedRun[], missing: number): string {
+  const counts = Object.entries({ ...countVerdicts(runs.map(({ record }) => record)), missing });
   const tally = counts.flatMap(([verdict, number]) => (number === 0 ? [] : `${number} ${verdict}`));
   const stalls = runs.flatMap(({ record }) => stallsOf(record).map((stall) => ({ ...stall, record })));
   // A stall that never ended is worse than any that did.
   const worst = worstOf(stalls.filter(({ open }) => open)) ?? worstOf(stalls);
-  const verdicts = `${counted(runs.length, 'run')}: ${tally.join(', ')}.`;
+  const verdicts = `${counted(runs.length + missing, 'run')}: ${tally.join(', ')}.`;
   if (worst === undefined || (worst.stallSeconds ?? 0) < 1) return verdicts;
   return `${verdicts} Writes stall for ${worst.open ? 'at least' : 'up to'} ${shortSeconds(worst.stallSeconds ?? 0)}, in ${worst.record.scenario} on ${worst.record.stack}.`;
 }

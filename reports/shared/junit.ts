@@ -31,6 +31,12 @@ export function renderJunit(overall: Timed, suites: readonly TestSuite[]): strin
   return `<?xml version="1.0" encoding="UTF-8"?>\n${root.join('\n')}\n`;
 }
 
+/** Returns a suite with one error. Without it, a report from which runs are missing would look as if everything had passed. */
+export function incompleteSuite(text: string): TestSuite {
+  const problem: Problem = { kind: 'error', type: 'incomplete', message: text, text };
+  return { name: 'lab', time: 0, cases: [{ name: 'all runs finished', classname: 'lab', time: 0, problem }] };
+}
+
 /** Inserts a space into `[[`, because GitLab would attach a file for `[[ATTACHMENT|file]]` in the output of a test. */
 export function withoutAttachments(text: string): string {
   return text.replaceAll('[[', '[ [');

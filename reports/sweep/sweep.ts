@@ -47,7 +47,7 @@ export interface SweptWindow {
 /** `Stall by deadtime and keepalive`. */
 export function sweepTitle({ axes }: Pick<Sweep, 'axes'>): string {
   return axes.length === 0
-    ? 'Stall with the first combination of settings'
+    ? 'Stall (only one combination of settings has run)'
     : `Stall by ${axes.map((axis) => axis.name).join(' and ')}`;
 }
 

@@ -172,7 +172,7 @@ async function replayAll(
 ): Promise<void> {
   const batch = { ...request, runs: [{ scenario, repeats: [repeat] }] };
   const records: RunRecord[] = [];
-  const batchOptions = { ...options, keep: options.keep === true, isOnly: true };
+  const batchOptions = { ...options, keep: options.keep === true, isSingleRun: true };
   await withProgress(context, options, (progress) =>
     runBatch(context, batchOptions, batch, records, progress),
   );

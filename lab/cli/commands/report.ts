@@ -2,13 +2,13 @@ import { Option } from '@commander-js/extra-typings';
 import { resolve } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
-import type { RunRecord } from '../../results/record.ts';
+import { counted } from '../../util/counted.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { notifyOption, outOption, reportsOption } from '../options.ts';
 import { tell } from '../output.ts';
 import { exitCodeOf, reportRun, printRuns } from '../results/print-run.ts';
 import { sweepsIn } from '../../results/store/run-folder.ts';
-import { isNonRunEntry, readRuns, runsIn, noRuns, judgedAgain } from '../results/records.ts';
+import { isNonRunEntry, latestRun, readRuns, runsIn, noRuns, judgedAgain } from '../results/records.ts';
 import { writeSweepReports, printSweep, writeReports } from '../results/run-reports.ts';
 import { regenerateNightReports, mergeAndPrint } from '../nights/print-night.ts';
 import { checkedUrl, readNightConfig } from '../../campaigns/nightly/config.ts';
@@ -17,7 +17,7 @@ import type { FinishedRun } from '../../run/run-once.ts';
 
 export const examples: Examples = [
   ['lab report', 'the latest run'],
-  ['lab report lab-results/*', 'all runs'],
+  ['lab report lab-results/*', 'all runs, except those of sweeps and hunts'],
   ['lab report lab-results/* --summary', 'median, worst and spread of all runs'],
   ['lab report --night', 'the latest night'],
   ['lab report merge shards/* --out lab-results', 'join the shards of a night'],
@@ -91,7 +91,7 @@ async function reportRuns(
   asked: readonly string[],
 ): Promise<number> {
   const named = asked.length === 1 ? asked : asked.filter((path) => !isNonRunEntry(path));
-  const runs = asked.length > 0 ? named : (await runsIn(results)).slice(-1);
+  const runs = asked.length > 0 ? named : [await latestRun(context, results)];
   if (runs.length === 0) throw noRuns(results);
   const judgedRuns: FinishedRun[] = [];
   const { kept: readable, leftOut: unreadable } = await readRuns(context, results, runs);
@@ -100,24 +100,19 @@ async function reportRuns(
     if (judged.verdict !== record.verdict)
       tell(context, `note: the verdict of ${record.id} was ${record.verdict} and is now ${judged.verdict}`);
     if (options.summary !== true)
-      await reportRun(context, { ...options, isOnly: runs.length === 1 }, judged, directory);
+      await reportRun(context, { ...options, isSingleRun: runs.length === 1 }, judged, directory);
     judgedRuns.push({ record: judged, directory });
   }
   const records = judgedRuns.map(({ record }) => record);
-  await writeReports(context, options, judgedRuns);
+  await writeReports(context, options, judgedRuns, unreadable.length);
   printRuns(context, options, records, { asRepeats: options.summary === true });
-  return exitCodeWithUnreadable(unreadable, records);
-}
-
-/** Runs that cannot be read count as unknown. */
-function exitCodeWithUnreadable(unreadable: readonly string[], records: readonly RunRecord[]): number {
-  return exitCodeOf([...records, ...unreadable.map(() => ({ verdict: 'unknown' as const }))]);
+  return exitCodeOf(records, unreadable.length);
 }
 
 /** Judges the runs in a sweep's folder again and regenerates the report of the sweep. @returns the exit code */
 async function reportSweep(
   context: CliContext,
-  options: GlobalOptions,
+  options: GlobalOptions & { reports?: string },
   results: string,
   asked: readonly string[],
 ): Promise<number> {
@@ -136,8 +131,15 @@ async function reportSweep(
   const folder = folders[at];
   if (folder === undefined) throw new UsageError(`unknown sweep ${inQuotes(name)}`, didYouMean(name, known));
   const { kept: readable, leftOut: unreadable } = await readRuns(context, folder, runs[at] ?? []);
-  const records = readable.map(({ record }) => judgedAgain(record));
+  const judgedRuns = readable.map(({ record, directory }) => ({ record: judgedAgain(record), directory }));
+  const records = judgedRuns.map(({ record }) => record);
+  // A record has the number of repeats, but not the other combinations of settings that were planned.
+  const combinations = new Set(records.map(({ settings }) => JSON.stringify(settings))).size;
+  const missing = Math.max(unreadable.length, combinations * (records[0]?.blow?.of ?? 1) - records.length);
+  if (missing > 0) tell(context, `note: the sweep lacks at least ${counted(missing, 'run')}`);
   printSweep(context, options, folder, records);
   await writeSweepReports(context, folder, records);
-  return exitCodeWithUnreadable(unreadable, records);
+  if (options.reports !== undefined)
+    await writeReports(context, { ...options, out: folder }, judgedRuns, missing);
+  return exitCodeOf(records, missing);
 }

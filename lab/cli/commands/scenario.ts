@@ -86,37 +86,35 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const stackFlag = command.getOptionValueSource('stack') === 'cli' ? options.stack : undefined;
       const stack = oneStack(asked.stack, stackFlag) ?? options.stack;
       const wanted = { scenarios: [...asked.named, ...asked.matched], onlyThese: names.length > 0 };
-      const { batches, isIncomplete } =
+      const { batches, skipped } =
         options.failed === true
           ? await failedBatches(context, options, { ...wanted, out: options.out, stack, repeat })
-          : {
-              batches: [await askedBatch(context, { ...options, stack }, asked, repeat)],
-              isIncomplete: false,
-            };
-      const isOnly = batches.flatMap(({ runs }) => runs.flatMap(({ repeats }) => repeats)).length === 1;
+          : { batches: [await askedBatch(context, { ...options, stack }, asked, repeat)], skipped: 0 };
+      const planned = batches.flatMap(({ runs }) => runs.flatMap(({ repeats }) => repeats)).length;
+      const isSingleRun = planned === 1;
       const records: RunRecord[] = [];
       try {
         await withProgress(context, options, async (progress) => {
           for (const [i, batch] of batches.entries()) {
             const keep = options.keep === true && i === batches.length - 1;
-            if (await runBatch(context, { ...options, keep, isOnly }, batch, records, progress)) break;
+            if (await runBatch(context, { ...options, keep, isSingleRun }, batch, records, progress)) break;
           }
         });
       } finally {
         const results = resolve(context.cwd, options.out);
         const savedRuns = records.map((record) => ({ record, directory: join(results, record.id) }));
-        await writeReports(context, options, savedRuns);
+        await writeReports(context, options, savedRuns, skipped + planned - records.length);
         printRuns(context, options, records, { asRepeats: repeat > 1 });
       }
       if (options.json !== true) {
         const allPassed = `nothing to repeat: the newest runs in ${options.out} passed`;
-        if (records.length === 0) print(context, isIncomplete ? 'nothing was repeated' : allPassed);
+        if (records.length === 0) print(context, skipped > 0 ? 'nothing was repeated' : allPassed);
         if (batches.flatMap(({ runs }) => runs).length > 1) print(context, tally(records));
         if (records.some(({ verdict }) => verdict !== 'pass'))
           print(context, `Repeat:  ${repeatCommand(names, { ...options, stack })}`);
       }
       // Count a run that --failed could not repeat as unknown, because it might still fail.
-      context.exitWith(exitCodeOf(isIncomplete ? [...records, { verdict: 'unknown' }] : records));
+      context.exitWith(exitCodeOf(records, skipped));
     });
 }
 

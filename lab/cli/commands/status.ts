@@ -5,7 +5,7 @@ import { listLabs } from '../labs/known-labs.ts';
 import { labsHome, type KnownLab } from '../../run/lab-folder.ts';
 import type { Health } from '../../stack.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
-import { healthLines, printResult, table } from '../output.ts';
+import { healthLines, printResult, table, tell } from '../output.ts';
 import { specOf } from '../labs/request.ts';
 
 type Condition = Health[number];
@@ -18,7 +18,10 @@ export const examples: Examples = [
 export function define(subcommand: Subcommand, context: CliContext): void {
   subcommand
     .description('Show the labs in this folder and whether they are running.')
-    .option('--health', 'also check the running clusters; exit status 1 if one is unhealthy')
+    .option(
+      '--health',
+      'also check running labs, without test writes; exit status 1 if one is unhealthy, 2 if none runs',
+    )
     .action(async (_options, command) => {
       const options = command.optsWithGlobals();
       const home = labsHome(context.cwd);
@@ -30,12 +33,17 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         for (const lab of labs.filter((each) => each.state === 'running'))
           health.set(lab.description.name, await healthOf({ ...lab, home }, context));
       if ([...health.values()].flat().some((condition) => !condition.ok)) context.exitWith(exitCode.fail);
+      if (options.health === true && health.size === 0) {
+        tell(context, 'note: no health check was run, because no such lab is running');
+        context.exitWith(exitCode.unknown);
+      }
       const data = labs.map(({ description, ...rest }) => ({
         ...description,
         ...rest,
         ...(health.has(description.name) ? { health: health.get(description.name) } : {}),
       }));
-      const text = labs.length === 0 ? `no labs in ${home}` : renderStatus(labs, health);
+      const none = options.name === undefined ? 'no labs' : `no lab called ${options.name}`;
+      const text = labs.length === 0 ? `${none} in ${home}` : renderStatus(labs, health);
       printResult(context, options, data, text);
     });
 }

@@ -8,7 +8,7 @@ import { checkOwn } from '../load/check-own.ts';
 import { withProgress } from '../terminal/progress.ts';
 
 const howInWords = {
-  attached: 'already started; checked in',
+  attached: 'already started; the health check took',
   restored: 'restored from its snapshot in',
   provisioned: 'built in',
 };

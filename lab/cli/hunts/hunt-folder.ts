@@ -102,11 +102,15 @@ export function mergeShards(shards: readonly Hunt[]): Hunt {
       `these are not different shards of one hunt: ${difference ?? 'a shard is given twice'}`,
       'give each shard the same stack and options, and its own --shard',
     );
+  const missingShards = Array.from({ length: first.shard.of }, (_, n) => n + 1).filter(
+    (index) => !shards.some(({ shard, isComplete }) => shard.index === index && isComplete),
+  );
   return {
+    ...(missingShards.length > 0 && { missingShards }),
     ...first,
     shard: { index: 1, of: 1 },
     seconds: Math.max(...shards.map(({ seconds }) => seconds)),
-    isComplete: shards.length === first.shard.of && shards.every(({ isComplete }) => isComplete),
+    isComplete: missingShards.length === 0,
     tries: shards.flatMap(({ tries }) => tries),
     findings: mergeByCause(shards.flatMap(({ findings }) => findings)),
     runs: Object.fromEntries(shards.flatMap(({ runs }) => Object.entries(runs))),

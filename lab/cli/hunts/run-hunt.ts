@@ -45,6 +45,9 @@ export interface HuntRig {
 export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
   const slots = slotsFor(rig.jobs);
   const run = stepsRunner(hunt, rig, slots);
+  // A merged hunt gets its full time again, to search what its missing shards should have searched.
+  if (hunt.missingShards !== undefined) hunt.seconds = 0;
+  delete hunt.missingShards;
   const [beganMs, earlierSeconds] = [performance.now(), hunt.seconds];
   const tries: (Try | undefined)[] = [];
   let tryNumber = 0;

@@ -147,7 +147,10 @@ export async function mergeAndPrint(
     const counts = `${counted(copied.length, 'run')} copied, ${present.length} already there`;
     print(context, `${displayPath(context, asked.out)}: ${counts}`);
     for (const { report } of nights) printNight(context, options, asked.out, report);
+    if (nights.length === 0) tell(context, 'note: nothing was judged, because there were no shards to join');
   }
+  // The verdict of a night already allows for its unreadable runs.
+  if (nights.length === 0 && merged.setAside.length > 0) return exitCode.unknown;
   const codes = nights.map((night) => night.exitCode);
   return [exitCode.fail, exitCode.unknown].find((code) => codes.includes(code)) ?? exitCode.pass;
 }

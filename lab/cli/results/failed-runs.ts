@@ -13,6 +13,7 @@ import { labRequest, type RequestedLab } from '../labs/request.ts';
 import { isPath } from '../load/own-file.ts';
 import { defaultOut } from '../options.ts';
 import { tell } from '../output.ts';
+import { judgedAgain, noteUnreadable } from './records.ts';
 import { stackFrom } from '../load/own-stack.ts';
 import { ensureSuited } from '../load/own-scenario.ts';
 import { maxStallIn, type RunRecord } from '../../results/record.ts';
@@ -59,17 +60,19 @@ export function newestSeries<Run extends Series>(runs: readonly Run[]): Run[][] 
 
 /**
  * Plans `lab scenario --failed`: repeats the runs that did not pass, with the same settings, stall limit and fault timing. If a run cannot be
- * repeated, prints a note and sets `isIncomplete`.
+ * read or repeated, prints a note and counts it in `skipped`.
  * @throws UsageError if no stored run matches the filter
  */
 export async function failedBatches(
   context: CliContext,
   options: GlobalOptions & { maxStall?: string | undefined },
   { out, stack, scenarios, onlyThese, repeat }: RunFilter,
-): Promise<{ batches: Batch[]; isIncomplete: boolean }> {
+): Promise<{ batches: Batch[]; skipped: number }> {
   const store = openStore(resolve(context.cwd, out));
   const chosen = stack === undefined ? undefined : await stackFrom(stack, context);
-  const wanted = newestSeries(await store.summaries()).filter(
+  const { runs, setAside: unreadable } = await store.read();
+  noteUnreadable(context, unreadable);
+  const wanted = newestSeries(runs).filter(
     ([run]) =>
       run !== undefined &&
       (chosen?.stack.name ?? run.stack) === run.stack &&
@@ -81,9 +84,9 @@ export async function failedBatches(
       "see 'lab list runs'",
     );
   const planned: { of: RunSummary; maxStall: string | undefined; batch: Batch }[] = [];
-  let isIncomplete = false;
+  let skipped = unreadable.length;
   for (const series of wanted) {
-    const run = series.findLast(({ verdict }) => verdict !== 'pass');
+    const run = series.findLast(({ verdict }) => verdict !== 'pass') ?? series.at(-1);
     if (run === undefined) continue;
     try {
       const repeats = await failedTimings(store, series);
@@ -109,21 +112,21 @@ export async function failedBatches(
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
       tell(context, `note: ${run.scenario} on ${run.stack} is skipped: ${error.message}`);
-      isIncomplete = true;
+      skipped += 1;
     }
   }
-  return { batches: planned.map(({ batch }) => batch), isIncomplete };
+  return { batches: planned.map(({ batch }) => batch), skipped };
 }
 
 /** Returns the fault timings to repeat: those that did not pass the last time they ran. Undefined stands for no delay. */
-async function failedTimings(
-  store: Store,
-  series: readonly Pick<RunSummary, 'id' | 'seed' | 'verdict'>[],
-): Promise<(Repeat | undefined)[]> {
+async function failedTimings(store: Store, series: readonly RunSummary[]): Promise<(Repeat | undefined)[]> {
   const newest = new Map<number, { timing: Repeat | undefined; passed: boolean }>();
-  for (const { id, seed, verdict } of series) {
-    const faultDelay = seed === null ? null : (await store.readRecord(id)).blow;
-    newest.set(faultDelay?.run ?? 0, { timing: timingOf(faultDelay), passed: verdict === 'pass' });
+  for (const { id, verdict } of series) {
+    const record = await store.readRecord(id);
+    const timing = timingOf(record.blow);
+    // A run that an earlier release passed may fail today's checks.
+    const passed = verdict === 'pass' && judgedAgain(record).verdict === 'pass';
+    newest.set(timing?.run ?? 0, { timing, passed });
   }
   return [...newest.values()].filter(({ passed }) => !passed).map(({ timing }) => timing);
 }

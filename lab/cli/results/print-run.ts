@@ -16,20 +16,22 @@ import type { CliContext, GlobalOptions } from '../program.ts';
 import { defaultOut } from '../options.ts';
 import { layoutOf, print, printColoured, printJson, tell } from '../output.ts';
 
-/** The worst verdict decides: 1 for a fail, else 2 for an unknown, else 0. */
-export function exitCodeOf(records: readonly Pick<RunRecord, 'verdict'>[]): number {
+/** The worst verdict decides: 1 for a fail, else 2 for an unknown, else 0. Runs that are `missing` count as unknown. */
+export function exitCodeOf(records: readonly Pick<RunRecord, 'verdict'>[], missing = 0): number {
   if (records.some((record) => record.verdict === 'fail')) return exitCode.fail;
-  return records.some((record) => record.verdict === 'unknown') ? exitCode.unknown : exitCode.pass;
+  return missing === 0 && records.every(({ verdict }) => verdict === 'pass')
+    ? exitCode.pass
+    : exitCode.unknown;
 }
 
 /**
  * Prints the report of a run, and writes it as HTML next to record.json. If the HTML report cannot be written, only a note is printed,
  * because the record is already saved.
- * @param options `isOnly` is true if no other run follows, so that the printed paths can use the `latest` link
+ * @param options `isSingleRun` is true if no other run follows, so that the printed paths can use the `latest` link
  */
 export async function reportRun(
   context: CliContext,
-  options: GlobalOptions & { out: string; isOnly: boolean },
+  options: GlobalOptions & { out: string; isSingleRun: boolean },
   record: RunRecord,
   directory: string,
   scripts?: Script[],
@@ -54,7 +56,7 @@ export async function reportRun(
     );
   }
   const results = resolve(context.cwd, options.out);
-  const isLatest = options.isOnly && (await pointsTo(join(results, latestLink), directory));
+  const isLatest = options.isSingleRun && (await pointsTo(join(results, latestLink), directory));
   const folder = displayPath(context, isLatest ? join(results, latestLink) : directory);
   const isDefault = isLatest && options.out === (context.env['LAB_OUT'] ?? defaultOut);
   const explainCommand = isDefault ? 'lab explain' : `lab explain ${shellQuote(folder)}`;

@@ -56,11 +56,22 @@ async function withLogs(record: RunRecord, directory: string): Promise<RunRecord
 }
 
 /** Reads the run that was asked for, by default the latest one. @throws what readRun throws; UsageError if there is no run */
-export async function readRunOrLatest({ cwd }: CliContext, out: string, asked?: string): Promise<RunRecord> {
-  const results = resolve(cwd, out);
-  const run = asked ?? (await runsIn(results)).at(-1);
+export async function readRunOrLatest(context: CliContext, out: string, asked?: string): Promise<RunRecord> {
+  const results = resolve(context.cwd, out);
+  return (await readRun(context.cwd, results, asked ?? (await latestRun(context, results)))).record;
+}
+
+/** Returns the latest readable run, and warns of unreadable ones, because they may be newer. */
+export async function latestRun(context: CliContext, results: string): Promise<string> {
+  const { runs, setAside: unreadable } = await openStore(results).read();
+  if (runs.length > 0) noteUnreadable(context, unreadable);
+  const run = runs.at(-1)?.id ?? unreadable.at(-1)?.run;
   if (run === undefined) throw noRuns(results);
-  return (await readRun(cwd, results, run)).record;
+  return run;
+}
+
+export function noteUnreadable(context: CliContext, runs: readonly { run: string; problem: string }[]): void {
+  for (const { run, problem } of runs) tell(context, `note: ${run} is left out: ${problem}`);
 }
 
 export function noRuns(results: string): UsageError {
@@ -84,7 +95,7 @@ export async function readRuns(
       kept.push(await readRun(context.cwd, results, run));
     } catch (error) {
       if (runs.length === 1 || !(error instanceof InfrastructureError)) throw error;
-      tell(context, `note: ${run} is left out: ${error.message.split('\n')[0] ?? ''}`);
+      noteUnreadable(context, [{ run, problem: error.message.split('\n')[0] ?? '' }]);
       leftOut.push(run);
     }
   return { kept, leftOut };

@@ -1,7 +1,6 @@
 import { join, relative, resolve, sep } from 'node:path';
 import { renderRunsCsv, renderRunsJunit, renderRunsMarkdown } from '../../../reports/runs/for-ci.ts';
 import { renderRunsHtml } from '../../../reports/runs/html.ts';
-import type { ListedRun } from '../../../reports/runs/listed-run.ts';
 import { messageOf } from '../../util/errors.ts';
 import { replaceFile, replaceOwnFile } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
@@ -20,7 +19,7 @@ const runsPage = 'runs.html';
 const labReportPattern =
   /Runs of one command|<testsuites name="lab scenario"|^run,stack,|^\| Scenario \| Stack \| Verdict /m;
 
-const allFormats: readonly { file: string; render: (runs: readonly ListedRun[]) => string }[] = [
+const allFormats: readonly { file: string; render: typeof renderRunsHtml }[] = [
   { file: runsPage, render: renderRunsHtml },
   { file: 'junit.xml', render: renderRunsJunit },
   { file: 'runs.md', render: renderRunsMarkdown },
@@ -29,14 +28,15 @@ const allFormats: readonly { file: string; render: (runs: readonly ListedRun[]) 
 
 /**
  * Writes an HTML overview to the results folder if there are several runs, and all formats to the folder given with --reports. If a report
- * cannot be written, a note is printed and the command does not fail.
+ * cannot be written, a note is printed and the command does not fail. `missing` counts the runs that did not finish or cannot be read.
  */
 export async function writeReports(
   context: CliContext,
   options: GlobalOptions & { out: string; reports?: string | undefined },
   runs: readonly FinishedRun[],
+  missing: number,
 ): Promise<void> {
-  if (runs.length === 0) return;
+  if (runs.length + missing === 0) return;
   const write = async (folder: string, formats: typeof allFormats): Promise<boolean> => {
     const listed = runs.map(({ record, directory }) => ({
       record,
@@ -45,7 +45,9 @@ export async function writeReports(
     try {
       await makeFolder(folder);
       for (const { file, render } of formats)
-        await replaceOwnFile(join(folder, file), render(listed), (text) => labReportPattern.test(text));
+        await replaceOwnFile(join(folder, file), render(listed, missing), (text) =>
+          labReportPattern.test(text),
+        );
       return true;
     } catch (error) {
       tell(context, `note: the reports could not be written to ${folder}: ${messageOf(error)}`);

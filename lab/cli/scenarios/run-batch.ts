@@ -23,7 +23,7 @@ type BatchOptions = GlobalOptions & {
   pcap?: true;
   jobs?: number;
   /** True if the command runs one scenario once. */
-  isOnly: boolean;
+  isSingleRun: boolean;
 };
 
 /**

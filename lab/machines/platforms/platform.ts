@@ -19,9 +19,9 @@ export interface Platform {
     disabledUnits?: readonly string[];
     own?: OwnPackages;
   };
-  /** The platform that this one extends with more packages. This platform's box is prepared from that platform's box. */
+  /** The base platform, if any. Its box is copied, and the extra packages are installed in the copy. */
   addsTo?: Platform;
-  /** A public Vagrant box with this system. With `cloudImage`, it is used only if the user gives a version or a URL. */
+  /** A public Vagrant box with this system. If `cloudImage` is set, lab builds its own box, unless the user gives this box a version or URL. */
   box?: Box;
   /** The public box for VirtualBox, if it differs from `box`. */
   virtualboxBox?: Box;

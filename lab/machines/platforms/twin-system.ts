@@ -43,5 +43,5 @@ function twinSystemOf(release: number, addsTo: Platform, extraPackages: readonly
 /** The default guest system for twins. */
 export const twinSystem = twinSystemOf(12, debian12, ['sosreport']);
 
-/** The system with Pacemaker 3. It is used only on request. */
+/** The system with Pacemaker 3. It is used on request, or if the user's files need it. */
 export const newerTwinSystem = twinSystemOf(13, debian13, ['fence-agents-sbd']);

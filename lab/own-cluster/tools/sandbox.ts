@@ -23,7 +23,7 @@ export function toolsIn(root: string, signal: AbortSignal): Tools {
   return toolsThrough((command, input) => inSandbox(root, command, input, signal));
 }
 
-/** Returns the arguments with which unshare runs a command in the folder with the tools. */
+/** Returns the arguments with which unshare runs a command in the sandbox, whose root is the folder of the unpacked tools. */
 export function inNamespaces(root: string, command: string[]): string[] {
   return [
     ...['--mount', '--net', '--ipc', '--uts', '--pid', '--kill-child'],
@@ -31,7 +31,7 @@ export function inNamespaces(root: string, command: string[]): string[] {
   ];
 }
 
-/** Runs a command in the folder with the tools, and returns its output. */
+/** Runs a command in the sandbox, and returns its output. */
 export async function inSandbox(
   root: string,
   command: string[],

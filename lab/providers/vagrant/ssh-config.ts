@@ -9,7 +9,8 @@ export interface VagrantAccess {
 }
 
 /**
- * Parses the output of `vagrant ssh-config` (ssh_config(5)), by machine.
+ * Parses the output of `vagrant ssh-config` (ssh_config(5)), by machine. lab uses this login once, to install its own key for root,
+ * because `vagrant ssh` is too slow for running commands.
  * @throws InfrastructureError if the entry of a machine is incomplete
  */
 export function parseSshConfig(text: string): Map<string, VagrantAccess> {

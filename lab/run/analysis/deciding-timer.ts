@@ -19,6 +19,7 @@ export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'p
   if (stall === undefined) return window;
   const phases = window.phases.map((phase) => {
     const { endMs, timer } = phase;
+    // `timer` is what the stack expected to bring the client back: its timeo, or a TCP reset. The traffic may show another cause.
     if (endMs === null || (timer !== 'timeo' && timer !== 'reset')) return phase;
     const clientEvents = events.filter(
       ({ subject, atMs }) => subject === stall.client && atMs >= stall.startMs && atMs <= endMs,
@@ -49,7 +50,7 @@ export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'p
   return { ...window, phases };
 }
 
-/** @param timeo undefined if the phase's timer is `reset`, which means that portblock resets the connections */
+/** @param timeo undefined if the client is expected to reconnect when portblock prompts it, instead of waiting for timeo */
 function timerOf(
   cause: TimelineEvent,
   before: TimelineEvent | undefined,

@@ -4,16 +4,16 @@ import type { Timing } from '../../stack/prediction.ts';
 import { sum } from '../../results/figures.ts';
 
 /**
- * Limits a budget to twice the stall that timers, the cluster's work and client retries explain. The normal budget has allowances (extra
- * time for slow, busy hosts). Virtual time needs none, so the measured work is used instead, capped at its allowance.
- * @param timings what the clients wait for; the longest wait counts
+ * Lowers a budget to 2 × (downtime + the longest wait for a client's retry). Used in virtual time, which needs no margin for slow hosts.
+ * It takes the measured downtime, adds how much later each timer could have expired, and caps the sum at the normal budget.
+ * @param timings the timers of the expected takeover, followed by those of other outcomes that could make clients wait longer
  */
 export function tightBudget(
   { budget, phases }: Pick<Window, 'budget' | 'phases'>,
   timings: readonly Timing[],
 ): Window['budget'] {
-  const isDowntime = ({ name, includes }: Phase): boolean =>
-    !isClientPhase(name) || name === 'write' || !includes.every(isClientPhase);
+  const isDowntime = ({ name, includes: mergedPhases }: Phase): boolean =>
+    !isClientPhase(name) || name === 'write' || !mergedPhases.every(isClientPhase);
   const measured = sum(phases.filter(isDowntime).map(({ seconds }) => seconds ?? 0));
   // The timers may have expired as early as possible in this run, so add the difference to their worst case.
   const slack = sum(
@@ -27,10 +27,10 @@ export function tightBudget(
   const retries = roundUpToTenths(
     Math.max(...timings.map(({ clients }) => (clients.expectedSeconds ?? clients.mostSeconds)(downtime))),
   );
-  const explained = Math.round(10 * (downtime + retries)) / 10;
-  if (2 * explained >= budget.seconds || explained === 0) return budget;
+  const worstStall = Math.round(10 * (downtime + retries)) / 10;
+  if (2 * worstStall >= budget.seconds || worstStall === 0) return budget;
   return {
-    seconds: 2 * explained,
+    seconds: 2 * worstStall,
     terms: [
       {
         name: 'timers and work',
@@ -40,9 +40,9 @@ export function tightBudget(
       {
         name: 'retries of the clients',
         seconds: retries,
-        from: 'the worst case, provided that the cluster behaves as configured',
+        from: 'the longest wait for a retry, except waits that this cluster avoids, such as a full grace period',
       },
-      { name: 'margin', seconds: explained, from: 'a safety margin of 100 %' },
+      { name: 'margin', seconds: worstStall, from: 'a safety margin of 100 %' },
     ],
   };
 }

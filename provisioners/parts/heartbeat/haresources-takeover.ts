@@ -119,7 +119,7 @@ function detectionTimer(settings: Settings): Timer {
       {
         name: 'granularity of detection',
         seconds: keepalive,
-        from: `keepalive=${keepalive}: the last heartbeat may have been sent just before the fault`,
+        from: `keepalive=${keepalive}: a margin of one interval, because heartbeat can notice the timeout late`,
       },
     ],
   };

@@ -135,7 +135,7 @@ export function heartbeatSection(
   };
 }
 
-/** Returns ha.cf. A directive that the articles lack is added only if its setting differs from heartbeat's default. */
+/** Returns the articles' ha.cf, with their comments. A directive that the articles lack is added only if its setting differs from heartbeat's default. */
 function haCf(settings: Settings, end: readonly string[]): string {
   const line = (name: string): string => timeLine(settings, name);
   return [

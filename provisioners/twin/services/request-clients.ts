@@ -12,7 +12,7 @@ import { clientsCanUse, printEach, recordsFolder, recordsIn, type ClientSetup } 
 import { posix } from 'node:path';
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import { guestProgram } from '../../../lab/util/guest-program.ts';
-import { recordUnit } from '../own-scripts.ts';
+import { testDaemonUnit } from '../own-scripts.ts';
 
 const timeout = 'client.timeout';
 
@@ -159,7 +159,7 @@ function serverSteps(
   folder: string,
 ): PlanStep[] {
   const isManaged = protocol === 'records' && resource !== undefined;
-  const unit = `${recordUnit(number)}.service`;
+  const unit = `${testDaemonUnit(number)}.service`;
   return [
     file(nodes, program, guestProgram(new URL('record-server.pl', import.meta.url))),
     file(

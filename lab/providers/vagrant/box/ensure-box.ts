@@ -21,7 +21,7 @@ import { shortHash } from '../../../util/short-hash.ts';
 /** Increase this to force repacking after a change outside `boxChanges` and `boxFormat`, which are hashed. */
 const packerVersion = 1;
 
-/** The space needed to pack a box. Packing writes two copies each of the file system and the compressed disk, but not at once. */
+/** The most space that packing a box needs at any time, temporary copies included. */
 const boxSpaceMib = 2560;
 
 const BoxJson = z.strictObject({
@@ -46,7 +46,7 @@ export async function ensureBox(
 ): Promise<PackedBox> {
   requirePrograms();
   const cache = cacheDirectory();
-  requireDiskSpace(cache, imageIsBuilt(cache) ? 0 : imageSpaceMib);
+  if (!imageIsBuilt(cache)) requireDiskSpace(cache, imageSpaceMib);
   const image = await ensureImage(platform, progress, signal, packages);
   return await boxOfImage(image, platform, provider, join(cache, 'boxes'), progress, signal);
 }

@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { expect } from 'chai';
-import { saveHunt } from '../../../../lab/cli/hunts/hunt-folder.ts';
+import { summaryOf } from '../../../../reports/hunt/words.ts';
+import { mergeShards, saveHunt } from '../../../../lab/cli/hunts/hunt-folder.ts';
 import { runHunt, type HuntRig } from '../../../../lab/cli/hunts/run-hunt.ts';
 import { addMissingServers } from '../../../../lab/results/hunt-ids.ts';
 import type { Step } from '../../../../lab/results/hunt-steps.ts';
@@ -41,6 +42,15 @@ describe('a hunt that is resumed', () => {
     const hunt = stored({ tries: [addMissingServers({ steps, state: '', outcome: simulated(steps) })] });
     expect(await failureOf(runHunt(hunt, rig))).to.have.property('message', 'stop');
     expect(hunt.findings.map(({ harm }) => harm.cause)).to.deep.equal([causes.split]);
+  });
+
+  it('searches again if it was merged without some shards, although its time was up', async () => {
+    const hunt = mergeShards([
+      stored({ shard: { index: 2, of: 3 }, limit: { seconds: 3600 }, seconds: 3605 }),
+    ]);
+    expect(summaryOf(hunt)).to.include('Missing or unfinished shards: 1, 3.');
+    expect(await failureOf(runHunt(hunt, rig))).to.have.property('message', 'stop');
+    expect(hunt.isComplete).to.equal(false);
   });
 
   it('repeats a try only if it could not be judged', async () => {

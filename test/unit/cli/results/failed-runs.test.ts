@@ -15,6 +15,8 @@ import type { RunRecord } from '../../../../lab/results/record.ts';
 import { resolveSettings } from '../../../../lab/stack/settings.ts';
 import { openStore } from '../../../../lab/results/store/open-store.ts';
 import { heartbeatSarge } from '../../../../provisioners/heartbeat-sarge.ts';
+import { recordWithLoss } from '../../../fixtures/bad-records.ts';
+import { exampleRecord } from '../../../fixtures/record.ts';
 import { exampleSummary, smallRecord } from '../../../fixtures/runs.ts';
 import { collector, inFolder, runLab } from '../run-lab.ts';
 
@@ -47,7 +49,8 @@ const blow = { seed: 7, run: 3, of: 5, heartbeatIntervalMs: 2000, waitMs: 5 };
 async function withRuns(runs: Partial<RunRecord>[], work: (folder: string) => Promise<void>): Promise<void> {
   await inFolder(async (folder) => {
     const store = openStore(join(folder, 'lab-results'));
-    for (const [i, run] of runs.entries()) await store.keep(smallRecord({ id: `run-${i}`, ...run }));
+    for (const [i, run] of runs.entries())
+      await store.keep((run.verdict === 'pass' ? exampleRecord : smallRecord)({ id: `run-${i}`, ...run }));
     await work(folder);
   });
 }
@@ -174,7 +177,7 @@ describe('runs that --failed repeats', () => {
         const { context, told } = contextIn(folder);
         expect(await failedBatches(context, options, wanted)).to.deep.equal({
           batches: [],
-          isIncomplete: true,
+          skipped: 3,
         });
         expect(told()).to.contain(
           'note: hard-halt on heartbeat-sarge is skipped: heartbeat-sarge has no setting',
@@ -211,6 +214,14 @@ describe('lab scenario --failed', () => {
       expect(stdout).to.equal('nothing to repeat: the newest runs in lab-results passed\n');
       expect(code).to.equal(0);
       expect((await runLab(folder, ['scenario', '--failed', '--json'])).stdout).to.equal('[]\n');
+    }));
+
+  it("repeats a run that passed, but fails today's checks", () =>
+    withRuns([{ ...recordWithLoss(), settings: deadtime5, verdict: 'pass' }], async (folder) => {
+      const { batches } = await failedBatches(contextIn(folder).context, options, wanted);
+      expect(batches.flatMap(({ runs }) => runs.map(({ scenario }) => scenario.name))).to.deep.equal([
+        'hard-halt',
+      ]);
     }));
 
   it('does not take a missing run for a pass', () =>

@@ -8,7 +8,7 @@ describe('reports of several runs', () => {
   it('show the stall of a second service', () => {
     const record = recordWithSecondService(40);
     expect(stallText(record)).to.equal('40.0 s in failover (web)');
-    expect(runsSentence([{ record, page: '' }])).to.include('Writes stall for up to 40.0 s');
+    expect(runsSentence([{ record, page: '' }], 0)).to.include('Writes stall for up to 40.0 s');
     expect(summariseRepeats([record])[0]?.windows[2]?.stallSeconds?.worst).to.equal(40);
     expect(sweepOf([record]).windows).to.deep.equal([
       'failover',
