@@ -75,6 +75,7 @@ export function isUnreliableFenceAgent(type: string): boolean {
 /** Returns the devices with which Pacemaker can fence a node, judging by their parameters and location bans. */
 export function devicesThatCanFence(configuration: Configuration, node: string, nodes: string[]): Resource[] {
   const others = nodes.filter((each) => each !== node);
+  const locations = locationsOf(configuration);
   return resourcesOf(configuration, 'fence').filter((device) => {
     const { type, params } = device;
     const ids = [device, ...device.parents].map(({ id }) => id);
@@ -90,7 +91,7 @@ export function devicesThatCanFence(configuration: Configuration, node: string, 
       (valueOf(params, 'pcmk_host_check') ?? 'static-list') !== 'static-list' ||
       (named?.some((each) => each === node.toLowerCase() || hasPlaceholder(each)) ?? true);
     const isBanned = (other: string): boolean =>
-      locationsOf(configuration).some((each) => ids.includes(attribute(each, 'rsc')) && bans(each, other));
+      locations.some((each) => ids.includes(attribute(each, 'rsc')) && bans(each, other));
     return (
       isListed &&
       !isUnreliableFenceAgent(type) &&
