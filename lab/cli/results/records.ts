@@ -15,7 +15,7 @@ import { withProvenPhases } from '../../run/analysis/proven-phases.ts';
 import { scenarios } from '../registry.ts';
 import type { FinishedRun } from '../../run/run-once.ts';
 
-/** Names of the runs in a results folder, oldest first. Unreadable runs come first, so that they are not taken for the latest one. */
+/** Names of the runs in a results folder: the unreadable ones, then the others from oldest to newest. */
 export async function runsIn(results: string): Promise<string[]> {
   const { runs, setAside: unreadable } = await openStore(results).read();
   return [...unreadable.map(({ run }) => run), ...runs.map(({ id }) => id)];

@@ -149,7 +149,7 @@ function movesOf(
   return { standby: (from) => pinTo(othersThan(from, anyOf)[0] ?? from), takeover: pinTo, forget };
 }
 
-/** A ban that soon expires by itself is reported, but does not make the cluster unhealthy. */
+/** Returns the health condition for a ban. It passes, with a warning, if failure-timeout will lift the ban within `longestBanMs`. */
 function banCondition(
   { resource, cause }: ClusterStatus['bans'][number],
   server: string,
