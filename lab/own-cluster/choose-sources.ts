@@ -44,10 +44,16 @@ export function choosePacemakerSources(sources: readonly Source[]): Source[] {
   return scripts.filter((each) => steps.includes(each));
 }
 
-function serverFolderOf({ file }: Source): string {
-  return `/${file}`
-    .replace(/\/(?:(?:etc|var|usr|proc|tmp|root|sos_commands|corosync|[\w.]+\.d)\/.*|[^/]*)$/, '')
-    .slice(1);
+/** Returns a function that gives the folder of the server to which a file belongs. */
+function serverFolders(sources: readonly Source[]): (source: Source) => string {
+  // These files can include others from any folder of their server, such as /opt.
+  const roots = new Set(
+    sources.flatMap(({ file }) => /^(.+)\/etc\/(?:drbd|keepalived\/keepalived)\.conf$/.exec(file)?.[1] ?? []),
+  );
+  const deepestFirst = roots.size < 2 ? [] : [...roots].sort().reverse();
+  const pathOnServer = /\/(?:(?:etc|var|usr|proc|tmp|root|sos_commands|corosync|[\w.]+\.d)\/.*|[^/]*)$/;
+  return ({ file }) =>
+    deepestFirst.find((root) => file.startsWith(`${root}/`)) ?? `/${file}`.replace(pathOnServer, '').slice(1);
 }
 
 /**
@@ -55,6 +61,7 @@ function serverFolderOf({ file }: Source): string {
  * A server that lacks a file gets it from the other folders.
  */
 export function byServer(sources: readonly Source[]): [string, Source[]][] {
+  const serverFolderOf = serverFolders(sources);
   const formatOf = ({ kind }: Source): Kind => (pacemakerKinds.includes(kind) ? 'cib' : kind);
   // Scripts with different names, and files of Ansible roles, may be parts of one setup, so they do not indicate another server.
   const isCounterpart = (one: Source, other: Source): boolean =>

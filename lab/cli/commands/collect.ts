@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, rename, rm } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { findProgram } from '../../machines/host/programs.ts';
+import { compareSecrets } from '../../own-cluster/input/compare-secrets.ts';
 import { folderOfServer, readServer, type ServerFile } from '../../own-cluster/input/read-server.ts';
 import { placeText } from '../../own-cluster/source.ts';
 import { HostError, UsageError, hostFailure } from '../../util/errors.ts';
@@ -48,6 +49,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const places = written.flatMap(({ server, replaced }) =>
         replaced.map((at) => `  ${server}/${placeText(at)}`),
       );
+      const differentSecrets = compareSecrets(servers);
       const lines = [
         ...written.flatMap(({ server, files }) => [`${server}:`, ...files.map((path) => `  ${path}`)]),
         '',
@@ -55,9 +57,13 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         ...places,
         'Read the files before you share them. lab cannot recognise a secret in a comment, under an unusual name,',
         'in the path of a URL with an IP address, or among the arguments of your own scripts.',
+        ...differentSecrets.flatMap(({ name, files }) => [
+          `Warning: the ${name} differs between the servers: ${files.join(', ')}`,
+          '  Set the same secret on all servers. lab audit cannot see this difference in the copies.',
+        ]),
         `Next: lab audit ${shellQuote(/^[./]/.test(out) ? out : `./${out}`)}\n`,
       ];
-      printResult(context, options, { folder, servers: written }, lines.join('\n'));
+      printResult(context, options, { folder, servers: written, differentSecrets }, lines.join('\n'));
     });
 }
 

@@ -29,8 +29,10 @@ export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
         .split(/\binclude\s*"?([^";\s]+)"?\s*;/)
         .flatMap((part, n) => {
           if (n % 2 === 0) return [{ text: part, at }];
-          const included = matching(part, sources);
-          if (included.length === 0 && !/[*?]/.test(part)) missing.push({ text: part, at });
+          const included = matching(resolve(dirname(path), part), sources, files);
+          // The standard folders are included even if they are empty.
+          const mayBeEmpty = /(?:drbd|linstor)\.d\/\*\.(?:res|conf)$/.test(part);
+          if (included.length === 0 && !mayBeEmpty) missing.push({ text: part, at });
           return included.flatMap((next) => {
             if (includeChain.includes(next))
               throw unreadable(
@@ -56,14 +58,18 @@ export function joinDrbdFiles(sources: readonly Source[]): DrbdFiles {
 }
 
 /** Returns the files that match an include pattern. Falls back to the file name alone: users often flatten the folders. */
-function matching(pattern: string, sources: readonly Source[]): Source[] {
-  const name = basename(pattern).replace(/[^\w-]/g, (each) =>
-    each === '*' ? '.*' : each === '?' ? '.' : `\\${each}`,
-  );
-  const inFolder = sources.filter(
-    ({ file, path = file }) => basename(dirname(path)) === basename(dirname(pattern)),
-  );
-  const named = (candidates: readonly Source[]): Source[] =>
-    candidates.filter((each) => new RegExp(`^${name}$`).test(nameOf(each)));
-  return named(inFolder).length > 0 ? named(inFolder) : named(sources);
+function matching(pattern: string, sources: readonly Source[], read: DrbdFiles['files']): Source[] {
+  // A folder with a wildcard would match any folder, so its parent must match too.
+  const tail = /[^/*?]*(?:\/[^/]*[*?][^/]*)*\/[^/]*$/.exec(pattern)?.[0] ?? pattern;
+  const inFolder = sources.filter(({ file, path = file }) => endsWith(path, tail));
+  if (inFolder.length > 0) return inFolder;
+  const belongsElsewhere = (source: Source): boolean =>
+    (/[*?]/.test(pattern) && /\b(?:drbd|linstor)\.d\//.test(source.file)) ||
+    [...read].some(([path, each]) => each === source && !endsWith(path, tail));
+  return sources.filter((each) => endsWith(nameOf(each), basename(pattern)) && !belongsElsewhere(each));
+}
+
+function endsWith(path: string, glob: string): boolean {
+  const pattern = glob.replace(/[^\w-]/g, (each) => ({ '*': '[^/]*', '?': '[^/]' })[each] ?? `\\${each}`);
+  return new RegExp(`(?:^|/)${pattern}$`).test(path);
 }

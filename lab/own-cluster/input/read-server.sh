@@ -11,9 +11,18 @@ is_example() {
   esac
 }
 
+# Reports each folder on the way to a pattern that may not be entered, or may not be listed for a wildcard.
+check_folders() {
+  case $1 in */*) check_folders "${1%/*}" ;; *) return ;; esac
+  for folder in ${1%/*}; do
+    case ${1##*/} in *[*?[]*) [ -r "$folder" ] ;; esac && [ -x "$folder" ] && continue
+    if [ -d "$folder" ]; then begin refused "$folder"; fi
+  done
+}
+
 copy() {
   if ! [ -f "$1" ]; then
-    return
+    if [ -L "$1" ] && LC_ALL=C stat -L "$1" 2>&1 | grep -q 'Permission denied'; then begin refused "$1"; fi
   elif ! [ -r "$1" ]; then
     begin refused "$1"
   elif ! is_example "$1"; then
@@ -22,27 +31,33 @@ copy() {
   fi
 }
 
-# Copies a file of keepalived, and those that it includes. $2 is the depth, which ends a loop.
-copy_included() {
-  copy "$1"
-  [ -f "$1" ] && [ "$2" -lt 5 ] || return 0
-  sed -n 's/^[[:space:]]*include[rmwba]\{0,1\}[[:space:]]\{1,\}"\{0,1\}\([^"[:space:]]*\).*/\1/p' "$1" | while read -r pattern; do
-    case $pattern in /*) pattern=.$pattern ;; *) pattern=${1%/*}/$pattern ;; esac
-    for included in $pattern; do copy_included "$included" $(($2 + 1)); done
+keepalived_includes() { sed -n 's/^[[:space:]]*include[rmwba]\{0,1\}[[:space:]]\{1,\}"\{0,1\}\([^"[:space:]]*\).*/\1/p'; }
+drbd_includes() { sed 's/#.*//' | tr '\n' ' ' | tr ';}' '\n' | sed -nE 's/^[[:space:]]*include[[:space:]]*("([^"]*)"|([^[:space:]]+)).*/\2\3/p'; }
+
+# Copies the files that match the pattern $1, and the includes that the function $2 finds in them. $3 is the depth, which ends a loop.
+copy_all() (
+  set +f
+  IFS=
+  check_folders "$1"
+  for file in $1; do
+    copy "$file"
+    if [ $# = 1 ] || ! [ -f "$file" ] || [ "$3" -ge 5 ]; then continue; fi
+    "$2" <"$file" | grep . | while read -r pattern; do
+      case $pattern in /*) pattern=.$pattern ;; *) pattern=${file%/*}/$pattern ;; esac
+      copy_all "$pattern" "$2" $(($3 + 1)) || exit
+    done || exit
   done
-}
+)
 
-for folder in etc/ha.d etc/corosync etc/drbd.d etc/keepalived var/lib/linstor.d var/lib/pacemaker var/lib/pacemaker/cib; do
-  if [ -d "$folder" ] && ! [ -x "$folder" ]; then begin refused "$folder"; fi
-done
-
-for file in etc/ha.d/ha.cf etc/ha.d/haresources etc/corosync/corosync.conf var/lib/pacemaker/cib/cib.xml \
-  etc/drbd.conf etc/drbd.d/*.res etc/drbd.d/*.conf etc/exports etc/exports.d/*.exports etc/nfs.conf etc/nfs.conf.d/*.conf \
+set -f
+for files in etc/ha.d/ha.cf etc/ha.d/haresources etc/corosync/corosync.conf var/lib/pacemaker/cib/cib.xml \
+  etc/drbd.d/*.res etc/drbd.d/*.conf etc/exports etc/exports.d/*.exports etc/nfs.conf etc/nfs.conf.d/*.conf \
   etc/sysconfig/nfs etc/tgt/targets.conf etc/tgt/conf.d/*.conf etc/hosts etc/sysconfig/sbd etc/default/sbd \
   var/lib/linstor.d/*.res var/lib/linstor.d/*.conf etc/keepalived/*.sh etc/systemd/system/nfs-server.service.d/*.conf; do
-  copy "$file"
+  copy_all "$files" || exit
 done
-copy_included etc/keepalived/keepalived.conf 0
+copy_all etc/drbd.conf drbd_includes 0 || exit
+copy_all etc/keepalived/keepalived.conf keepalived_includes 0 || exit
 if [ -f etc/keepalived/keepalived.conf ]; then copy etc/fstab; fi
 
 # Its target becomes the text of a file, because Windows lets few users make links.

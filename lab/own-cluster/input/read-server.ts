@@ -8,6 +8,8 @@ import { withoutSecrets } from '../../util/secrets.ts';
 export interface ServerFile {
   path: string;
   text: string;
+  /** The text with its secrets. Never store or print it. */
+  original: string;
   /** The numbers of the lines that had a secret. */
   replaced: number[];
 }
@@ -53,7 +55,7 @@ export async function readServer(destination: string, { sudo, env, signal }: Acc
   const refused = parts.filter(({ kind }) => kind === 'refused').map(({ path }) => `/${path}`);
   if (refused.length > 0)
     throw new HostError(
-      `${destination}: permission denied: ${refused.join(', ')}`,
+      `${destination}: permission denied: ${[...new Set(refused)].join(', ')}`,
       'log in as root, or add --sudo',
     );
   const hasSafePath = ({ path }: { path: string }): boolean =>
@@ -63,6 +65,7 @@ export async function readServer(destination: string, { sudo, env, signal }: Acc
   // The Map removes duplicates, because a file may be included twice.
   return [...new Map(parts.map(({ path, text }) => [path, text]))].map(([path, original]) => {
     const [text, lines] = [withoutSecrets(original), original.split('\n')];
-    return { path, text, replaced: text.split('\n').flatMap((line, n) => (line === lines[n] ? [] : n + 1)) };
+    const replaced = text.split('\n').flatMap((line, n) => (line === lines[n] ? [] : n + 1));
+    return { path, text, original, replaced };
   });
 }

@@ -1,7 +1,16 @@
-import { existsSync, mkdirSync, readFileSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  readdirSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect } from 'chai';
 import { collect } from '../../../lab/own-cluster/input/collect.ts';
+import { writeFiles } from '../../../lab/util/files.ts';
 import { inFolder, runLab } from './run-lab.ts';
 
 const server = {
@@ -57,6 +66,7 @@ describe('lab collect', () => {
       expect(JSON.parse(stdout)).to.deep.equal({
         folder: join(folder, 'my-cluster'),
         servers: ['one', 'two'].map((name) => ({ server: name, files: all, replaced })),
+        differentSecrets: [],
       });
       for (const file of files)
         expect(readFileSync(join(folder, 'my-cluster/two', file), 'utf8'), file)
@@ -76,6 +86,108 @@ describe('lab collect', () => {
       const { stdout } = await collectIn(folder, ['one']);
       expect(stdout).to.include('  one/etc/ha.d/ha.cf:2\n').and.include('cannot recognise');
     }));
+
+  const put = (folder: string, files: Record<string, string>) =>
+    writeFiles(folder, new Map(Object.entries(files)));
+  const inOwnFolder = 'cd "$SERVER/../$2" &&';
+
+  const vrrp = (id: number, secret: string, name = `V${id}`): string =>
+    `vrrp_instance ${name} {\n authentication {\n auth_pass ${secret}\n }\n virtual_router_id ${id}\n}\n`;
+  const drbd = (section: string, secret: string): string =>
+    `${section} { net { shared-secret ${secret}; } }\n`;
+  const [conf, res] = ['etc/keepalived/keepalived.conf', 'etc/drbd.d/a.res'];
+  const secrets: [string, string, string, string, boolean][] = [
+    ['different passwords', conf, vrrp(1, 'hush-a'), vrrp(1, 'hush-b', 'other'), true],
+    [
+      'swapped passwords',
+      conf,
+      vrrp(1, 'hush-a') + vrrp(2, 'hush-b'),
+      vrrp(1, 'hush-b') + vrrp(2, 'hush-a'),
+      true,
+    ],
+    [
+      'reordered instances',
+      conf,
+      vrrp(1, 'hush-a') + vrrp(2, 'hush-b'),
+      vrrp(2, 'hush-b') + vrrp(1, 'hush-a'),
+      false,
+    ],
+    ['a different ninth character', conf, vrrp(1, 'hush-678a'), vrrp(1, '"hush-678b" ! new'), false],
+    ['a file with a syntax error', conf, '}', vrrp(1, 'hush-a'), false],
+    [
+      'different shared secrets',
+      res,
+      drbd('resource a', '"hush-678#a"'),
+      drbd('resource "a"', '"hush-678#b"'),
+      true,
+    ],
+    [
+      'a different inherited secret',
+      res,
+      `${drbd('common', 'hush-a')}resource a {}`,
+      drbd('resource a', 'hush-b'),
+      true,
+    ],
+    [
+      'an overridden secret',
+      res,
+      drbd('common', 'hush-a') + drbd('resource a', 'hush-b'),
+      drbd('common', 'hush-c') + drbd('resource a', '"hush-b"'),
+      false,
+    ],
+    ['a secret in a comment', res, drbd('# resource a', 'hush-a'), drbd('resource a', 'hush-b'), false],
+  ];
+  for (const [what, file, one, two, differs] of secrets)
+    it(`${differs ? 'warns' : 'does not warn'} about ${what}`, () =>
+      inFolder(async (folder) => {
+        await put(folder, { [`one/${file}`]: one, [`two/${file}`]: two });
+        const { code, stdout, stderr } = await collectIn(folder, ['one', 'two'], `${inOwnFolder} sh -s`);
+        expect(code, stderr).to.equal(0);
+        expect(new RegExp(`differs.*one/${file}.*two/${file}`).test(stdout), stdout).to.equal(differs);
+        expect(stdout + stderr + readFileSync(join(folder, 'my-cluster/two', file), 'utf8')).not.to.include(
+          'hush',
+        );
+      }));
+
+  it('follows the includes of DRBD', () =>
+    inFolder(async (folder) => {
+      await put(join(folder, 'one/etc'), {
+        'drbd.conf': 'include "drbd.d/site/*.conf"; include "/etc/my b.res";\n# include "unused";\n',
+        'drbd.d/site/a.conf': 'include ../../c.res;',
+        'my b.res': '',
+        'c.res': '',
+        unused: '',
+      });
+      const { stdout } = await collectIn(folder, ['one'], `${inOwnFolder} sh -s`);
+      expect(stdout)
+        .to.include('site/a.conf')
+        .and.include('my b.res')
+        .and.include('etc/c.res')
+        .and.not.include('unused');
+    }));
+
+  for (const [denied, mode] of [
+    ['etc/exports.d', 0],
+    ['etc/nfs.conf.d', 0o111],
+    ['etc/tgt', 0o444],
+    ['opt/b', 0],
+    ['private', 0],
+  ] as const)
+    it(`reports that it may not read the folder /${denied}`, () =>
+      inFolder(async (folder) => {
+        await put(join(folder, 'one'), {
+          [conf]: 'include /opt/*/*.conf\n',
+          'opt/a/a.conf': '',
+          [`${denied}/a.conf`]: '',
+        });
+        symlinkSync('../private/a.conf', join(folder, 'one/etc/exports'));
+        chmodSync(join(folder, 'one', denied), mode);
+        const asUser = process.getuid?.() === 0 ? 'setpriv --reuid=65534 --regid=65534 --clear-groups' : '';
+        const { code, stderr } = await collectIn(folder, ['one'], `${inOwnFolder} ${asUser} sh -s`);
+        chmodSync(join(folder, 'one', denied), 0o755);
+        expect(stderr).to.include(`permission denied: /${denied === 'private' ? 'etc/exports' : denied}\n`);
+        expect(code).to.equal(69);
+      }));
 
   const answering = (text: string): string => `cat >/dev/null; printf '${text}'`;
   const failures: [string, string[], string | undefined, number, RegExp][] = [
