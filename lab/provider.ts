@@ -54,7 +54,7 @@ export interface Provider {
   readonly resumesUp: boolean;
   /** Options for creating this provider in a worker process, which runs a copy of the cluster. Absent if it cannot run copies. */
   readonly copyOptions?: object;
-  /** Returns the facts about the host that will be stored in the record of each run. Absent if that needs a running machine. */
+  /** Returns the facts about the host that will be stored in the record of each run. Providers that need a running machine for this omit the method. */
   expectedHost?(): Promise<{ accelerator: string; host: Readonly<Record<string, string>> }>;
   /**
    * Starts every node of the topology with its name, addresses and keys, and waits until it is reachable. Nothing is provisioned. If

@@ -29,6 +29,8 @@ if (process.env[marker] === undefined) {
     symlinkSync(join(system, translated), join(folder, translated));
   }
   process.env[marker] = folder;
+  // Otherwise a test of `lab down --all` would stop the developer's own Vagrant labs.
+  process.env['XDG_STATE_HOME'] = join(folder, 'state');
   process.env[process.platform === 'win32' ? 'TEMP' : 'TMPDIR'] = folder;
   process.on('exit', () => {
     rmSync(folder, { recursive: true, force: true });

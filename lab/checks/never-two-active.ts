@@ -39,10 +39,7 @@ export const neverTwoActive: Check = {
         message: `${unwatched.node ?? ''} was not monitored after ${inSeconds(unwatched.atMs)}: ${unwatched.text}`,
       };
     const held = kinds.flatMap((of) => holdersOf(of, periods));
-    return {
-      verdict: 'pass',
-      message: `only one server at a time held each of these, in this order: ${held.join('; ')}`,
-    };
+    return { verdict: 'pass', message: `no two servers were active at once: ${held.join('; ')}` };
   },
 };
 
@@ -64,11 +61,11 @@ function nameOf({ of, subject }: Pick<HoldingPeriod, 'of' | 'subject'>): string 
   return resources[of].noun + (subject === undefined ? '' : ` ${subject}`);
 }
 
-/** Lists the successive holders of each address or replica, e.g. `the service address (nfs01, nfs02, nfs01)`. */
+/** Lists the successive holders of each address or replica, e.g. `nfs01, then nfs02 held the service address`. */
 function holdersOf(of: HoldingPeriod['of'], periods: readonly HoldingPeriod[]): string[] {
   const held = periods.filter((period) => period.of === of);
-  if (held.length === 0) return [`${resources[of].noun} (not recorded)`];
+  if (held.length === 0) return [`it was not recorded who ${resources[of].verb} ${resources[of].noun}`];
   return [...groupBy(held, nameOf)].map(
-    ([name, all]) => `${name} (${all.map(({ node }) => node).join(', ')})`,
+    ([name, all]) => `${all.map(({ node }) => node).join(', then ')} ${resources[of].verb} ${name}`,
   );
 }

@@ -15,6 +15,6 @@ export const twoActiveSeen: Check = {
       };
     const seen = events.find((event) => event.kind === 'both-active');
     const both = `${longest.holders.join(' and ')} were both primary for ${inSeconds(longest.toMs - longest.fromMs)}`;
-    return { verdict: 'pass', message: seen ? `${both}; their own status: ${seen.text}` : both };
+    return { verdict: 'pass', message: seen ? `${both}; the servers reported: ${seen.text}` : both };
   },
 };

@@ -46,7 +46,9 @@ export function tell(context: CliContext, text: string): void {
 
 export function healthLines(health: Health): string[] {
   return health.map((each) =>
-    each.ok ? `  ok    ${each.what}: ${each.found}` : `  FAIL  ${problemOf(each)}`,
+    each.ok && each.problem === undefined
+      ? `  ok    ${each.what}: ${each.found}`
+      : `  ${each.ok ? 'note' : 'FAIL'}  ${problemOf(each)}`,
   );
 }
 

@@ -38,10 +38,7 @@ export function freeze({ provenWithinMs = 30_000 }: ProofTimeLimit = {}): Fault 
       await untilPowerState(context, 'running', 10_000);
       await waitFor(
         `${node} to answer`,
-        async () => {
-          await lab.machine(node).exec('true', { timeoutMs: 10_000 });
-          return { done: true, value: true };
-        },
+        async () => ({ done: true, value: await lab.machine(node).exec('true', { timeoutMs: 10_000 }) }),
         { timeoutMs: 60_000, signal },
       );
     },

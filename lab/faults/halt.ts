@@ -1,6 +1,6 @@
 import { labClock } from '../util/lab-clock.ts';
 import type { Fault } from '../fault.ts';
-import { powerFault, untilKernelPrints } from './parts/power-fault.ts';
+import { powerFault, untilKernelStops } from './parts/power-fault.ts';
 
 /**
  * `halt -f`, the test that the original articles use. The kernel stops at once, no service is stopped first, and the machine keeps its
@@ -20,11 +20,7 @@ export function haltProvenWithin(provenWithinMs: number): Fault {
           const command = `(sleep 0.2; ${lab.platform.haltNowCommand}) </dev/null >/dev/null 2>&1 &`;
           await lab.machine(node).exec(command, { signal });
         },
-        evidence: async (context, withinMs) => {
-          const seen = await untilKernelPrints(context, 'System halted', withinMs);
-          context.lab.machine(context.node).setAway('it was halted');
-          return seen;
-        },
+        evidence: (context, withinMs) => untilKernelStops(context, 'System halted', withinMs),
         silentForMs: 3000,
       },
       { provenWithinMs },

@@ -1,5 +1,5 @@
 import type { Fault } from '../fault.ts';
-import { restartFault, untilKernelPrints, type ProofTimeLimit } from './parts/power-fault.ts';
+import { restartFault, untilKernelStops, type ProofTimeLimit } from './parts/power-fault.ts';
 
 /** Time limit for the shutdown, in which the services stop one after the other. */
 const shutdownMs = 180_000;
@@ -15,12 +15,7 @@ export function reboot({ provenWithinMs = shutdownMs }: ProofTimeLimit = {}): Fa
         const command = '(sleep 0.2; systemctl reboot) </dev/null >/dev/null 2>&1 &';
         await lab.machine(node).exec(command, { signal });
       },
-      evidence: async (context, withinMs) => {
-        const seen = await untilKernelPrints(context, 'Restarting system', withinMs);
-        // Mark the node as unreachable only after the shutdown, so that lab can keep recording while the services stop.
-        context.lab.machine(context.node).setAway('it is rebooting');
-        return seen;
-      },
+      evidence: (context, withinMs) => untilKernelStops(context, 'Restarting system', withinMs),
     },
     { provenWithinMs },
   );

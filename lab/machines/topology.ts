@@ -165,10 +165,7 @@ export function clientsOf(topology: Topology): Node[] {
 }
 
 /** Returns the addresses of a node's NICs and bonds. */
-export function addressesOf({
-  nics,
-  bonds = [],
-}: Node): { name: string; network: string; address: string }[] {
+export function addressesOf({ nics, bonds = [] }: Node): Pick<Bond, 'name' | 'network' | 'address'>[] {
   return [...nics, ...bonds].flatMap(({ name, network, address }) =>
     address === undefined ? [] : [{ name, network, address }],
   );

@@ -17,7 +17,9 @@ export const TwinOptions = strictShape({
   system: z
     .enum(['debian-12', 'debian-13'])
     .optional()
-    .describe('Default: debian-13 if the files show Pacemaker 3 or need its agents, or else debian-12'),
+    .describe(
+      'Default: debian-13 if the files show Pacemaker 3 or need the resource agents of Debian 13, or else debian-12',
+    ),
   clients: z
     .enum(['nfs', 'iscsi', 'smb', 'mariadb', 'postgresql', 'http', 'records', 'connect'])
     .optional()

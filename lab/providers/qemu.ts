@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readFile, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join } from 'node:path';
-import { HostError, InfrastructureError } from '../util/errors.ts';
+import { HostError, InfrastructureError, ignoring } from '../util/errors.ts';
 import { connectFabric, type FabricConnection } from '../machines/fabric/client.ts';
 import { stopFabric } from '../machines/fabric/start.ts';
 import { availableMemoryMib, neededMemoryMib } from '../machines/host/capacity.ts';
@@ -18,7 +18,7 @@ import { giveIdentity } from './qemu/give-identity.ts';
 import { ensureImage } from './qemu/image.ts';
 import { openLab, resumeFrom, snapshotDirectory } from './qemu/lab.ts';
 import { writeMachines, readMachines, savedStateFormat, type WantedMachines } from './qemu/kept-machines.ts';
-import { machineSpec, savedStateFile, type LabPlace, type Machines } from './qemu/place.ts';
+import { machineSpec, type LabPlace, type Machines } from './qemu/place.ts';
 import { endRuntime, prepareRuntime } from './qemu/runtime.ts';
 import { removeKilledBuilds } from '../util/cached-build.ts';
 import { continueLoaded, createOverlay, startMachine } from './qemu/machine.ts';
@@ -30,10 +30,9 @@ import {
   runtimeDirectory,
   runtimeRoot,
 } from './qemu/paths.ts';
-import { endMachine } from './qemu/process.ts';
+import { endMachine, runningMachinePid } from './qemu/process.ts';
 import { qemuVersion } from '../machines/host/qemu-versions.ts';
 import { makeFolder } from '../util/make-folder.ts';
-import { runningMachinePid } from './qemu/running.ts';
 import { cpuFacts } from '../machines/host/processor.ts';
 
 export interface QemuOptions extends WantedMachines {
@@ -127,12 +126,8 @@ async function attach(
   const pids = await Promise.all(request.topology.nodes.map(({ name }) => runningMachinePid(runtime, name)));
   const isRunning = (pid: unknown): boolean => pid !== undefined;
   if (!(evenBroken ? pids.some(isRunning) : pids.every(isRunning))) return undefined;
-  try {
-    return await openLab(await placeOf(options.home, request, machines), { watch: false });
-  } catch (error) {
-    if (error instanceof InfrastructureError) return undefined;
-    throw error;
-  }
+  const place = await placeOf(options.home, request, machines);
+  return (await openLab(place, { watch: false }).catch(ignoring(InfrastructureError))) ?? undefined;
 }
 
 function ensureMemory(request: LabRequest): void {
@@ -216,12 +211,8 @@ async function cloneFromBase(
   await rm(join(state, 'snapshots'), { recursive: true, force: true });
   await makeFolder(state, { mode: 0o700 });
   const key = deriveKeyPair(image.privateKey, `lab ${request.name}`);
-  const hostKeys = new Map(
-    request.topology.nodes.map(({ name }) => [
-      name,
-      deriveKeyPair(image.privateKey, `${name} of ${request.name}`),
-    ]),
-  );
+  const { nodes } = request.topology;
+  const hostKeyOf = (node: string) => deriveKeyPair(image.privateKey, `${node} of ${request.name}`);
   const machines: Machines = {
     stateVersion: await savedStateFormat(accelerator),
     kernel: image.kernel,
@@ -229,12 +220,12 @@ async function cloneFromBase(
     accelerator,
     privateKey: key.privateKey,
     publicKey: key.publicKey,
-    hostKeys: Object.fromEntries([...hostKeys].map(([name, pair]) => [name, pair.publicKey])),
+    hostKeys: Object.fromEntries(nodes.map(({ name }) => [name, hostKeyOf(name).publicKey])),
   };
   await writeMachines(state, machines);
   const place = await placeOf(home, request, machines);
   const bases = new Map<string, Base>();
-  for (const node of request.topology.nodes) {
+  for (const node of nodes) {
     const hardware = hardwareOf(node, request.topology);
     const shape = JSON.stringify(hardware);
     if (!bases.has(shape)) bases.set(shape, await ensureBase(image, hardware, accelerator, progress, signal));
@@ -243,18 +234,15 @@ async function cloneFromBase(
     await endRuntime(place.runtime);
     return await startAll(place, signal, async () => {
       await together(
-        request.topology.nodes.map((node) => async (inner) => {
+        nodes.map((node) => async (inner) => {
           const base = bases.get(JSON.stringify(hardwareOf(node, request.topology)));
           if (base === undefined) throw new InfrastructureError(`no base machine for ${node.name}`);
           const files = nodeFiles(state, node.name);
           await makeFolder(files.directory);
           await createOverlay(files.disk, base.disk, 'qcow2');
-          const qmp = await startMachine(machineSpec(place, node.name), {
-            incoming: base.memory,
-            outgoing: savedStateFile(place, node.name),
-          });
+          const qmp = await startMachine(machineSpec(place, node.name), base.memory);
           await continueLoaded(qmp);
-          await giveIdentity(place, node, hostKeys.get(node.name)?.privateKey ?? '', inner);
+          await giveIdentity(place, node, hostKeyOf(node.name).privateKey, inner);
           qmp.close();
         }),
         signal,

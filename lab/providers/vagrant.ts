@@ -11,7 +11,7 @@ import { together } from '../util/concurrent.ts';
 import type { PackageSource } from '../machines/platforms/package-source.ts';
 import { forgetLab, rememberLab } from './vagrant/all-labs.ts';
 import { keepRulesOverReboots } from './vagrant/guest-network/rules.ts';
-import type { Hypervisor, MachineId } from './vagrant/hypervisor.ts';
+import { hasPower, type Hypervisor, type MachineId } from './vagrant/hypervisor.ts';
 import { startFencing, stopFencing, untilFencingWorks } from './vagrant/fencing/client.ts';
 import { fencingFiles } from './vagrant/fencing/files.ts';
 import { fenceConfigOf, openVagrantLab, type VagrantSetup } from './vagrant/lab.ts';
@@ -40,13 +40,12 @@ export interface VagrantProviderOptions {
 /** Runs labs on machines that Vagrant makes. Power, cables and snapshots are controlled through virsh or VBoxManage. */
 export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProviderOptions): Provider {
   const idsOf = async ({ name, topology }: LabRequest): Promise<MachineId[]> => {
-    const found = await Promise.all(
-      topology.nodes.map(async (node) => ({
-        node,
-        id: await machineId(join(home, name), node.name, hypervisor.name),
-      })),
-    );
-    return found.flatMap(({ node, id }) => (id === undefined ? [] : [{ node, id }]));
+    const found: MachineId[] = [];
+    for (const node of topology.nodes) {
+      const id = await machineId(join(home, name), node.name, hypervisor.name);
+      if (id !== undefined) found.push({ node, id });
+    }
+    return found;
   };
 
   /** Returns undefined if a machine is missing or incomplete. */
@@ -129,18 +128,21 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
         );
       if (request.fences === true) await makeFolder(fencingFiles(directory).folder, { mode: 0o700 });
       await rememberStart(hypervisor.name, process.env);
-      return await openAndWait(
-        setup,
-        signal,
-        request.platform.init === 'systemd' ? keepRulesOverReboots : undefined,
-      );
+      const prepare = request.platform.init === 'systemd' ? keepRulesOverReboots : undefined;
+      return await openAndWait(setup, signal, prepare);
     },
     attach: async (request, _signal, { evenBroken = false } = {}) => {
       const setup = await loadSetup(request);
-      if (setup === undefined) return undefined;
-      const states = await Promise.all([...setup.ids.values()].map((id) => hypervisor.state(id)));
-      const isRunning = (state: string): boolean => state === 'running';
-      if (!(evenBroken ? states.some(isRunning) : states.every(isRunning))) return undefined;
+      const states = new Map<string, string>();
+      for (const { node, id } of await idsOf(request)) states.set(node.name, await hypervisor.state(id));
+      const all = [...states.values()];
+      if (!(evenBroken ? all.some(hasPower) : all.every((state) => state === 'running'))) return undefined;
+      if (setup === undefined) {
+        if (!evenBroken) return undefined;
+        const lost = request.topology.nodes.find(({ name }) => (states.get(name) ?? 'missing') === 'missing');
+        const why = lost ? `the machine ${lost.name} is missing` : 'its vagrant.json is missing or invalid';
+        throw new InfrastructureError(`lab '${request.name}' is incomplete: ${why}`, 'run lab up');
+      }
       // Start the fence server if it is not running, e.g. because the machines were started with plain `vagrant up`.
       await startFencing(setup.directory, fenceConfigOf(setup));
       return openVagrantLab(setup);
@@ -173,9 +175,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
 
 /** True when at least one machine of the lab is running or paused. */
 export async function runsOnVagrant(home: string, name: string, hypervisor: Hypervisor): Promise<boolean> {
-  for (const id of await existingMachines(join(home, name), hypervisor.name)) {
-    const state = await hypervisor.state(id);
-    if (state === 'running' || state === 'paused') return true;
-  }
+  for (const id of await existingMachines(join(home, name), hypervisor.name))
+    if (hasPower(await hypervisor.state(id))) return true;
   return false;
 }

@@ -3,7 +3,7 @@ import type { Phase } from './record.ts';
 /** Descriptions of the timers that can make an NFS client retry. Reports show one next to the `reconnect` phase. */
 export const clientTimers = {
   retransmission: 'the back-off of TCP; portblock would avoid it',
-  notReset: 'the back-off of TCP; portblock did not reset this connection',
+  despitePortblock: 'the back-off of TCP; portblock did not reset this connection',
   connecting: 'the back-off of TCP for a new connection',
   refused: 'a fixed pause of 3 s after a refused connection',
   silence: (timeo: string) => `timeo=${timeo}: the request arrived, but got no answer`,

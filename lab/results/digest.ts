@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { shortHash } from '../util/short-hash.ts';
 import type { RunRecord } from './record.ts';
 import type { TimelineEvent } from './timeline.ts';
 
@@ -16,7 +16,7 @@ export function digestOf(record: RunRecord): string {
     locks?.tries.map(({ startMs, endMs, result }) => [startMs, endMs, result]),
     ...(record.applications ?? []).map(({ samples }) => [samples.startMs, samples.endMs, samples.error]),
   ];
-  return createHash('sha256').update(JSON.stringify(happened)).digest('hex').slice(0, 16);
+  return shortHash(JSON.stringify(happened), 16);
 }
 
 /** Returns the events without `client-tries` and `write-hangs`, which follow from other data and which older records lack. */

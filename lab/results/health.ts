@@ -7,8 +7,8 @@ export function problemOf({ what, found, problem }: Health[number]): string {
   return problem ?? `the check "${what}" failed: ${found}`;
 }
 
-/** Returns the problems that pass, because they will end by themselves. */
-export function temporaryProblemsOf(health: Health): string[] {
+/** Returns the problems that do not fail the check, because they end by themselves or may be intended. */
+export function toleratedProblemsOf(health: Health): string[] {
   return health.flatMap(({ ok, problem }) => (ok ? (problem ?? []) : []));
 }
 

@@ -42,7 +42,10 @@ export function withImplied(settings: Settings): Settings {
   return { ...impliedFor(settings), ...settings };
 }
 
-/** Removes the implied settings. A setting that overrides a recommended value is kept; otherwise a rerun would use the recommendation. */
+/**
+ * Removes the settings that have their implied value. recommended=on changes the defaults, so with it a setting is kept if it differs from
+ * the recommended value. Otherwise a rerun would get the wrong one.
+ */
 export function withoutImplied(settings: Settings, recommended: Settings = {}): Settings {
   const implied = impliedFor(settings);
   return Object.fromEntries(

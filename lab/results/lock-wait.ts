@@ -1,13 +1,12 @@
 import { isClientPhase, type PhaseName } from './phases.ts';
 import type { Phase, RunRecord, Window } from './record.ts';
 import { highest } from './figures.ts';
+import type { Period } from './timeline.ts';
 
 /** A time in which no client could lock a file of the service. */
-export interface LockWait {
+export interface LockWait extends Period {
   /** The client that requested the lock. */
   client: string;
-  startMs: number;
-  endMs: number;
   seconds: number;
   /** True if the client was still waiting at the end of the run. */
   open: boolean;

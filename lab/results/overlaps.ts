@@ -6,14 +6,9 @@ export const overlapToleranceMs = 250;
 const stampDelayMs = 10;
 
 /** A time in which two servers held the same address, service or primary role. */
-export interface Overlap {
-  of: HoldingPeriod['of'];
-  /** The address or DRBD resource, if there are several. */
-  subject: string | undefined;
+export interface Overlap extends Pick<HoldingPeriod, 'of' | 'subject' | 'fromMs' | 'toMs'> {
   /** The two holders, the earlier one first. */
   holders: readonly [string, string];
-  fromMs: number;
-  toMs: number;
 }
 
 export function overlapsOf(periods: readonly HoldingPeriod[]): Overlap[] {

@@ -13,11 +13,11 @@ export interface PhaseFacts {
   happens?: string;
   /** Why clients wait during the phase, as a clause that can follow "because". */
   because?: string;
-  /** Number of its colour, 1 to 8. Phases that follow each other have different ones. */
+  /** Number of its colour, 1 to 8. Phases that usually follow each other have different ones. */
   colour: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
   /**
-   * The first of these events ends the phase. Empty if its end is instead derived from the state or the story of the run.
-   * Absent if the phase lasts until the client writes again, or is part of a wait for a lock.
+   * The earliest of these events ends the phase. The list is empty if the end is instead derived from the state or the story of the run.
+   * The field is omitted for phases that last until the end of the stall, and for the phases of a wait for a lock.
    */
   ends?: readonly Ending[];
   /** The settings that can determine the length of the phase. The first one that the stack has is reported. */
@@ -78,7 +78,7 @@ const table = {
     ends: [],
   },
 
-  // a planned move of the service; `held-up` is the time for which a write was already blocked, e.g. by a resync
+  // a planned move of the service; `held-up` is the part of the stall before the move began, e.g. because of a resync
   'held-up': {
     label: 'wait before the move',
     endsWhen: 'the move is ordered',
@@ -191,7 +191,7 @@ const table = {
   // the service does not move, but the clients cannot use it
   outage: {
     label: 'outage',
-    endsWhen: 'the outage is over',
+    endsWhen: 'the fault is healed, or DRBD gives up on its peer',
     colour: 1,
     ends: [['fault-lifted'], ['replication-lost']],
   },
@@ -287,10 +287,10 @@ const table = {
   write: { label: 'slow write', endsWhen: 'the write is acknowledged', colour: 6, ofClient: true },
 
   // a client asks for a lock
-  away: { label: 'service away', endsWhen: 'the service is back', colour: 1 },
+  away: { label: 'service down', endsWhen: 'the service is back', colour: 1 },
   'lock-grace': { label: 'grace period', endsWhen: 'the grace period ends', colour: 7 },
   'lock-grace-cut': { label: 'grace period', endsWhen: 'the service stops again', colour: 7 },
-  'away-again': { label: 'service away again', endsWhen: 'the service is back again', colour: 2 },
+  'away-again': { label: 'service down again', endsWhen: 'the service is back again', colour: 2 },
   'lock-grace-again': { label: 'second grace period', endsWhen: 'the second grace period ends', colour: 8 },
   'lock-retry': {
     label: 'next attempt',

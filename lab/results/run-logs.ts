@@ -70,10 +70,9 @@ function clockOffsets(
       .map(({ atMs }) => ({ node: event.node, atMs, offsetMs: event.atMs - atMs })),
   );
   // An event may match several log lines with the same text, so pick the offset that most matches agree on, to 100 ms.
-  const votes = new Map<number, number>();
-  const bucketOf = ({ offsetMs }: { offsetMs: number }): number => Math.round(offsetMs / 100);
-  for (const pair of pairs.flat()) votes.set(bucketOf(pair), (votes.get(bucketOf(pair)) ?? 0) + 1);
-  const votesFor = (pair: { offsetMs: number }): number => votes.get(bucketOf(pair)) ?? 0;
+  const bucketOf = ({ offsetMs }: { offsetMs: number }): string => String(Math.round(offsetMs / 100));
+  const votes = groupBy(pairs.flat(), bucketOf);
+  const votesFor = (pair: { offsetMs: number }): number => votes.get(bucketOf(pair))?.length ?? 0;
   const earlier = lines
     .map((line) => ({ node: line.node, atMs: line.atMs, offsetMs: (timeBeforeRun(line) ?? NaN) - line.atMs }))
     .filter(({ offsetMs }) => !Number.isNaN(offsetMs))

@@ -47,7 +47,7 @@ export const RunSummary = z.strictObject({
   budgets: z.array(z.number().positive()),
   /** Failed operations of all clients by errno. */
   errors: z.record(z.string(), z.int().positive()),
-  /** Acknowledged writes of all clients that are missing; null if they could not be read back. */
+  /** Acknowledged writes of all clients that are missing; null if none is known to be missing, but some could not be read back. */
   lost: z.int().nonnegative().nullable(),
   damaged: z.int().nonnegative().nullable(),
   /** How many lost writes of all clients an older NFS writer could hide. */

@@ -66,5 +66,5 @@ export interface Store {
    * Returns what would be removed; with `remove`, removes it.
    * @throws HostError if the accepted runs are unknown or a run cannot be removed
    */
-  prune(retention: Retention, options: { remove: boolean; now?: Date }): Promise<Pruning>;
+  prune(retention: Retention, options: { remove: boolean }): Promise<Pruning>;
 }

@@ -1,5 +1,5 @@
 import { summedByName } from './phases.ts';
-import { createHash } from 'node:crypto';
+import { shortHash } from '../util/short-hash.ts';
 import { hostClassOf } from './host-class.ts';
 import { overlapsOf, overlapToleranceMs } from './overlaps.ts';
 import type { ClientResult, RunRecord } from './record.ts';
@@ -94,7 +94,7 @@ export function versionsDigest(versions: RunRecord['versions']): string {
   const lines = Object.entries(versions).flatMap(([node, programs]) =>
     Object.entries(programs).map(([program, version]) => JSON.stringify([node, program, version])),
   );
-  return createHash('sha256').update(lines.sort().join('\n')).digest('hex').slice(0, 16);
+  return shortHash(lines.sort().join('\n'), 16);
 }
 
 function errorsOf(clients: readonly ClientResult[]): Record<string, number> {
@@ -102,10 +102,10 @@ function errorsOf(clients: readonly ClientResult[]): Record<string, number> {
   return Object.fromEntries(Object.entries(sums).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Adds up the known counts, so that one unknown count does not hide another client's loss. Returns null if none is known. */
+/** Adds up the known counts, so that one unknown count does not hide another client's loss. Returns null instead of an uncertain 0. */
 function sumOfKnown(counts: readonly (number | null)[]): number | null {
-  const known = counts.filter((count) => count !== null);
-  return known.length === 0 ? null : sum(known);
+  const total = sum(counts.map((count) => count ?? 0));
+  return total === 0 && (counts.length === 0 || counts.includes(null)) ? null : total;
 }
 
 function shortened(text: string): string {

@@ -1,9 +1,7 @@
+import type { Tuning } from './tuning.ts';
+
 /** The measured effect of a piece of advice: five runs in virtual time without the change, and the same five with it. */
-export interface Trial {
-  /** The advised setting. */
-  setting: string;
-  /** The change, as arguments of `--set`. */
-  set: readonly string[];
+export interface Trial extends Pick<Tuning, 'setting' | 'set'> {
   stack: string;
   /** A built-in scenario, or a file in bench/advice. */
   scenario: string;

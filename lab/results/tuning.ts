@@ -22,6 +22,11 @@ export interface Detection extends Tuning {
   presentSeconds: number;
 }
 
+/** Describes a new value for a setting. `others` are the assignments that must go with it. */
+function change(setting: string, from: string | number, to: string | number, others: string[] = []) {
+  return { setting, from: String(from), to: String(to), set: [`${setting}=${to}`, ...others] };
+}
+
 /** Below this, heartbeat often declares a busy server dead. */
 const minDeadtime = 4;
 /** In our runs, heartbeat declared a server dead up to this long after deadtime. */
@@ -61,15 +66,11 @@ export function shorterDetections(settings: Settings): Detection[] {
     ]
       .filter(({ to, every }) => to >= minDeadtime && to < deadtime && to > 2 * every)
       .map(({ to, every }) => ({
-        setting: 'deadtime',
-        from: String(deadtime),
-        to: String(to),
-        set: [
-          `deadtime=${to}`,
+        ...change('deadtime', deadtime, to, [
           ...(every === keepalive ? [] : [`keepalive=${every}`]),
           // Keep warntime below the new deadtime. lab reads 0 as half of deadtime.
           ...(warntime >= to ? ['warntime=0'] : []),
-        ],
+        ]),
         leastSeconds: to - every + detectionLagSeconds,
         mostSeconds: to + detectionLagSeconds,
         presentSeconds: deadtime + detectionLagSeconds,
@@ -82,10 +83,7 @@ export function shorterDetections(settings: Settings): Detection[] {
   return [Math.round(token / 2), minTokenMs]
     .filter((to) => to >= minTokenMs && to < token)
     .map((to) => ({
-      setting: 'token',
-      from: String(token),
-      to: String(to),
-      set: [`token=${to}`, ...('consensus' in settings ? [`consensus=${consensusMs(to)}`] : [])],
+      ...change('token', token, to, 'consensus' in settings ? [`consensus=${consensusMs(to)}`] : []),
       leastSeconds: ((detectionPerToken - 1 / sendsPerToken) * to) / 1000,
       mostSeconds: (detectionPerToken * to) / 1000,
       presentSeconds: Math.max(detectionPerToken * token, token + numberOf(settings['consensus'])) / 1000,
@@ -99,10 +97,7 @@ export function shorterDetections(settings: Settings): Detection[] {
 export function noFailback(settings: Settings): Tuning | undefined {
   if (settings['autoFailback'] !== true) return undefined;
   return {
-    setting: 'autoFailback',
-    from: 'on',
-    to: 'off',
-    set: ['autoFailback=off'],
+    ...change('autoFailback', 'on', 'off'),
     reason: 'the service moved back when its first server returned',
     risk: 'the service stays on the second server until you move it',
     source: 'ha.cf of heartbeat, auto_failback',
@@ -118,11 +113,9 @@ export function shorterGrace(settings: Settings): Tuning | undefined {
   if (typeof graceSeconds !== 'number' || graceSeconds <= shortGraceSeconds) return undefined;
   // Shorten the lease too if necessary, because it must not exceed the grace period.
   const lease = numberOf(settings['nfs.leaseTime']) > shortGraceSeconds;
+  const others = lease ? [`nfs.leaseTime=${shortGraceSeconds}`] : [];
   return {
-    setting: 'nfs.graceTime',
-    from: String(graceSeconds),
-    to: String(shortGraceSeconds),
-    set: [`nfs.graceTime=${shortGraceSeconds}`, ...(lease ? [`nfs.leaseTime=${shortGraceSeconds}`] : [])],
+    ...change('nfs.graceTime', graceSeconds, shortGraceSeconds, others),
     reason: 'the NFS server granted no new locks during its grace period',
     risk: `a client that returns later than ${shortGraceSeconds} s after the failover loses its locks`,
     source: 'RFC 8881, 8.4.2',
@@ -133,10 +126,7 @@ export function shorterGrace(settings: Settings): Tuning | undefined {
 export function newerNfs(settings: Settings): Tuning | undefined {
   if (settings['nfs.version'] !== '3') return undefined;
   return {
-    setting: 'nfs.version',
-    from: '3',
-    to: '4.2',
-    set: ['nfs.version=4.2'],
+    ...change('nfs.version', '3', '4.2'),
     reason: 'an NFSv3 server cannot tell when all clients have reclaimed their locks',
     risk: 'if one client does not return, the others cannot open files until the grace period is over',
     source: 'RFC 8881, 8.4.2.1',
@@ -148,10 +138,7 @@ export function addressLast(settings: Settings): Tuning | undefined {
   if (settings['order'] !== 'article' || settings['nfsserver'] === 'cloned' || settings['portblock'] === true)
     return undefined;
   return {
-    setting: 'order',
-    from: 'article',
-    to: 'export-before-address',
-    set: ['order=export-before-address'],
+    ...change('order', 'article', 'export-before-address'),
     reason: 'writes failed with EACCES, because the address starts before the export and stops after it',
     risk: 'the stall is longer, because clients wait for the back-off of TCP, and a soft mount may give up',
     source: 'SUSE, Highly Available NFS Storage with DRBD and Pacemaker',

@@ -46,19 +46,16 @@ export interface RunMaterial extends Pick<
 
 /** Builds the record of a run, without checks and verdict. */
 export function buildRecord(material: RunMaterial): RunRecord {
-  const { spec, scenario, lab, journal, data, stage } = material;
+  const { spec, scenario, lab, journal, data, stage, hostFacts } = material;
+  const { stack, settings } = spec;
   const durationMs = round(journal.nowMs());
   const seen = [...journal.events, ...writerEvents(material), ...lockEvents(material.locks)].sort(
     (a, b) => a.atMs - b.atMs,
   );
   const empty = { ...emptyRecord(spec, scenario, material.broken), accelerator: lab.accelerator };
-  const predictedRun = {
-    stack: spec.stack,
-    settings: spec.settings,
-    record: { ...empty, host: material.hostFacts, faults: stage.faults },
-  };
+  const predictedRun = { stack, settings, record: { ...empty, host: hostFacts, faults: stage.faults } };
   const history = historyOf({ events: seen });
-  const timeo = timeoOf(spec.settings);
+  const timeo = timeoOf(settings);
   const measured = stage.windows.map((opened) => {
     const window = withDecidingTimer(measureWindow(opened, material, seen, history), seen, timeo);
     const prediction = predictWindow(opened, predictedRun, material.earlier);
@@ -78,13 +75,11 @@ export function buildRecord(material: RunMaterial): RunRecord {
     durationMs,
     stallSeconds: first?.stallSeconds ?? null,
     clients: data.map((writer) => {
-      const service = spec.stack
-        .services?.(spec.settings)
-        .find(({ clients }) => clients.includes(writer.client));
+      const service = stack.services?.(settings).find(({ clients }) => clients.includes(writer.client));
       return {
         ...clientResult(writer, material.readBacks, windows),
         ...(service && { service: service.title }),
-        workload: (service?.workload ?? spec.stack.workload(spec.settings)).kind,
+        workload: (service?.workload ?? stack.workload(settings)).kind,
       };
     }),
     ...(material.applications && { applications: material.applications }),
@@ -106,7 +101,7 @@ export function buildRecord(material: RunMaterial): RunRecord {
       uncertaintyMs: round(machine.wallClock.uncertaintyMs ?? 1e6),
     })),
     versions: material.versions,
-    host: material.hostFacts,
+    host: hostFacts,
     load: material.load,
     locks: material.locks,
     files: material.files,

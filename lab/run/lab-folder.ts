@@ -32,8 +32,9 @@ export type LabDescription = z.infer<typeof LabDescription>;
 export interface KnownLab {
   description: LabDescription;
   directory: string;
-  /** `damaged`: the lab is not running, and its snapshot is missing. */
-  state: 'running' | 'stopped' | 'damaged';
+  /** `damaged`: the lab is not running, and its snapshot is missing. `unknown`: its hypervisor reported `problem`. */
+  state: 'running' | 'stopped' | 'damaged' | 'unknown';
+  problem?: string;
   /** What another process is doing with the lab, if one holds its lock. */
   busyWith: string | null;
   /** A scenario or `lab inject` ran on it since it was last healthy: the next use restores it. */
@@ -84,11 +85,12 @@ export async function readLabs(
         if (description === undefined) return undefined;
         const snapshotLost =
           description.snapshot !== null && !existsSync(join(directory, 'snapshots', description.snapshot));
-        const running = await isRunning(description);
+        const running = await isRunning(description).catch((error: unknown) => ({ error }));
         return {
           description,
           directory,
           state: running ? 'running' : snapshotLost ? 'damaged' : 'stopped',
+          ...(typeof running === 'object' ? { state: 'unknown', problem: messageOf(running.error) } : {}),
           busyWith: (await lockPurpose(lockFile(directory))) ?? null,
           dirty: isDirty(directory),
         };

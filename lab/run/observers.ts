@@ -136,14 +136,13 @@ export async function startObservers(
         .map((machine) => machine.calibrate(3).catch(() => undefined)),
     );
   };
-  let cancelTimer = (): void => undefined;
   const calibrateAgain = (): void => {
     calibration ??= calibrate().finally(() => {
       calibration = undefined;
     });
     cancelTimer = labClock.after(calibrateEveryMs, calibrateAgain);
   };
-  cancelTimer = labClock.after(calibrateEveryMs, calibrateAgain);
+  let cancelTimer = labClock.after(calibrateEveryMs, calibrateAgain);
   const observers: Observers = {
     leave: (node) => {
       ignoredNodes.add(node);

@@ -13,7 +13,7 @@ import { shellQuote } from '../util/shell-quote.ts';
 import { InfrastructureError, UsageError } from '../util/errors.ts';
 import { writeFiles } from '../util/files.ts';
 
-const directoryOf = ({ home: labsFolder, name }: LabSpec): string => labDirectory(labsFolder, name);
+const directoryOf = ({ home, name }: LabSpec): string => labDirectory(home, name);
 
 /**
  * Returns a healthy lab. `fresh` provisions it again even if it exists. A lab that cannot be provisioned is removed, unless Vagrant can
@@ -25,8 +25,7 @@ export async function up(
   signal: AbortSignal,
   { fresh = false }: { fresh?: boolean } = {},
 ): Promise<UpOutcome> {
-  const { home: labsFolder, name } = spec;
-  const logs = failedLogsDirectory(labsFolder, name);
+  const logs = failedLogsDirectory(spec.home, spec.name);
   return await withLock(directoryOf(spec), 'bringing it up', async () => {
     const outcome = await bringUp(spec, progress, signal, {
       fresh,
@@ -90,11 +89,10 @@ export async function onRunningLab<T>(
 
 /** Stops a lab. `purge` also deletes its folder and snapshot. Safe to call twice. @throws HostError if another command uses it */
 export async function down(
-  lab: { provider: Provider; home: string; name: string },
+  { provider, home, name }: { provider: Provider; home: string; name: string },
   options: { purge: boolean },
 ): Promise<void> {
-  const { provider, home: labsFolder, name } = lab;
-  const directory = labDirectory(labsFolder, name);
+  const directory = labDirectory(home, name);
   if (!existsSync(directory)) await provider.destroy(name, options);
   else
     await withLock(directory, 'taking it down', async () => {
@@ -102,5 +100,5 @@ export async function down(
       const purge = options.purge || !existsSync(join(directory, 'lab.json'));
       await provider.destroy(name, { purge });
     });
-  if (options.purge) await rm(failedLogsDirectory(labsFolder, name), { recursive: true, force: true });
+  if (options.purge) await rm(failedLogsDirectory(home, name), { recursive: true, force: true });
 }

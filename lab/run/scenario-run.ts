@@ -16,7 +16,7 @@ import {
 } from '../util/errors.ts';
 import { hostWork, labClock } from '../util/lab-clock.ts';
 import type { Progress } from '../util/progress.ts';
-import type { StartLockWatch } from './writers/nfs-lock.ts';
+import type { StartLockWatch } from './writers/lock-watch.ts';
 import { buildRecord, emptyRecord } from './build-record.ts';
 import { watchConsoles } from './consoles.ts';
 import { delayFirstFault, drawFaultDelay, type Repeat } from './fault-delay.ts';

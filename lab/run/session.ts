@@ -4,7 +4,7 @@ import type { RunRecord } from '../results/record.ts';
 import { clientsOf } from '../machines/topology.ts';
 import { together } from '../util/concurrent.ts';
 import { applicationsOf, type Applications } from './writers/applications.ts';
-import type { LockWatch, StartLockWatch } from './writers/nfs-lock.ts';
+import type { LockWatch, StartLockWatch } from './writers/lock-watch.ts';
 import type { Journal } from './journal.ts';
 import type { LabSpec } from './spec.ts';
 import { startWatchdogs, type Watchdogs } from './watchdogs.ts';
@@ -122,14 +122,12 @@ async function startCaptures(lab: Lab, folder: string): Promise<() => Promise<st
       `${lab.provider} does not support frame capture`,
       'omit --pcap, or use --provider qemu',
     );
-  const started = await Promise.all(
-    lab.topology.networks.map(async ({ name }) => ({
-      file: `${name}.pcap`,
-      id: await fabric.startCapture(name, join(folder, `${name}.pcap`)),
-    })),
+  const networks = lab.topology.networks.map(({ name }) => ({ name, file: `${name}.pcap` }));
+  const ids = await Promise.all(
+    networks.map(({ name, file }) => fabric.startCapture(name, join(folder, file))),
   );
   return async () => {
-    await Promise.all(started.map(({ id }) => fabric.stopCapture(id)));
-    return started.map(({ file }) => file);
+    await Promise.all(ids.map((id) => fabric.stopCapture(id)));
+    return networks.map(({ file }) => file);
   };
 }

@@ -43,6 +43,7 @@ export function stageLog(journal: Journal, progress: Progress, signal: AbortSign
     warn: progress.note.bind(progress),
     step: async (text, work, label) => {
       if (signal.aborted) throw new InterruptedError();
+      // Checks find a step by its label, which records store in the field `shows`.
       note(text, 'step', undefined, undefined, label && { shows: label });
       running += 1;
       return await progress.step(text, work).finally(() => (running -= 1));

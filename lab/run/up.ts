@@ -64,7 +64,8 @@ export async function bringUp(
   signal: AbortSignal,
   { fresh = false, pristine = false, onFailedLogs }: UpOptions = {},
 ): Promise<UpOutcome> {
-  ensureProviderSupports(spec.provider, spec.stack, spec.settings);
+  const { provider, stack, settings } = spec;
+  ensureProviderSupports(provider, stack, settings);
   const startup = { spec, progress, signal, onFailedLogs };
   const startedMs = hostClock.nowMs();
   const directory = labDirectory(spec.home, spec.name);
@@ -77,14 +78,10 @@ export async function bringUp(
   const stored = fresh ? undefined : await readLabJson(directory);
   if (stored !== undefined && sameLab(stored, spec)) {
     if (!pristine && !isDirty(directory)) {
-      const lab = await spec.provider.attach(labRequestOf(spec), signal);
+      const lab = await provider.attach(labRequestOf(spec), signal);
       if (lab !== undefined) {
         try {
-          const health = await spec.stack.health(lab, spec.settings, {
-            thorough: false,
-            isStarting: true,
-            signal,
-          });
+          const health = await stack.health(lab, settings, { thorough: false, isStarting: true, signal });
           if (health.every((condition) => condition.ok)) return outcome(lab, 'attached', health);
           progress.note(`the running lab is not healthy: ${problemsOf(health).join('; ')}`);
         } catch (error) {
@@ -219,19 +216,15 @@ async function tryRestore(startup: Startup, snapshot: string, retriesLeft = 1): 
 
 /** With `thorough`, also runs the slow checks, such as test writes. A lab only needs them once, before its snapshot is taken. */
 async function untilHealthy(
-  { spec, progress, signal }: Startup,
+  { spec: { stack, settings }, progress, signal }: Startup,
   lab: Lab,
   { thorough }: { thorough: boolean },
 ): Promise<Health> {
   const wait = (inner: AbortSignal): Promise<Health> =>
     waitFor(
-      `${spec.stack.name} to be healthy`,
+      `${stack.name} to be healthy`,
       async () => {
-        const health = await spec.stack.health(lab, spec.settings, {
-          thorough,
-          isStarting: true,
-          signal: inner,
-        });
+        const health = await stack.health(lab, settings, { thorough, isStarting: true, signal: inner });
         return health.every((condition) => condition.ok)
           ? { done: true, value: health }
           : { done: false, state: problemsOf(health).join('; ') };

@@ -73,9 +73,8 @@ export async function startWatchdogs(lab: Lab, journal: Journal): Promise<Watchd
   // If a watchdog cannot be started, continue without it. It is then left out of the record.
   await Promise.allSettled(lab.machines.map(start));
   const fabric = await lab.fabric
-    ?.observe({ pace: true }, (networkEvent) => {
-      if (networkEvent.kind === 'pace')
-        note('fabric', networkEvent.everyMs, networkEvent.atMs, networkEvent.wakes, networkEvent.worstLateMs);
+    ?.observe({ pace: true }, (seen) => {
+      if (seen.kind === 'pace') note('fabric', seen.everyMs, seen.atMs, seen.wakes, seen.worstLateMs);
     })
     .catch(() => undefined);
 

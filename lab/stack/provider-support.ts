@@ -1,5 +1,5 @@
 import { HostError } from '../util/errors.ts';
-import { settingsCommand } from './settings-command.ts';
+import { settingsCommand } from './settings.ts';
 import type { Capability, Provider } from '../provider.ts';
 import type { Settings, Stack } from '../stack.ts';
 

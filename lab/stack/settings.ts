@@ -6,7 +6,7 @@ import { didYouMean } from '../util/did-you-mean.ts';
 import { UsageError, inQuotes } from '../util/errors.ts';
 import type { LineOf, YamlPath } from '../util/yaml.ts';
 import { allSettingsOf, unusedSettingMessages } from './application-settings.ts';
-import { settingsCommand } from './settings-command.ts';
+import { shellQuote } from '../util/shell-quote.ts';
 
 /**
  * Returns the edition's default settings, overridden by `--set name=value` arguments or by YAML values, where
@@ -111,6 +111,18 @@ function parse(stack: Pick<Stack, 'name'>, setting: Setting, value: unknown, lin
   const rule = parsed.error.issues.map((issue) => issue.message).join('; ');
   const given = inQuotes(`${setting.name}=${typeof value === 'string' ? value : JSON.stringify(value)}`);
   throw new UsageError(`${line}${given} is not valid: ${rule}`, settingsHint(stack));
+}
+
+/** The files of users' own stacks, by name of the stack. These names never clash with built-in stacks. */
+const files = new Map<string, string>();
+
+export function rememberStackFile(stack: string, file: string): void {
+  files.set(stack, file);
+}
+
+/** Returns the command that lists the settings of a stack. For a user's own stack, the command names the stack's file. */
+export function settingsCommand(stack: string): string {
+  return `lab list settings --stack ${shellQuote(files.get(stack) ?? stack)}`;
 }
 
 export function settingsHint({ name }: Pick<Stack, 'name'>): string {

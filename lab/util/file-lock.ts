@@ -5,7 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { HostError, LabError, hostFailure } from './errors.ts';
 import { placeInWords, samePlace, thisPlace, type ProcessPlace } from './process-place.ts';
-import { checkLiveness, openLivenessSocket, type LivenessSocket } from './sign-of-life.ts';
+import { checkLiveness, openLivenessSocket } from './sign-of-life.ts';
 import { hostClock } from './lab-clock.ts';
 import { pause } from './wait.ts';
 
@@ -44,11 +44,10 @@ export async function holdLock(
   purpose: string,
   { what = file, waitMs = 400, signal }: { what?: string; waitMs?: number; signal?: AbortSignal } = {},
 ): Promise<Lock> {
-  const here = await thisPlace();
-  const mine = await newClaim(file, here);
+  const mine = await newClaim(file);
   const deadline = performance.now() + waitMs;
   for (;;) {
-    const taken = await tryToHold(file, mine, purpose, here);
+    const taken = await tryToHold(file, mine, purpose);
     if ('release' in taken) return taken;
     if (performance.now() >= deadline)
       throw new HostError(`${what} is in use by ${taken.process} (${taken.purpose})`, taken.hint);
@@ -59,11 +58,12 @@ export async function holdLock(
 
 /** What the holder of a lock is doing; undefined if the lock is free. */
 export async function lockPurpose(file: string): Promise<string | undefined> {
-  const holder = await livingHolder(file, undefined, await thisPlace()).catch(() => undefined);
+  const holder = await livingHolder(file, await thisPlace()).catch(() => undefined);
   return holder === undefined ? undefined : `${holder.purpose} (${holder.process})`;
 }
 
-async function newClaim(file: string, here: ProcessPlace | undefined): Promise<Claim> {
+async function newClaim(file: string): Promise<Claim> {
+  const here = await thisPlace();
   const { startTime } = await readProcess('self');
   const id = randomBytes(4).toString('hex');
   const place = here === undefined ? '' : `-${here.host}-${here.boot}-${here.pids}`;
@@ -77,25 +77,20 @@ async function newClaim(file: string, here: ProcessPlace | undefined): Promise<C
 }
 
 /** Tries once to take the lock. Returns the lock, or else the process that holds it. */
-async function tryToHold(
-  file: string,
-  mine: Claim,
-  purpose: string,
-  here: ProcessPlace | undefined,
-): Promise<Lock | Holder> {
-  let livenessSocket: LivenessSocket | undefined;
+async function tryToHold(file: string, mine: Claim, purpose: string): Promise<Lock | Holder> {
+  let closeSocket: (() => Promise<void>) | undefined;
   const release = async (): Promise<void> => {
     await rm(mine.file, { force: true });
-    await livenessSocket?.end();
+    await closeSocket?.();
   };
   try {
-    const holder = await livingHolder(file, mine, here);
+    const holder = await livingHolder(file, mine.place, mine);
     if (holder !== undefined) return holder;
     // Create the socket before the claim: other containers cannot tell whether the owner of a claim without a socket has ended.
-    if (here !== undefined || process.platform === 'win32')
-      livenessSocket = await openLivenessSocket(mine.socket);
+    if (mine.place !== undefined || process.platform === 'win32')
+      closeSocket = await openLivenessSocket(mine.socket);
     await writeClaim(mine.file, purpose);
-    const rival = await livingHolder(file, mine, here);
+    const rival = await livingHolder(file, mine.place, mine);
     if (rival === undefined) return { release };
     await release();
     return rival;
@@ -117,11 +112,7 @@ async function writeClaim(file: string, purpose: string): Promise<void> {
 }
 
 /** Returns the first running process with a claim other than `mine`. Deletes the stale claims and sockets of ended processes. */
-async function livingHolder(
-  file: string,
-  mine: Claim | undefined,
-  here: ProcessPlace | undefined,
-): Promise<Holder | undefined> {
+async function livingHolder(file: string, here?: ProcessPlace, mine?: Claim): Promise<Holder | undefined> {
   const entries = await readdir(dirname(file));
   const claims = entries.flatMap((entry) => parseClaim(file, entry) ?? []);
   for (const socket of socketsOf(file, entries))
@@ -184,10 +175,7 @@ async function describeHolder(
   state: 'alive' | 'unknown',
 ): Promise<Holder> {
   const purpose = await readFile(file, 'utf8').catch(() => '');
-  const where =
-    place === undefined || here === undefined || samePlace(place, here)
-      ? ''
-      : ` ${placeInWords(place, here)}`;
+  const where = place && here && !samePlace(place, here) ? ` ${placeInWords(place, here)}` : '';
   return {
     process: `process ${pid}${where}`,
     purpose: purpose === '' ? 'acquiring the lock' : purpose,

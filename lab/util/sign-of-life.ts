@@ -3,17 +3,12 @@ import { open, rm } from 'node:fs/promises';
 import { createConnection, createServer } from 'node:net';
 import { basename, dirname } from 'node:path';
 
-/** A listening socket that shows other processes that this process is alive. */
-export interface LivenessSocket {
-  end(): Promise<void>;
-}
-
 /**
  * Listens on a Unix socket (on Windows, a named pipe) for as long as this process lives. Unlike a pid, the socket can be checked from any
  * container on this host that mounts the folder.
- * @returns undefined if the file system does not support sockets
+ * @returns a function that closes the socket; undefined if the file system does not support sockets
  */
-export async function openLivenessSocket(path: string): Promise<LivenessSocket | undefined> {
+export async function openLivenessSocket(path: string): Promise<(() => Promise<void>) | undefined> {
   const server = createServer((connection) => connection.destroy());
   try {
     // Let other users connect too. All they can learn is that this process is running.
@@ -24,11 +19,9 @@ export async function openLivenessSocket(path: string): Promise<LivenessSocket |
   }
   server.on('error', () => undefined);
   server.unref();
-  return {
-    end: async () => {
-      await rm(path, { force: true });
-      server.close();
-    },
+  return async () => {
+    await rm(path, { force: true });
+    server.close();
   };
 }
 

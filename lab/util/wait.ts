@@ -3,6 +3,7 @@ import { hostClock, hostWork, labClock, type LabClock } from './lab-clock.ts';
 
 /** The result of one check: done, or the current state. */
 export type PollResult<T> = { done: true; value: T } | { done: false; state: string };
+type Poll<T> = () => PollResult<T> | Promise<PollResult<T>>;
 
 export interface WaitOptions {
   timeoutMs: number;
@@ -22,18 +23,14 @@ export interface WaitOptions {
  * @param awaited what to wait for, for the error message
  * @throws TimeoutError with the last state; InterruptedError when the signal fires
  */
-export async function waitFor<T>(
-  awaited: string,
-  check: () => PollResult<T> | Promise<PollResult<T>>,
-  options: WaitOptions,
-): Promise<T> {
+export async function waitFor<T>(awaited: string, check: Poll<T>, options: WaitOptions): Promise<T> {
   const waiting = pollUntilDone(awaited, check, options);
   return await (options.clock === hostClock ? hostWork(waiting) : waiting);
 }
 
 async function pollUntilDone<T>(
   awaited: string,
-  check: () => PollResult<T> | Promise<PollResult<T>>,
+  check: Poll<T>,
   { timeoutMs, everyMs = 250, between, signal, clock = labClock }: WaitOptions,
 ): Promise<T> {
   const deadline = clock.nowMs() + timeoutMs;
@@ -64,7 +61,7 @@ const maxBackoffMs = 2000;
 const lastCheckMs = 100;
 
 async function checkOnce<T>(
-  check: () => PollResult<T> | Promise<PollResult<T>>,
+  check: Poll<T>,
   timeoutMs: number,
   signal: AbortSignal | undefined,
   clock: LabClock,

@@ -43,7 +43,7 @@ export interface Manager {
   files: readonly string[];
   /** Checks the manager's status on a server. Put the membership condition first: `allMembers` ignores the others. */
   status(server: string, others: readonly string[]): Reading<Health>;
-  /** Lists what would keep a server from taking over although it is a member, such as a ban. */
+  /** Lists what endangers the next takeover although the server is a member, such as a ban or a dead link. */
   obstacles?(server: string): Reading<Health>;
   networks: Pick<FaultTargets['networks'], 'heartbeat' | 'serialLine' | 'quorum'>;
   targets: Pick<

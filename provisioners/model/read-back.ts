@@ -56,19 +56,19 @@ async function readService(
 ): Promise<ReadBackResult> {
   const lab = withOnlyClientsOf(service, wholeLab);
   const writers = allWriters.filter(({ client }) => service.clientNames?.includes(client) ?? true);
-  const unread = (texts: ReadBackResult['texts'], who: string): ReadBackResult => ({
+  const withoutReplicas = (texts: ReadBackResult['texts'], why: string): ReadBackResult => ({
     texts,
-    unread: [`the replicas were not read, because ${who} active`],
+    unread: [`the replicas were not read, because ${why}`],
     replicas: null,
   });
   const [server, ...more] = await activeServers(lab, service);
-  if (server === undefined) return unread([], 'no server is');
+  if (server === undefined) return withoutReplicas([], 'no server is active');
   const read = async (): Promise<ReadBackResult> => {
     const byClients = await readByClients(service.clients, lab, writers, signal);
     const texts = byClients.filter((each) => typeof each !== 'string').flat();
     const readErrors = byClients.filter((each) => typeof each === 'string');
     // With two active servers, report the replicas as unread: the clients may have read the side that will be discarded.
-    if (more.length > 0) return unread(texts, 'both servers are');
+    if (more.length > 0) return withoutReplicas(texts, 'several servers are active');
     const stored = await service.stored?.(lab, server, writers, signal);
     return {
       ...stored,
@@ -98,7 +98,7 @@ async function readByClients(
       const unopened = others
         .filter((_, n) => stdout.split('\n')[n] === '-')
         .map(({ path }) => shellQuote(path));
-      const retry = `LC_ALL=C cat ${unopened.join(' ')} >/dev/null && echo 'cat: the first attempt failed' >&2; :`;
+      const retry = `for file in ${unopened.join(' ')}; do LC_ALL=C cat "$file" >/dev/null && echo "cat: $file could be opened only at the second attempt" >&2; done; :`;
       const errors = stderr + (unopened.length > 0 ? (await machine.exec(retry, options)).stderr : '');
       const error = /^(?:base64|cat): (?!.*No such file)(.+)/m.exec(errors)?.[1];
       return error

@@ -144,8 +144,10 @@ export async function healthOf(
 ): Promise<Health> {
   const servers = serverNames(lab);
   const status = (server: string): Reading<Health> => manager.status(server, othersThan(server, servers));
-  const obstacles = (server: string): Reading<Health>[] =>
-    isStarting || manager.obstacles === undefined ? [] : [manager.obstacles(server)];
+  const obstacles = (server: string): Reading<Health>[] => [
+    ...(isStarting || manager.obstacles === undefined ? [] : [manager.obstacles(server)]),
+    ...(isStarting || options.thorough ? [] : [fileSystemProblems(services, server)]),
+  ];
   const readings = (server: string): Reading<unknown>[] => [
     status(server),
     ...obstacles(server),
@@ -183,6 +185,28 @@ export async function healthOf(
   }
   const extraConditions = await health?.(lab, { ...options, active: activeAmong(answers, services[0]) });
   return [...conditions, ...(extraConditions ?? [])];
+}
+
+/**
+ * Finds file systems that may refuse writes, for checks that make no test writes. After errors=remount-ro, current kernels still list
+ * ext4 as rw, so its error count is read too.
+ */
+function fileSystemProblems(services: readonly ServiceModel[], server: string): Reading<Health> {
+  return {
+    commands: { ext4: "grep -Hs '^[1-9]' /sys/fs/ext4/*/errors_count" },
+    read: (output) => {
+      const readOnly = services.filter(({ mountPoint }) =>
+        output('mounts')
+          .match(/\S+(?= \S+ ro\b)/g)
+          ?.includes(mountPoint),
+      );
+      const damaged = output('ext4').match(/[^/]+(?=\/errors_count)/g) ?? [];
+      return [
+        ...readOnly.map(({ mountPoint }) => `${mountPoint} is read-only on ${server}`),
+        ...damaged.map((device) => `the file system on ${device} of ${server} has errors`),
+      ].map((problem) => condition(`the file systems of ${server} work`, problem, problem));
+    },
+  };
 }
 
 /** Checks the role of a server: one server must be active, and the others must hold no part of the service. */

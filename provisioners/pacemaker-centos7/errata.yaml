@@ -12,7 +12,7 @@ Vagrant:
     handling: Vagrantfiles of lab contain the name of the cluster.
   - says: config.vm.box = "bento/centos-7.2"
     right: Give the address of a box.
-    why: Vagrant finds that name in HashiCorp's registry, which closes at the end of 2026.
+    why: Vagrant finds that name in HashiCorp's registry, whose closure was announced for the end of 2026.
     handling: >-
       period: the box of CentOS 7.8 from cloud.centos.org. Its packages are now only at vault.centos.org.
       current: Debian.

@@ -19,7 +19,7 @@ export function cibOf(settings: Settings): string {
   const { resources, constraints } = serviceResources(settings);
   const delay = fencingDelaySeconds(settings);
   return nfsCib(settings, {
-    firstServerScore: '100',
+    initialLocationScore: '100',
     properties: {
       ...(delay > 0 ? { 'priority-fencing-delay': `${delay}s` } : {}),
       'start-failure-is-fatal': 'false',

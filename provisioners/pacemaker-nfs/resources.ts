@@ -20,7 +20,7 @@ const clients = clientsOf(machines).map(({ name }) => addressOn(machines, name, 
 
 export function cibOf(settings: Settings): string {
   return nfsCib(settings, {
-    firstServerScore: 'INFINITY',
+    initialLocationScore: 'INFINITY',
     properties: {
       'priority-fencing-delay': `${numberSetting(settings, 'fencing.delay')}s`,
       // Emulated machines always exceed the default of 80 %, and Pacemaker would then run fewer actions at once.

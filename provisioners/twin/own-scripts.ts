@@ -44,7 +44,7 @@ export function runsUnchanged(input: Input, resource: Resource): boolean {
   );
 }
 
-/** Returns whether this is an uncloned resource that the twin replaces with a dummy. lab's test server can run in its place. */
+/** Returns whether this is an uncloned resource that the twin replaces with a dummy. One of these may later be chosen to run lab's test daemon. */
 export function becomesDummy(input: Input, resource: Resource): boolean {
   return kindOf(resource) === 'other' && !runsUnchanged(input, resource) && runsOnce(resource);
 }
@@ -54,7 +54,7 @@ export function reportIfReplaced(layout: Layout, resource: Resource): boolean {
   const unit = unitOf(layout, resource);
   if (runsUnchanged(layout, resource) || (unit === undefined && kindOf(resource) !== 'other')) return false;
   const does = unit
-    ? `starts and stops ${unit}.service`
+    ? `is replaced by a script that starts and stops ${unit}.service`
     : 'is not installed in the twin, so its stand-in does nothing';
   layout.addCaveat(resource.at, `${resource.type} ${does}.`);
   return true;
@@ -106,7 +106,7 @@ function missingProgramOf(
     );
 }
 
-/** Copies the user's own scripts to the servers. Scripts from the packages of another system are left out; they would not work. */
+/** Copies the user's own scripts to the servers. Scripts for standard services such as NFS are left out in favour of Debian's. */
 export function ownScriptSteps(layout: Layout): PlanStep[] {
   const own = resourcesOf(layout.configuration).filter((each) => isProvided(layout, each));
   return layout.servers.flatMap(({ node, configuration }) =>
@@ -119,7 +119,7 @@ export function ownScriptSteps(layout: Layout): PlanStep[] {
           return [
             run([node], `Create ${dirname(path)}`, [`mkdir -p ${shellQuote(dirname(path))}`]),
             file([node], path, source.text, {
-              mode: path.includes('.service') ? 0o644 : 0o755,
+              mode: /\.service(?:$|\.d\/)/.test(path) ? 0o644 : 0o755,
               secret: true,
             }),
           ];

@@ -43,6 +43,8 @@ export interface CellComparison {
   stall: SecondsPair;
   /** The difference between the stalls, as a fraction of the stall in night a. */
   share: number | null;
+  /** The median stalls of the other windows, e.g. the failback. */
+  windows: { name: string; stall: SecondsPair }[];
   phases: PhaseChange[];
   /** The phase that differs most; null if no difference is known, or if only one night has a time for that phase. */
   mostChanged: string | null;
@@ -102,7 +104,9 @@ function compareCell(
   const comparable = a.night.hostClass === b.night.hostClass;
   const [runsA, runsB] = [runsOf(key, a), runsOf(key, b)];
   const [judgedA, judgedB] = [runsA.filter(isJudged), runsB.filter(isJudged)];
-  const stall = pairOf(medianOf(judgedA), medianOf(judgedB), comparable);
+  const stallIn = (name?: string) => pairOf(medianOf(judgedA, name), medianOf(judgedB, name), comparable);
+  const stall = stallIn();
+  const names = new Set([...judgedA, ...judgedB].flatMap(({ windows }) => windows.map(({ name }) => name)));
   const [lastA, lastB] = [runsA.at(-1), runsB.at(-1)];
   const [versionsA, versionsB] = [lastA, lastB].map((run) => run && versions.get(run.versionsDigest));
   const phases = phaseChanges(phaseMedians(judgedA), phaseMedians(judgedB), comparable);
@@ -114,8 +118,9 @@ function compareCell(
     b: countsOf(key, b, runsB),
     stall,
     share: stall.difference === null || stall.a === null || stall.a === 0 ? null : stall.difference / stall.a,
+    windows: [...names].map((name) => ({ name, stall: stallIn(name) })),
     phases,
-    mostChanged: largest?.differenceSeconds ? largest.name : null,
+    mostChanged: largest?.differenceSeconds && !stall.open ? largest.name : null,
     errors: errorsOf(sumByName(runsA.map((run) => run.errors)), sumByName(runsB.map((run) => run.errors))),
     settings: lastA && lastB ? differing(withImplied(lastA.settings), withImplied(lastB.settings)) : [],
     versions:
@@ -141,13 +146,19 @@ function countsOf(key: string, { night, runs }: ComparedNight, measured: RunSumm
     infrastructure: broken.length,
     lost: sum(all.map(({ lost }) => lost ?? 0)),
     damaged: sum(all.map(({ damaged }) => damaged ?? 0)),
-    isLossKnown: measured.length > 0 && measured.every(({ lost }) => lost !== null),
+    isLossKnown: measured.length > 0 && measured.every(wasReadBack),
   };
 }
 
 /** The times of a run without a verdict are unreliable, e.g. because the host was too busy. */
 const isJudged = ({ verdict }: RunSummary): boolean => verdict !== 'unknown';
 
-function medianOf(runs: readonly RunSummary[]): number | null {
-  return distributionOf(runs.flatMap(({ stallSeconds }) => stallSeconds ?? []))?.median ?? null;
+const wasReadBack = ({ lost, failed }: RunSummary): boolean =>
+  lost !== null && failed.find(({ name }) => name === 'no-acknowledged-write-lost')?.verdict !== 'unknown';
+
+/** Returns the median stall of a window, by default the first. */
+function medianOf(runs: readonly RunSummary[], window?: string) {
+  const all = window ? runs.flatMap((run) => run.windows.filter(({ name }) => name === window)) : runs;
+  const seconds = distributionOf(all.flatMap(({ stallSeconds }) => stallSeconds ?? []))?.median ?? null;
+  return { seconds, open: all.some(({ phases }) => phases.some(({ name }) => name === 'open')) };
 }

@@ -2,7 +2,7 @@ import { digestOf, eventKey, observedIn } from '../../lab/results/digest.ts';
 import { tryName } from '../../lab/results/hunt.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 
-/** The first difference between two runs in virtual time. */
+/** The first difference between the events of two runs in virtual time. Their writes may differ earlier. */
 export interface FirstDifference {
   atMs: number;
   /** The next event in each run; null if the run had no more events. Both are null if the runs differ only in other data, e.g. writes. */
@@ -22,7 +22,7 @@ export function firstDifferenceOf(
   // All runs of a hunt share the scenario name `tryName`, so such a run is compared with any scenario.
   const mayBeSame = a.scenario === b.scenario || [a.scenario, b.scenario].includes(tryName);
   if (a.stack !== b.stack || !mayBeSame) return null;
-  if (digestOf(a) === digestOf(b)) return 'identical';
+  if (digestOf(a) === digestOf(b) && damageIn(a) === damageIn(b)) return 'identical';
   const [eventsA, eventsB] = [observedIn(a), observedIn(b)];
   for (let i = 0; i < Math.max(eventsA.length, eventsB.length); i++) {
     const [one, other] = [eventsA[i], eventsB[i]];
@@ -33,6 +33,10 @@ export function firstDifferenceOf(
   }
   return { atMs: Math.max(0, ...a.events.map(({ atMs }) => atMs)), a: null, b: null };
 }
+
+/** Returns the findings about the data that the digest leaves out. */
+const damageIn = ({ clients, final }: RunRecord): string =>
+  JSON.stringify([clients.map(({ damaged }) => damaged), final?.replicas?.identical]);
 
 function textOf(event: RunRecord['events'][number] | undefined, withTime = false): string | null {
   if (event === undefined) return null;

@@ -13,22 +13,23 @@ export interface ComparedRun {
   record: RunRecord;
 }
 
-type Value = string | number | boolean;
-type Table = Readonly<Record<string, Value>>;
+type Table = Readonly<RunRecord['settings']>;
 
 /** A value that differs; null if one side does not have it. */
 export interface Difference {
   name: string;
-  a: Value | null;
-  b: Value | null;
+  a: Table[string] | null;
+  b: Table[string] | null;
 }
 
 /** The same duration, as measured in run a and in run b. */
 export interface SecondsPair {
   a: number | null;
   b: number | null;
-  /** b minus a; null if either is unknown or the kinds of hosts differ. */
+  /** b minus a; null if either is unknown or open, or the kinds of hosts differ. */
   difference: number | null;
+  /** Present if a stall never ended: true for each figure that is only a lower bound. */
+  open?: { a: boolean; b: boolean };
 }
 
 export interface WindowComparison {
@@ -109,11 +110,11 @@ function windowsOf(a: readonly Window[], b: readonly Window[], comparable: boole
     const [inA, inB] = [a, b].map((windows) => windows.find((window) => window.name === name));
     const stalls = [inA, inB].flatMap((window) => window?.stalls ?? []);
     const clients = [...new Set(stalls.map(({ client }) => client))];
-    const stallOf = (window: Window | undefined, client: string): number | null =>
-      window?.stalls.find((stall) => stall.client === client)?.seconds ?? null;
+    const stallOf = (window: Window | undefined, client = window?.worst) =>
+      window?.stalls.find((stall) => stall.client === client);
     return {
       name,
-      stall: pairOf(inA?.stallSeconds ?? null, inB?.stallSeconds ?? null, comparable),
+      stall: pairOf(stallOf(inA), stallOf(inB), comparable),
       clients: clients.map((client) => ({
         client,
         ...pairOf(stallOf(inA, client), stallOf(inB, client), comparable),
@@ -124,7 +125,12 @@ function windowsOf(a: readonly Window[], b: readonly Window[], comparable: boole
   });
 }
 
-export function pairOf(a: number | null, b: number | null, comparable: boolean): SecondsPair {
+type Measured = { seconds: number | null; open: boolean } | undefined;
+
+export function pairOf(inA: Measured, inB: Measured, comparable: boolean): SecondsPair {
+  const [a, b] = [inA?.seconds ?? null, inB?.seconds ?? null];
+  const open = { a: inA?.open ?? false, b: inB?.open ?? false };
+  if (open.a || open.b) return { a, b, difference: null, open };
   const known = a !== null && b !== null && comparable;
   return { a, b, difference: known ? thousandths(b - a) : null };
 }

@@ -47,7 +47,7 @@ function runHead(side: string, run: RunSide, width: number, paint: Paint): strin
   return [`${side}  ${paint(verdictStyle[run.verdict], verdict)}  ${first.slice(lead.length)}`, ...rest];
 }
 
-/** Says whether two runs in virtual time are identical, or where they first differ. */
+/** Says whether two runs in virtual time are identical, or where their events first differ. */
 export function firstDifferenceLines(
   difference: RunComparison['parting'],
   width: number,
@@ -55,11 +55,13 @@ export function firstDifferenceLines(
 ): string[] {
   if (difference === null) return [];
   if (difference === 'identical')
-    return ['The runs are identical: everything happened at the same microsecond.'];
+    return ['The runs are identical: every event and write happened at the same microsecond.'];
+  if (difference.a === null && difference.b === null)
+    return ['The events are the same, but the runs differ in writes, stalls, locks, data or duration.'];
   const side = (name: string, text: string | null): string[] =>
     text === null ? [] : hanging(`  ${name}  `, printable(text), width);
   return [
-    `The runs are identical for ${(difference.atMs / 1000).toFixed(3)} s, then they differ:`,
+    `The events are the same for ${(difference.atMs / 1000).toFixed(3)} s, then they differ:`,
     ...side(a, difference.a),
     ...side(b, difference.b),
   ];
@@ -83,14 +85,15 @@ function windowLines({ name, stall, clients, phases, predicted }: WindowComparis
 function phaseRows(phases: readonly PhaseChange[]): string[][] {
   return phases.map(({ name, beforeSeconds, nowSeconds, differenceSeconds, governedBy }) => [
     `  ${phaseLabel(name)}`,
-    ...pairCells({ a: beforeSeconds, b: nowSeconds, difference: differenceSeconds }),
+    ...pairCells({ a: beforeSeconds, b: nowSeconds, difference: name === 'open' ? null : differenceSeconds }),
     governedBy ?? '',
   ]);
 }
 
-function pairCells({ a, b, difference }: SecondsPair): string[] {
-  const seconds = (value: number | null): string => (value === null ? '-' : shortSeconds(value));
-  return [seconds(a), seconds(b), difference === null ? '-' : signedSeconds(difference)];
+function pairCells({ a, b, difference, open }: SecondsPair): string[] {
+  const seconds = (value: number | null, isOpen = false): string =>
+    value === null ? '-' : `${isOpen ? '≥ ' : ''}${shortSeconds(value)}`;
+  return [seconds(a, open?.a), seconds(b, open?.b), difference === null ? '-' : signedSeconds(difference)];
 }
 
 /** Aligns columns like `aligned`, except that the last column is left-aligned text. */
@@ -128,17 +131,19 @@ function nightBlocks(comparison: NightComparison, width: number, paint: Paint): 
   const { a, b, cells } = comparison;
   const side = (name: string, { night, hostClass, provider }: NightComparison['a']): string[] =>
     hanging(`${name}  `, `${night}, ${provider}, ${hostClass}`, width);
+  const lossText = (counts: CellCounts | null): string =>
+    counts === null ? '-' : String(counts.lost + counts.damaged || (counts.isLossKnown ? 0 : '?'));
   const [head = '', ...rows] = aligned([
     ['cell', 'A', 'B', 'change', '', 'A passed', 'B passed', 'A lost', 'B lost'],
-    ...cells.map((cell) => [
-      cell.cell,
-      ...pairCells(cell.stall),
-      cell.share === null ? '' : signedPercent(cell.share),
-      passCountText(cell.a),
-      passCountText(cell.b),
-      ...[cell.a, cell.b].map((each) =>
-        each === null ? '-' : String(each.lost + each.damaged || (each.isLossKnown ? 0 : '?')),
-      ),
+    ...cells.flatMap((cell) => [
+      [
+        cell.cell,
+        ...pairCells(cell.stall),
+        cell.share === null ? '' : signedPercent(cell.share),
+        ...[cell.a, cell.b].map(passCountText),
+        ...[cell.a, cell.b].map(lossText),
+      ],
+      ...cell.windows.map(({ name, stall }) => [`  ${name}`, ...pairCells(stall)]),
     ]),
   ]);
   return [
@@ -163,7 +168,10 @@ function cellLines(cell: CellComparison, width: number, paint: Paint): string[] 
     [cell.cell, 'A', 'B', 'change', ''],
     ...phaseRows(cell.phases),
   ]);
-  const largest = cell.mostChanged === null ? '' : `; largest change: ${phaseLabel(cell.mostChanged)}`;
+  const largest =
+    cell.mostChanged === null
+      ? ''
+      : `; largest change${cell.windows.length > 0 ? ' in the first window' : ''}: ${phaseLabel(cell.mostChanged)}`;
   return [
     paint('bold', head),
     ...phases,

@@ -26,7 +26,7 @@ export function summaryOf({ tries, findings, seconds, isComplete, missingShards 
       [each, ...each.outcome.moments].map(({ servers: { words: description } }) => description),
     ),
   );
-  return `${counted(tries.length, 'try', 'tries')} in ${formatDuration(seconds)} reached ${counted(states.size, 'state')} of the cluster. ${findings.length === 0 ? 'No finding' : counted(findings.length, 'finding')}.${isComplete ? '' : ' The hunt is not complete.'}${shards}`;
+  return `${counted(tries.length, 'try', 'tries')} in ${formatDuration(seconds)} reached ${counted(states.size, 'combination')} of server and replica states. ${findings.length === 0 ? 'No finding' : counted(findings.length, 'finding')}.${isComplete ? '' : ' The hunt is not complete.'}${shards}`;
 }
 
 /** Returns the sentences that follow the steps of a finding. */
@@ -36,8 +36,8 @@ export function detailsOf({ harm, seen, firstTry, windows: delays, replay, remed
     `Seen in ${counted(seen, 'try', 'tries')}, first in try ${firstTry}.`,
     ...delays.map(({ step, holds: longestHarmfulDelay, fails: harmlessDelay }) =>
       longestHarmfulDelay === 0
-        ? `It does not happen if step ${step} comes ${harmlessDelay ?? 0} s later.`
-        : `It still happens if step ${step} comes ${longestHarmfulDelay} s later${harmlessDelay === null ? '' : `, but not ${harmlessDelay} s`}.`,
+        ? `It does not happen if step ${step} is delayed by another ${harmlessDelay ?? 0} s.`
+        : `It still happens if step ${step} is delayed by another ${longestHarmfulDelay} s${harmlessDelay === null ? '' : `, but not by ${harmlessDelay} s`}.`,
     ),
     replay === undefined
       ? 'It has not been reduced to the fewest steps and replayed yet.'
@@ -51,7 +51,8 @@ export function detailsOf({ harm, seen, firstTry, windows: delays, replay, remed
 function effectOf({ harm, doubt, excused }: NonNullable<HuntFinding['remedy']>): string {
   if (harm !== null) return `these steps still do harm. ${headlineOf(harm)}`;
   if (doubt !== undefined) return `the run could not be judged: ${doubt}`;
-  return `these steps do no harm${excused === undefined ? '' : `, except while no server could serve safely: ${excused}`}`;
+  if (excused !== undefined) return `the only harm left comes from an unavoidable outage: ${excused}`;
+  return 'these steps do no harm';
 }
 
 const situations: readonly [string, Situation][] = [
@@ -65,6 +66,7 @@ const situations: readonly [string, Situation][] = [
 
 /** Returns what the hunt has not tried or not counted, so that "no finding" is not mistaken for proof. */
 export function gapsOf({ tries, actions }: Hunt): string[] {
+  // Leave out the tries in which a step could not be executed (`isMissed`), and those that could not be judged (`doubt`).
   const validTries = tries.filter(({ outcome }) => !outcome.isMissed && outcome.doubt === undefined);
   const unused = actions.filter(
     (action) => !validTries.some(({ steps }) => steps.some((step) => step.do === action)),
@@ -77,7 +79,7 @@ export function gapsOf({ tries, actions }: Hunt): string[] {
     ...(excused.length === 0
       ? []
       : [
-          `Writes failed or a lock was lost in ${excused.join(', ')}. That is not a finding, because for a time no server could serve safely.`,
+          `Writes failed or a lock was lost in ${excused.join(', ')}. That is not a finding, because the outage was unavoidable.`,
         ]),
     ...(unused.length === 0 ? [] : [`Never tried: ${unused.join(', ')}.`]),
     ...(unseen.length === 0 ? [] : [`No step was tried ${unseen.join('; nor ')}.`]),

@@ -8,10 +8,9 @@ import { windowsOfAllServices } from '../../lab/results/service-windows.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 
 /** Runs of one scenario on one stack with the same settings, as a distribution. */
-export interface RepeatSummary extends Pick<RunRecord, 'stack' | 'edition' | 'scenario'> {
+export interface RepeatSummary extends Pick<RunRecord, 'stack' | 'edition' | 'scenario' | 'settings'> {
   accelerator: string;
   hostClass: string;
-  settings: RunRecord['settings'];
   runs: string[];
   verdicts: Record<Verdict, number>;
   /** The number of runs in which a machine, a connection or lab broke. They are also counted as unknown. */

@@ -20,7 +20,7 @@ import { isStallUnfinished } from './verdict.ts';
 import { changedLines } from '../../lab/results/twin-facts.ts';
 
 /** A change of a setting that would have shortened a wait. */
-export interface Change {
+export interface Change extends Pick<Tuning, 'reason' | 'risk' | 'source'> {
   /** Label of the phase that it shortens. */
   phase: string;
   /** The duration of the phase, summed over all windows. */
@@ -29,10 +29,6 @@ export interface Change {
   governedBy: string | null;
   /** What to do: assignments such as `deadtime=5 keepalive=1`, or advice in words if `option` is null. */
   change: string;
-  /** Why clients waited. */
-  reason: string;
-  risk: string;
-  source: string;
   /** The change as options of `lab scenario`; null if no value is known that would help. */
   option: string | null;
   /** The name of the setting, its current value, and the better value; null if no value is known that would help. */
@@ -233,7 +229,7 @@ function lockChanges({ phases, seconds }: LockWait, { settings, windows }: Advic
   const failbackSeconds = seconds - secondsOf('away') - graceSeconds - secondsOf('lock-retry');
   if (windows.some(isFailback)) add(noFailback(settings), downAgain, failbackSeconds);
   const graces = phases.filter(({ name }) => name.startsWith('lock-grace'));
-  const [longest] = graces.toSorted((a, b) => (b.seconds ?? 0) - (a.seconds ?? 0));
+  const longest = highest(graces, (grace) => grace.seconds ?? 0);
   const shorter = shorterGrace(settings);
   add(shorter, longest, sum(graces.map((grace) => Math.max(0, (grace.seconds ?? 0) - Number(shorter?.to)))));
   // With a newer NFS version, locking resumes as soon as writing does.

@@ -1,7 +1,7 @@
 import { isClientTimer } from '../../lab/results/client-timers.ts';
 import { timeoOf } from '../../lab/results/tuning.ts';
 import { longestLockWait } from '../../lab/results/lock-wait.ts';
-import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
+import type { RunRecord, Window } from '../../lab/results/record.ts';
 import { confirmedFindings, preventionSentence, type ConfirmedFinding } from './findings.ts';
 import { rowsOf, storiesOf, type Story } from './story.ts';
 import { outagesOf } from '../../lab/results/state/story/outages.ts';
@@ -28,14 +28,10 @@ import {
 import { counted } from '../../lab/util/counted.ts';
 
 /** A run in sentences, derived only from its record. It contains unescaped text from guests, so escape it before showing it. */
-export interface Explanation {
+export interface Explanation extends Pick<RunRecord, 'startedAt' | 'stack' | 'scenario' | 'verdict'> {
   run: string;
-  startedAt: string;
-  stack: string;
   /** For a twin: where the user's files are. */
   path?: string;
-  scenario: string;
-  verdict: Verdict;
   /** What happened, in a few short sentences. */
   summary: string;
   /** Caveats for the figures, the modelled hardware, and the checks that did not pass. */
@@ -58,10 +54,7 @@ export interface Explanation {
   ineffective: { setting: string; value: string; why: string }[];
 }
 
-export interface ExplainedWindow {
-  name: string;
-  title: string;
-  stallSeconds: number | null;
+export interface ExplainedWindow extends Pick<Window, 'name' | 'title' | 'stallSeconds'> {
   /** Seconds from the start of the window to the start of the stall. */
   beganAfterSeconds: number | null;
   /** The longest stall, and the client that had it. */

@@ -1,20 +1,18 @@
 import { isFindingId } from '../../lab/own-cluster/audit/catalogue.ts';
 import { maxStallIn, type RunRecord } from '../../lab/results/record.ts';
 import { managerOf } from '../../lab/results/state/story/name-settings.ts';
+import type { KeptFinding } from '../../lab/results/twin-facts.ts';
 import { printable } from '../../lab/util/printable.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
 import { hanging } from '../shared/terminal-text.ts';
 import { evidence, factsOf } from './finding-evidence.ts';
 
 /** An audit finding that the run has confirmed by showing the predicted harm. */
-export interface ConfirmedFinding {
-  id: string;
+export interface ConfirmedFinding extends Pick<KeptFinding, 'id' | 'message' | 'remedy'> {
   /** E.g. `crm.txt:7`. */
   place: string;
   /** E.g. `the service moved back when z2 returned`. */
   harm: string;
-  message: string;
-  remedy: string;
   /** A command that repeats the run with the remedies of all confirmed findings. Set only on the last finding that `--set` can remedy. */
   tryIt?: string;
 }

@@ -1,14 +1,13 @@
 import { phaseLabel } from '../../lab/results/phases.ts';
-import type { Window } from '../../lab/results/record.ts';
+import type { Phase, Window } from '../../lab/results/record.ts';
 
 /** The name for the part of a stall that belongs to no phase. */
 export const unattributed = 'not attributed';
 
 /** One piece of a stall as it is drawn. */
-export interface PhasePart {
+export interface PhasePart extends Pick<Phase, 'name' | 'evidence' | 'uncertaintyMs' | 'governedBy'> {
   /** Counts from 1. The bar and the legend show the same number. */
   number: number;
-  name: string;
   label: string;
   /** Whole milliseconds; the parts add up to the stall. null if the end was not observed, in which case another part includes the time. */
   ms: number | null;
@@ -18,12 +17,9 @@ export interface PhasePart {
   share: number;
   observed: boolean;
   /** For an unobserved phase, the label of the phase that includes its time. */
-  insideOf: string | undefined;
+  insideOf?: string | undefined;
   /** Labels of the unobserved phases whose time is included in this part. */
   includes: readonly string[];
-  evidence: string;
-  uncertaintyMs: number;
-  governedBy: string | undefined;
 }
 
 /**
@@ -64,11 +60,9 @@ export function phaseParts({ phases, stallSeconds }: Pick<Window, 'phases' | 'st
       endsAfterMs: totalMs,
       share: share(restMs),
       observed: false,
-      insideOf: undefined,
       includes: [],
       evidence: 'no event explains this time',
       uncertaintyMs: 0,
-      governedBy: undefined,
     });
   return parts;
 }

@@ -5,7 +5,7 @@ import { happeningsOf } from '../../lab/results/state/story/happenings.ts';
 import { outagesOf } from '../../lab/results/state/story/outages.ts';
 import { printable } from '../../lab/util/printable.ts';
 import { moment, shortSeconds } from '../shared/figures.ts';
-import { hanging, type Paint } from '../shared/terminal-text.ts';
+import { hanging, type Screen } from '../shared/terminal-text.ts';
 import { failedStallCheck, mainOutage } from './stall-sentences.ts';
 
 /** The story of an outage: its timeline of events, as reports show it. */
@@ -105,12 +105,7 @@ function withFirstTwoInTimeOrder(quotes: readonly Quote[]): readonly Quote[] {
 const minNoteWidth = 40;
 
 /** Renders rows with their times, notes and quotes. @param wraps if false, each quote is cut to one line */
-export function timelineLines(
-  rows: readonly StoryRow[],
-  width: number,
-  paint: Paint,
-  wraps = true,
-): string[] {
+export function timelineLines(rows: readonly StoryRow[], { width, paint }: Screen, wraps = true): string[] {
   const noted = rows.filter(({ note }) => note !== '');
   const eventWidth = Math.max(
     0,
@@ -161,12 +156,8 @@ const detailLevels: DetailLevel[] = [
   { omits: ['detail', 'step', 'repair'], maxQuotes: 1 },
 ];
 
-function linesAt(
-  rows: StoryRow[],
-  { omits, keepsRowsWithNotes = false, maxQuotes = 2, wraps = false }: DetailLevel,
-  width: number,
-  paint: Paint,
-): string[] {
+function linesAt(rows: StoryRow[], level: DetailLevel, screen: Screen): string[] {
+  const { omits, keepsRowsWithNotes = false, maxQuotes = 2, wraps = false } = level;
   const kept = rows
     .map((row) => ({ ...row, quotes: row.quotes?.slice(0, maxQuotes) ?? [] }))
     .filter(
@@ -176,21 +167,21 @@ function linesAt(
         !omits.includes(category) ||
         (note !== '' && keepsRowsWithNotes),
     );
-  return timelineLines(kept, width, paint, wraps);
+  return timelineLines(kept, screen, wraps);
 }
 
 /** Returns how many lines a story needs if routine events of a takeover (`step`) and minor events (`detail`) are omitted. */
-export const essentialHeight = ({ rows }: Story, width: number, paint: Paint): number =>
-  1 + linesAt(rows, essentials, width, paint).length;
+export const essentialHeight = ({ rows }: Story, screen: Screen): number =>
+  1 + linesAt(rows, essentials, screen).length;
 
 /** Fits a story into about `maxLines` lines by dropping minor rows. If it is still too long, refers to `lab explain`. */
-export function storyLines({ title, rows }: Story, maxLines: number, width: number, paint: Paint): string[] {
-  const versions = detailLevels.map((level) => linesAt(rows, level, width, paint));
-  const room = Math.max(maxLines - 1, Math.min(6, linesAt(rows, essentials, width, paint).length));
+export function storyLines({ title, rows }: Story, maxLines: number, screen: Screen): string[] {
+  const versions = detailLevels.map((level) => linesAt(rows, level, screen));
+  const room = Math.max(maxLines - 1, Math.min(6, linesAt(rows, essentials, screen).length));
   const shortest = versions.at(-1) ?? [];
   // If truncating the story would drop the last command, append that command, because it may be what ended the outage.
   const command = rows.findLast(({ category, quotes = [] }) => category === 'trigger' && quotes.length > 0);
-  const commandLines = timelineLines(command ? [command] : [], width, paint, false);
+  const commandLines = timelineLines(command ? [command] : [], screen, false);
   const appended = shortest.lastIndexOf(commandLines.at(-1) ?? '') < room - 1 ? [] : commandLines;
   // Do not truncate in the middle of a wrapped event, whose continuation lines are indented by 11 spaces.
   const cutAt = shortest.findLastIndex((line, n) => n < room - appended.length && !/^ {11}\S/.test(line));
@@ -199,5 +190,5 @@ export function storyLines({ title, rows }: Story, maxLines: number, width: numb
     `${' '.repeat(11)}lab explain has the rest`,
     ...appended,
   ];
-  return [paint('bold', printable(title)), ...lines];
+  return [screen.paint('bold', printable(title)), ...lines];
 }

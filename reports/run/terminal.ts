@@ -14,7 +14,6 @@ import {
   verdictStyle,
   wrap,
   type Layout,
-  type Paint,
   type Screen,
   type Style,
 } from '../shared/terminal-text.ts';
@@ -38,20 +37,21 @@ const screenLines = 26;
 
 /** Renders a run for a terminal: what happened, the clients, and the phases of the longest stall. */
 export function renderTerminal(record: RunRecord, options: Layout, scripts: Script[] = []): string {
-  const { width, paint } = screenOf(options);
+  const screen = screenOf(options);
+  const { width } = screen;
   const story = storiesOf(record).find(({ isMain }) => isMain);
-  const head = headLines(record, width, paint);
+  const head = headLines(record, screen);
   const findings =
     record.verdict === 'pass' && story === undefined ? [] : findingLines(confirmedFindings(record), width);
   const advice = [...findings, ...adviceLines(record, width, story !== undefined)];
-  const surprises = story === undefined ? missedPredictionLines(record, width, paint) : [];
+  const surprises = story === undefined ? missedPredictionLines(record, screen) : [];
   const room =
     screenLines -
     [head, advice, surprises].reduce((lines, { length }) => lines + length + Math.sign(length), 0);
   const middle =
     story === undefined
-      ? [clientLines(record, paint), stallLines(record, width, paint)]
-      : storyAndExcerpts(record, story, scripts, room, { width, paint });
+      ? [clientLines(record, screen), stallLines(record, screen)]
+      : storyAndExcerpts(record, story, scripts, room, screen);
   // If a run did not pass and its report overflows the screen, drop the phase bars first, then the client table. If a stall was
   // too long, drop the table first, because the bars explain that stall.
   const isCrowded = (): boolean => middle.flat().length + middle.length - 1 > Math.max(room, 0);
@@ -66,19 +66,19 @@ function storyAndExcerpts(
   story: Story,
   scripts: Script[],
   room: number,
-  { width, paint }: Screen,
+  screen: Screen,
 ): string[][] {
-  const spare = room - essentialHeight(story, width, paint) - 1;
+  const spare = room - essentialHeight(story, screen) - 1;
   const lines =
     record.verdict === 'fail' && confirmedFindings(record).length === 0
-      ? excerptLines(record, scripts, spare, width)
+      ? excerptLines(record, scripts, spare, screen.width)
       : [];
-  const excerpts = titled('From your files', lines, paint);
-  return [[...storyLines(story, room - excerpts.length, width, paint), ...excerpts]];
+  const excerpts = titled('From your files', lines, screen.paint);
+  return [[...storyLines(story, room - excerpts.length, screen), ...excerpts]];
 }
 
 /** The verdict, what happened, and every check that did not pass. */
-function headLines(record: RunRecord, width: number, paint: Paint): string[] {
+function headLines(record: RunRecord, { width, paint }: Screen): string[] {
   const verdict = shownVerdict(record);
   // In a broken run, omit the checks that the summary has already explained.
   const checks = checksNotPassed(record);
@@ -104,7 +104,7 @@ function headLines(record: RunRecord, width: number, paint: Paint): string[] {
   ];
 }
 
-function clientLines({ clients, windows, twin }: RunRecord, paint: Paint): string[] {
+function clientLines({ clients, windows, twin }: RunRecord, { paint }: Screen): string[] {
   if (clients.length === 0) return [];
   const countOrUnread = (writes: number | null): string => (writes === null ? 'unread' : count(writes));
   const losses: ('lost' | 'damaged')[] = twin?.writes === false ? [] : ['lost'];
@@ -152,7 +152,7 @@ function adviceLines(record: RunRecord, width: number, hasStory: boolean): strin
 }
 
 /** The phases of the longest stall, with bars. Rounds end times rather than durations, so that the figures add up. */
-function stallLines(record: RunRecord, width: number, paint: Paint): string[] {
+function stallLines(record: RunRecord, { width, paint }: Screen): string[] {
   const window = worstOf(record.windows);
   if (window === undefined || (window.stallSeconds ?? 0) < 1) return [];
   const parts = phaseParts(window);
@@ -203,7 +203,7 @@ function styleOf(part: PhasePart): Style {
   return part.observed ? (colours[phaseColour(part.name) - 1] ?? 'white') : 'dim';
 }
 
-function missedPredictionLines({ windows }: RunRecord, width: number, paint: Paint): string[] {
+function missedPredictionLines({ windows }: RunRecord, { width, paint }: Screen): string[] {
   return windows.filter(isSurprising).flatMap((window) => {
     const text = `Unexpected: ${window.name} took ${shortSeconds(window.stallSeconds ?? 0)}; ${predictionLine(window)}`;
     return wrap(text, width).map((line) => paint(verdictStyle.unknown, line));

@@ -1,4 +1,4 @@
-import { temporaryProblemsOf } from '../../lab/results/health.ts';
+import { toleratedProblemsOf } from '../../lab/results/health.ts';
 import { lostOnlyOnDisk, unreadReplicas, whyUnchecked } from '../../lab/results/missing-writes.ts';
 import { overlapsOf } from '../../lab/results/overlaps.ts';
 import { longestLockWait } from '../../lab/results/lock-wait.ts';
@@ -85,7 +85,7 @@ export function verdictSentences(record: RunRecord): string[] {
       ? ''
       : failedWritesSentence(record.clients),
     unchecked === '' ? noLossSentence(record) : isFailed ? unchecked : '',
-    ...temporaryProblemsOf(record.final?.health ?? []).map(sentence),
+    ...toleratedProblemsOf(record.final?.health ?? []).map(sentence),
     limitSentence(record),
     ...applications.filter((each) => !leading.includes(each)).map(({ message }) => sentence(message)),
   ].filter((each) => each !== '');

@@ -59,20 +59,20 @@ function changeSection(runs: readonly ListedRun[]): Html {
     changesOf(record).filter(({ option, savesSeconds }) => option !== null && (savesSeconds ?? 0) > 0),
   );
   const rows = [...groupBy(changes, ({ option }) => option ?? '')]
-    .map(([option, own]) => ({
+    .map(([option, suggestions]) => ({
       option,
-      own,
-      mean: sum(own.map(({ savesSeconds }) => savesSeconds ?? 0)) / own.length,
+      suggestions,
+      mean: sum(suggestions.map(({ savesSeconds }) => savesSeconds ?? 0)) / suggestions.length,
     }))
-    .sort((a, b) => b.mean * b.own.length - a.mean * a.own.length);
+    .sort((a, b) => b.mean * b.suggestions.length - a.mean * a.suggestions.length);
   if (rows.length === 0) return h``;
   return h`<section aria-labelledby="changes"><h2 id="changes">What to change</h2>${changeTable(
-    rows.map(({ option, own, mean }) => ({
-      saves: h`<b>${nonBreaking(aboutSeconds(mean))}</b><span>in ${counted(own.length, 'run')}</span>`,
-      reason: capitalised(own[0].reason),
-      risk: capitalised(own[0].risk),
+    rows.map(({ option, suggestions, mean }) => ({
+      saves: h`<b>${nonBreaking(aboutSeconds(mean))}</b><span>in ${counted(suggestions.length, 'run')}</span>`,
+      reason: capitalised(suggestions[0].reason),
+      risk: capitalised(suggestions[0].risk),
       change: h`<code>${option}</code>`,
-      tested: trialSentence(own[0]),
+      tested: trialSentence(suggestions[0]),
     })),
   )}</section>`;
 }

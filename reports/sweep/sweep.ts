@@ -41,6 +41,7 @@ export interface SweptWindow {
   distribution: Distribution | null;
   /** The prediction before the first run of the combination. */
   predicted: NonNullable<Window['prediction']> | null;
+  /** The budget of the first run. In virtual time, those of the other runs can differ. */
   budgetSeconds: number;
 }
 
@@ -61,7 +62,7 @@ export function sweepOf(records: readonly RunRecord[]): Sweep {
   );
   if (other !== undefined)
     throw new UsageError(
-      `${first.id} (${first.scenario} on ${first.stack}) and ${other.id} (${other.scenario} on ${other.stack}) are not from the same sweep`,
+      `${first.id} (${first.scenario} on ${first.stack}, ${first.edition}) and ${other.id} (${other.scenario} on ${other.stack}, ${other.edition}) are not from the same sweep`,
       'name the folder of one sweep',
     );
   const names = [...new Set(records.flatMap((record) => Object.keys(record.settings)))];
@@ -101,13 +102,15 @@ function cellOf(at: Record<string, Value>, records: readonly RunRecord[]): Swept
     at,
     verdicts: countVerdicts(runs),
     runs: runs.map((run) => ({ id: run.id, verdict: shownVerdict(run) })),
-    windows: [...groupBy(windows, ({ window }) => window.name)].map(([name, own]) => windowOf(name, own)),
+    windows: [...groupBy(windows, ({ window }) => window.name)].map(([name, ofRuns]) =>
+      windowOf(name, ofRuns),
+    ),
     broken: runs.flatMap((run) => run.broken?.split('\n')[0] ?? []),
   };
 }
 
-function windowOf(name: string, own: readonly { run: RunRecord; window: Window }[]): SweptWindow {
-  const measured = own
+function windowOf(name: string, ofRuns: readonly { run: RunRecord; window: Window }[]): SweptWindow {
+  const measured = ofRuns
     .filter(({ run, window }) => shownVerdict(run) !== 'unknown' && window.stallSeconds !== null)
     .map(({ run, window }) => ({
       id: run.id,
@@ -120,8 +123,8 @@ function windowOf(name: string, own: readonly { run: RunRecord; window: Window }
     name,
     measured,
     distribution: distributionOf(measured.map((each) => each.seconds)),
-    predicted: own[0]?.window.prediction ?? null,
-    budgetSeconds: own[0]?.window.budget.seconds ?? 0,
+    predicted: ofRuns[0]?.window.prediction ?? null,
+    budgetSeconds: ofRuns[0]?.window.budget.seconds ?? 0,
   };
 }
 
@@ -131,6 +134,6 @@ function settingOf({ settings }: RunRecord, name: string): Value {
 }
 
 function ascending(a: Value, b: Value): number {
-  if (typeof a === 'number' && typeof b === 'number') return a - b;
-  return String(a) < String(b) ? -1 : String(a) > String(b) ? 1 : 0;
+  // Values such as 5s and 120s are sorted by their numbers too.
+  return parseFloat(String(a)) - parseFloat(String(b)) || String(a).localeCompare(String(b), 'en');
 }

@@ -45,12 +45,12 @@ export function figureCells(
 ): string[] {
   const { distribution: found, predicted, measured = [] } = window ?? {};
   const text = (seconds: number | null = null): string => (seconds === null ? none : shortSeconds(seconds));
-  const openStallMark = found && measured.some((each) => each.open) ? '> ' : '';
+  const isOpen = measured.some((each) => each.open);
   const band = predicted?.band;
   return [
-    text(found?.median),
-    `${openStallMark}${text(found?.worst)}`,
-    text(found?.count === 1 ? null : found?.spread),
+    `${isOpen ? '≥ ' : ''}${text(found?.median)}`,
+    `${isOpen ? '> ' : ''}${text(found?.worst)}`,
+    text(isOpen || found?.count === 1 ? null : found?.spread),
     text(predicted?.floorSeconds),
     text(predicted?.expectedSeconds),
     band ? `${band.fromSeconds.toFixed(0)}${to}${band.toSeconds.toFixed(0)} s` : none,

@@ -10,6 +10,8 @@ const packageFolder = dirname(dirname(dirname(fileURLToPath(import.meta.url))));
 /** Where the tests' lab lives, apart from every other lab of this user. Images and base machines come from the common cache. */
 export const workFolder = mkdtempSync(join(tmpdir(), 'lab-e2e-'));
 export const runtimeFolder = privateRuntimeIn(workFolder);
+// Otherwise `lab down --all` would stop the developer's own Vagrant labs.
+process.env['XDG_STATE_HOME'] = join(workFolder, 'state');
 
 export interface Outcome {
   status: number | undefined;

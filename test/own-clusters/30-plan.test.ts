@@ -416,6 +416,40 @@ describe('the plan of a twin', () => {
     expect(await failsBack('script "ping -c1 192.0.2.1"\n weight -30')).to.equal(true);
   });
 
+  it('is unhealthy while a link of heartbeat to the peer is dead', async () => {
+    const twin = twinOf(await readCluster(await collect(folderWith(nfs)), await tools()), {
+      name: 'nfs',
+      path: '',
+      options: {},
+    });
+    // A healthy server can report links to itself as dead, e.g. a serial line.
+    const programs = (node: string) => `uname() { echo ${node}; }
+      cl_status() { case "$*" in
+        'listnodes -n') echo north; echo south ;;
+        listhblinks*) printf '\\tens18\\n\\tens19\\n' ;;
+        'hblinkstatus ${node} '* | 'hblinkstatus south ens19') echo dead ;;
+        *) echo up ;;
+      esac; }`;
+    const machine = (node: string) => ({
+      exec: (script: string) => {
+        const command = /echo '=== links'; .*? \|\| :/.exec(script)?.[0] ?? ':';
+        return Promise.resolve({
+          stdout: execSync(`${programs(node)}; ${command}`).toString(),
+          stderr: '',
+          status: 0,
+        });
+      },
+    });
+    const health = await membersOf(twin).health(
+      { topology: twin.topology('current'), machine },
+      resolveSettings(twin, 'current', {}),
+      { thorough: false },
+    );
+    expect(
+      health.filter(({ what }) => what.includes(' hears ')).map(({ ok, problem }) => [ok, problem]),
+    ).to.deep.equal([[false, 'north is missing heartbeats from south on ens19']]);
+  });
+
   it('is unhealthy while the last state that keepalived has logged for its instance is FAULT', async () => {
     const twin = twinOf(await readCluster(await collect(example('keepalived')), await tools()), {
       name: 'web',

@@ -3,7 +3,7 @@ import { digestOf } from '../../results/digest.ts';
 import { Situation, causes, type CauseId } from '../../results/hunt-ids.ts';
 import { roles, type Role, type Step } from '../../results/hunt-steps.ts';
 import { violationKinds, type Violation, type Moment, type Outcome } from '../../results/hunt.ts';
-import type { RunRecord } from '../../results/record.ts';
+import { lossOf, type RunRecord } from '../../results/record.ts';
 import {
   defectOf,
   isBehind,
@@ -125,15 +125,12 @@ function violationOf(
     kind,
     cause: causeId ? causes[causeId] : `after ${[...new Set(steps.map((step) => step.do))].join(' and ')}`,
     ...(causeId && { causeId }),
-    message: ((kind === 'lost-writes' ? lossOf(record) : undefined) ?? failure(kind) ?? '') + because,
+    message: ((kind === 'lost-writes' ? lossInWords(record) : undefined) ?? failure(kind) ?? '') + because,
   };
 }
 
-function lossOf({ clients }: RunRecord): string | undefined {
-  const losses = clients.flatMap(({ name, lost, damaged }) => {
-    const count = (lost ?? 0) + (damaged ?? 0);
-    return count === 0 ? [] : `${count} from ${name}`;
-  });
+function lossInWords({ clients }: RunRecord): string | undefined {
+  const losses = clients.filter(lossOf).map((client) => `${lossOf(client)} from ${client.name}`);
   return losses.length === 0 ? undefined : `missing or damaged writes: ${losses.join(', ')}`;
 }
 

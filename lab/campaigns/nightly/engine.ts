@@ -66,7 +66,8 @@ export async function runNight(initialNight: Night, work: NightWork, signal: Abo
   const { nowMs = () => performance.now(), watch = {} } = work;
   const startedMs = nowMs();
   let night: Night = { ...initialNight, endedAt: null, leftOut: [] };
-  const pending = work.tasks.filter(({ cell, repeat }) => nextAttempt(night, cell.key, repeat) !== null);
+  const needsAttempt = ({ cell, repeat }: Task): boolean => nextAttempt(night, cell.key, repeat) !== null;
+  const pending = work.tasks.filter(needsAttempt);
   const skipped: { task: Task; why: string }[] = [];
   const ready = readyLabs(work.tasks);
   const running = new Map<Task, Promise<Ended>>();
@@ -124,7 +125,7 @@ export async function runNight(initialNight: Night, work: NightWork, signal: Abo
       attempts: [...night.attempts, { cell: task.cell.key, repeat: task.repeat, attempt, run, outcome }],
     };
     if (result.labUp) ready.add(task.lab);
-    if (nextAttempt(night, task.cell.key, task.repeat) !== null) pending.unshift(task);
+    if (needsAttempt(task)) pending.unshift(task);
     else if (result.isLabBroken)
       for (const each of pending.filter(({ lab }) => lab === task.lab))
         skip(each, `its cluster did not start: ${result.why ?? 'unknown reason'}`);
@@ -149,9 +150,8 @@ export async function runNight(initialNight: Night, work: NightWork, signal: Abo
       idle.clear();
       if (running.size === 0) {
         if (isStopping) break;
-        const confirmingTasks = ((await work.confirm?.(night)) ?? []).filter(
-          (task) => nextAttempt(night, task.cell.key, task.repeat) !== null && !isSkipped(task),
-        );
+        const wanted = (await work.confirm?.(night)) ?? [];
+        const confirmingTasks = wanted.filter((task) => needsAttempt(task) && !isSkipped(task));
         if (confirmingTasks.length === 0) break;
         pending.push(...confirmingTasks);
         continue;

@@ -1,6 +1,7 @@
 import type { NightCell } from '../../results/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 import { labNameOf } from './lab-name.ts';
+import { lossOf } from '../../results/record.ts';
 
 /** One planned run of a cell (a scenario on a stack). */
 export interface Task {
@@ -22,11 +23,8 @@ export interface CellHistory {
 export function needsAttention(
   run: Pick<RunSummary, 'verdict' | 'lost' | 'damaged' | 'stallSeconds' | 'predicted'>,
 ): boolean {
-  return (
-    run.verdict !== 'pass' ||
-    (run.lost ?? 0) + (run.damaged ?? 0) > 0 ||
-    (run.predicted !== null && run.stallSeconds !== null && run.stallSeconds > run.predicted.toSeconds)
-  );
+  const isSlow = (run.stallSeconds ?? -Infinity) > (run.predicted?.toSeconds ?? Infinity);
+  return run.verdict !== 'pass' || lossOf(run) > 0 || isSlow;
 }
 
 /**

@@ -10,7 +10,7 @@ import { renderComparison } from '../../../reports/compare/text.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { outOption } from '../options.ts';
 import { layoutOf, printColoured, printJson, tell } from '../output.ts';
-import { readRun, judgedAgain } from '../results/records.ts';
+import { readRun, judgedAgain, noteUnreadable } from '../results/records.ts';
 import { versionsOf } from '../../campaigns/nightly/regressions/read-nights.ts';
 
 export const examples: Examples = [
@@ -33,7 +33,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .action(async (first, second, _options, command) => {
       const options = command.optsWithGlobals();
       const results = resolve(context.cwd, options.out);
-      const [a, b] = first === undefined ? await newestRuns(results) : [first, second];
+      const [a, b] = first === undefined ? await newestRuns(context, results) : [first, second];
       if (b === undefined)
         throw new UsageError('a second run is needed for the comparison', "e.g. 'lab compare <run> <run>'");
       const comparison = await compareByName(context, results, a, b);
@@ -43,8 +43,9 @@ export function define(subcommand: Subcommand, context: CliContext): void {
 }
 
 /** Returns the two newest runs with the latest run's scenario and stack, the older first. @throws UsageError if there are fewer */
-async function newestRuns(results: string): Promise<[string, string]> {
-  const runs = await openStore(results).summaries();
+async function newestRuns(context: CliContext, results: string): Promise<[string, string]> {
+  const { runs, setAside: unreadable } = await openStore(results).read();
+  noteUnreadable(context, unreadable);
   const latest = runs.at(-1);
   const before = runs
     .slice(0, -1)

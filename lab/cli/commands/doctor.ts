@@ -127,6 +127,6 @@ function renderDiagnosis({ host }: Findings, diagnosis: Diagnosis, hasColour: bo
     '',
     diagnosis.ready
       ? `Clusters can run here, with provider ${diagnosis.provider.name} (${diagnosis.provider.why}).\n${diagnosis.pace}`
-      : `Clusters cannot run here yet. Install what is missing${host.platform === 'linux' ? ", or run 'lab doctor --fix'" : ''}.`,
+      : `Clusters cannot run here yet. Fix what is missing${diagnosis.installable.length > 0 ? ", or run 'lab doctor --fix'" : ''}.`,
   ].join('\n');
 }

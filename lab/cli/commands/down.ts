@@ -1,12 +1,13 @@
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { entryFile, rememberedLabs } from '../../providers/vagrant/all-labs.ts';
 import { down } from '../../run/run.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
-import { isRunning, listLabs, providerOfLab } from '../labs/known-labs.ts';
+import { isRunning, listLabs, providerOfLab, unfinishedLabs } from '../labs/known-labs.ts';
 import { failedLabs, failedLogsDirectory, labDirectory, labsHome } from '../../run/lab-folder.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
-import { printResult } from '../output.ts';
+import { printResult, tell } from '../output.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { openProvider } from '../registry.ts';
 import { checkedName, existingLab } from '../labs/request.ts';
@@ -31,60 +32,66 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           "use 'lab down <lab>' or 'lab down --all'",
         );
       const purge = options.purge === true;
-      const ended = await withProgress(context, options, async (progress) => {
+      const { ended, deleted } = await withProgress(context, options, async (progress) => {
         await (await import('../../campaigns/workers/copies.ts')).removeOrphans(labsHome(context.cwd));
         return options.all === true
           ? await progress.step('stop all labs', () => takeAllDown(context, purge))
           : await takeOneDown(context, { ...options, ...(name === undefined ? {} : { name }) }, purge);
       });
-      const text = ended.length === 0 ? 'no lab was running' : `stopped: ${ended.join(', ')}`;
-      printResult(context, options, { ended, purged: purge }, text);
+      const remembered = options.all === true ? await rememberedLabs() : [];
+      const lost = remembered.filter(({ directory }) => !existsSync(directory));
+      for (const { directory, provider } of lost) {
+        tell(context, `warning: ${directory} was moved or deleted, so its machines may still be running`);
+        const remedy = `run 'lab down' in its new folder, or remove the machines ${basename(directory)}-* in ${provider}`;
+        tell(context, `hint: ${remedy}; then delete ${entryFile(directory)}`);
+      }
+      const none = lost.length === 0 ? 'no lab was running' : 'no lab was stopped';
+      const lines = [ended.length === 0 ? none : `stopped: ${ended.join(', ')}`];
+      if (deleted.length > 0) lines.push(`deleted: ${deleted.join(', ')}`);
+      printResult(context, options, { ended, purged: purge }, lines.join('\n'));
     });
 }
 
-async function takeAllDown(context: CliContext, purge: boolean): Promise<string[]> {
+type Outcome = Record<'ended' | 'deleted', string[]>;
+
+async function takeAllDown(context: CliContext, purge: boolean): Promise<Outcome> {
   const { endEverything } = await import('../../providers/qemu.ts');
-  const { forgetLab, rememberedLabs } = await import('../../providers/vagrant/all-labs.ts');
   const ended = await endEverything();
   const failures: unknown[] = [];
-  // Also check the labs of this folder one by one: `endEverything` misses labs that were started with another XDG_RUNTIME_DIR.
+  // Also check the labs of this folder one by one: they may have been moved here, or started with another XDG_RUNTIME_DIR.
   const home = labsHome(context.cwd);
-  const here = (await readdir(home).catch(() => [])).map((name) => ({
-    directory: join(home, name),
-    provider: 'qemu' as const,
-  }));
-  for (const { directory, provider } of [...here, ...(await rememberedLabs())]) {
-    const lab = { name: basename(directory), provider };
+  const here = (await readdir(home).catch(() => [])).map((name) => join(home, name));
+  const remembered = (await rememberedLabs()).map(({ directory }) => directory).filter(existsSync);
+  for (const directory of new Set([...here, ...remembered])) {
+    const [itsHome, name] = [dirname(directory), basename(directory)];
     try {
-      if (!existsSync(directory)) await forgetLab(directory);
-      else if (await isRunning(dirname(directory), lab)) {
-        await takeDown(dirname(directory), lab.name, false);
-        ended.push(directory);
-      }
+      const provider = (await providerOfLab(itsHome, name)) ?? 'qemu';
+      // A lab whose state is unknown may be running.
+      if (!(await isRunning(itsHome, { name, provider }).catch(() => true))) continue;
+      await takeDown(itsHome, name, false);
+      ended.push(directory);
     } catch (error) {
+      tell(context, `could not stop ${directory}`);
       failures.push(error);
     }
   }
-  if (purge) await purgeHere(context);
+  const deleted = purge ? await purgeHere(home, remembered) : [];
   // Throw only now, so that one failure does not keep the other labs from being stopped.
   if (failures.length > 0) throw failures[0];
-  return ended;
+  return { ended, deleted };
 }
 
-/** Deletes the labs of the working folder. Labs in other folders are kept, because they may still be needed. */
-async function purgeHere(context: CliContext): Promise<void> {
-  const { rememberedLabs } = await import('../../providers/vagrant/all-labs.ts');
-  const home = labsHome(context.cwd);
+/** Deletes the labs of the working folder, and returns their names. Labs in other folders may still be needed. */
+async function purgeHere(home: string, remembered: readonly string[]): Promise<string[]> {
   const known = (await listLabs(home)).map((lab) => lab.description.name);
-  const halfBuilt = (await rememberedLabs())
-    .filter(({ directory }) => dirname(directory) === home)
-    .map(({ directory }) => basename(directory));
-  for (const name of new Set([...known, ...halfBuilt, ...(await failedLabs(home))]))
-    await takeDown(home, name, true);
+  const begun = remembered.filter((each) => dirname(each) === home).map((each) => basename(each));
+  const names = new Set([...known, ...begun, ...(await unfinishedLabs(home)), ...(await failedLabs(home))]);
+  for (const name of names) await takeDown(home, name, true);
+  return [...names];
 }
 
 /** Stops one lab. A half-built lab, which has no lab.json yet, is found only if the user names it. */
-async function takeOneDown(context: CliContext, options: GlobalOptions, purge: boolean): Promise<string[]> {
+async function takeOneDown(context: CliContext, options: GlobalOptions, purge: boolean): Promise<Outcome> {
   const home = labsHome(context.cwd);
   // A lab can also be specified by the path of its twin or of the user's own stack file.
   const isStackPath = (await listLabs(home)).some(
@@ -96,7 +103,7 @@ async function takeOneDown(context: CliContext, options: GlobalOptions, purge: b
     (existsSync(labDirectory(home, named)) || (purge && existsSync(failedLogsDirectory(home, named))));
   const name = hasFiles ? named : (await existingLab(context, options)).description.name;
   await takeDown(home, name, purge);
-  return [name];
+  return { ended: [name], deleted: [] };
 }
 
 async function takeDown(home: string, name: string, purge: boolean): Promise<void> {

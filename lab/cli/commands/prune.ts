@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
+import { rememberedLabs } from '../../providers/vagrant/all-labs.ts';
 import { counted } from '../../util/counted.ts';
 import { sizeInWords, spaceOf } from '../../util/disk-usage.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
@@ -58,6 +59,13 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         printJson(context, { removed: remove, ...pruning, ...found });
         return;
       }
+      if (options.quiet !== true)
+        for (const { directory, provider } of await rememberedLabs()) {
+          const how = existsSync(directory)
+            ? `delete them with 'lab down ${basename(directory)} --purge' in ${resolve(directory, '../..')}`
+            : `that folder is gone, so check for machines ${basename(directory)}-* in ${provider}`;
+          tell(context, `not counted: the disks that ${provider} keeps for ${directory}; ${how}`);
+        }
       if (prunesRuns) print(context, describeRuns(pruning, remove));
       if (!prunesRuns && !prunesCaches) {
         print(context, await overview(options.out, folder, found));

@@ -107,7 +107,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         printRuns(context, options, records, { asRepeats: repeat > 1 });
       }
       if (options.json !== true) {
-        const allPassed = `nothing to repeat: the newest runs in ${options.out} passed`;
+        const allPassed = `nothing to repeat: the newest runs ${stack === undefined ? '' : `of ${stack} `}in ${options.out} passed`;
         if (records.length === 0) print(context, skipped > 0 ? 'nothing was repeated' : allPassed);
         if (batches.flatMap(({ runs }) => runs).length > 1) print(context, tally(records));
         if (records.some(({ verdict }) => verdict !== 'pass'))

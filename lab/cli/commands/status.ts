@@ -1,14 +1,12 @@
 import { activeFaults } from '../../faults/parts/standing-faults.ts';
 import { attach } from '../../run/run.ts';
 import { exitCode, messageOf } from '../../util/errors.ts';
-import { listLabs } from '../labs/known-labs.ts';
+import { listLabs, unfinishedLabs, unfinishedNote } from '../labs/known-labs.ts';
 import { labsHome, type KnownLab } from '../../run/lab-folder.ts';
 import type { Health } from '../../stack.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { healthLines, printResult, table, tell } from '../output.ts';
 import { specOf } from '../labs/request.ts';
-
-type Condition = Health[number];
 
 export const examples: Examples = [
   ['lab status', 'name, stack, provider and state of each lab'],
@@ -20,7 +18,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .description('Show the labs in this folder and whether they are running.')
     .option(
       '--health',
-      'also check running labs, without test writes; exit status 1 if one is unhealthy, 2 if none runs',
+      'also check running labs, without test writes; exit status 1 if one is unhealthy, 2 if none runs or a hypervisor fails',
     )
     .action(async (_options, command) => {
       const options = command.optsWithGlobals();
@@ -28,28 +26,32 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const labs = (await listLabs(home)).filter(
         (lab) => options.name === undefined || lab.description.name === options.name,
       );
-      const health = new Map<string, Condition[]>();
+      const health = new Map<string, Health>();
       if (options.health === true)
         for (const lab of labs.filter((each) => each.state === 'running'))
           health.set(lab.description.name, await healthOf({ ...lab, home }, context));
+      const isUnknown = labs.some(({ state }) => state === 'unknown');
+      const unfinished = await unfinishedLabs(home, options.name);
+      for (const name of unfinished) tell(context, `note: ${unfinishedNote(name)}`);
+      const kind = unfinished.length === 0 ? 'lab' : 'finished lab';
       if ([...health.values()].flat().some((condition) => !condition.ok)) context.exitWith(exitCode.fail);
-      if (options.health === true && health.size === 0) {
-        tell(context, 'note: no health check was run, because no such lab is running');
+      else if (options.health === true && (isUnknown || health.size === 0)) {
+        const why = isUnknown ? ' on labs whose state is unknown' : `, because no such ${kind} is running`;
+        tell(context, `note: no health check was run${why}`);
         context.exitWith(exitCode.unknown);
       }
       const data = labs.map(({ description, ...rest }) => ({
         ...description,
         ...rest,
-        ...(health.has(description.name) ? { health: health.get(description.name) } : {}),
+        health: health.get(description.name),
       }));
-      const none = options.name === undefined ? 'no labs' : `no lab called ${options.name}`;
-      const text = labs.length === 0 ? `${none} in ${home}` : renderStatus(labs, health);
-      printResult(context, options, data, text);
+      const none = options.name === undefined ? `no ${kind}s` : `no ${kind} called ${options.name}`;
+      printResult(context, options, data, labs.length ? renderStatus(labs, health) : `${none} in ${home}`);
     });
 }
 
-/** Runs the health checks of a lab. If the lab does not respond, returns a single failed check that says so. */
-async function healthOf(lab: KnownLab & { home: string }, context: CliContext): Promise<Condition[]> {
+/** Runs the health checks of a lab. If that is not possible, returns a single failed check with the reason. */
+async function healthOf(lab: KnownLab & { home: string }, context: CliContext): Promise<Health> {
   const { signal } = context;
   try {
     const spec = await specOf(lab, context);
@@ -58,28 +60,26 @@ async function healthOf(lab: KnownLab & { home: string }, context: CliContext): 
       const health = await spec.stack.health(attached, spec.settings, { thorough: false, signal });
       // A cluster that has worked around a fault passes all health checks, so unhealed faults are checked separately.
       const faults = await activeFaults(attached, signal);
-      return [...health, ...faults.map((found) => failedCondition('no fault is left', 'not healed', found))];
+      return [...health, ...faults.map((each) => ({ what: 'no fault is left', ok: false, ...each }))];
     } finally {
       attached.close();
     }
   } catch (error) {
     if (signal.aborted) throw error;
-    return [failedCondition('the lab responds', 'the lab does not respond', messageOf(error))];
+    const found = messageOf(error);
+    return [{ what: 'the lab responds', ok: false, found, problem: `could not be checked: ${found}` }];
   }
 }
 
-function failedCondition(what: string, problem: string, found: string): Condition {
-  return { what, ok: false, found, problem: `${problem}: ${found}` };
-}
-
-function renderStatus(labs: readonly KnownLab[], health: ReadonlyMap<string, Condition[]>): string {
-  const rows = labs.map(({ description, state, busyWith, dirty }) => [
+function renderStatus(labs: readonly KnownLab[], health: ReadonlyMap<string, Health>): string {
+  const rows = labs.map(({ description, state, problem, busyWith, dirty }) => [
     description.name,
     description.stack,
     description.edition,
     description.provider,
     state,
     [
+      problem ?? '',
       busyWith === null ? '' : `in use: ${busyWith}`,
       dirty ? 'changed by a test; the next start restores its snapshot' : '',
       description.snapshot === null ? 'no snapshot' : '',

@@ -1,10 +1,9 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join, dirname, isAbsolute } from 'node:path';
-import { LabError, ignoring } from '../../util/errors.ts';
 import { labDirectory, readLabJson, readLabs, labsHome, type KnownLab } from '../../run/lab-folder.ts';
 import type { ProviderName } from '../../provider.ts';
-import { runsOnQemu } from '../../providers/qemu/running.ts';
+import { runsOnQemu } from '../../providers/qemu/process.ts';
 import { stateFolder } from '../../machines/host/folders.ts';
 import { replaceFile } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
@@ -16,7 +15,19 @@ export async function listLabs(home: string): Promise<KnownLab[]> {
   return await readLabs(home, (lab) => isRunning(home, lab));
 }
 
-/** Returns true if any machine of the lab is running. */
+/** Returns the names of the labs that have machines but no lab.json: their first start was interrupted, or is under way. */
+export async function unfinishedLabs(home: string, wanted?: string): Promise<string[]> {
+  const names: string[] = [];
+  for (const name of await readdir(home).catch(() => []))
+    if (!existsSync(join(home, name, 'lab.json')) && (await providerOfLab(home, name))) names.push(name);
+  return names.filter((name) => name === (wanted ?? name));
+}
+
+export function unfinishedNote(name: string): string {
+  return `lab ${name} is unfinished, and its machines may be running; if its start was interrupted, repeat it, or run 'lab down ${name}'`;
+}
+
+/** Returns true if any machine of the lab is running. @throws LabError if the hypervisor reports an error */
 export async function isRunning(
   home: string,
   lab: { name: string; provider: ProviderName },
@@ -27,8 +38,7 @@ export async function isRunning(
     lab.provider === 'libvirt'
       ? (await import('../../providers/libvirt/hypervisor.ts')).libvirtHypervisor()
       : (await import('../../providers/virtualbox.ts')).installedHypervisor();
-  // Treat the lab as stopped if the hypervisor does not respond.
-  return (await runsOnVagrant(home, lab.name, hypervisor).catch(ignoring(LabError))) ?? false;
+  return await runsOnVagrant(home, lab.name, hypervisor);
 }
 
 /** Returns the provider of a lab's machines, even if the lab is only half built; undefined if its folder has no machines. */

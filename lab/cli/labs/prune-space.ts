@@ -34,7 +34,7 @@ export interface CachedImage extends DiskUsage {
 interface SpaceRequest {
   frozen: boolean;
   images: boolean;
-  /** Selects only clusters and images that have not been used for this many days. */
+  /** Selects only clusters that were last used, and images that were built, at least this many days ago. */
   olderThanDays: number | undefined;
   /** If false, the selected clusters and images are only listed, not deleted. */
   remove: boolean;
@@ -153,6 +153,7 @@ async function cachedImages(cache: string, clusters: readonly SavedCluster[]): P
 async function deleteImage({ path }: CachedImage): Promise<void> {
   const name = basename(path);
   const renamed = join(dirname(path), name.startsWith(deletionPrefix) ? name : `${deletionPrefix}${name}`);
+  await rm(renamed, { recursive: true, force: true }); // An interrupted deletion may have left it.
   if (renamed !== path) await rename(path, renamed);
   await rm(renamed, { recursive: true, force: true });
 }

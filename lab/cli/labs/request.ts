@@ -2,7 +2,7 @@ import { join, resolve as resolvePath } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { bestProvider, type ProviderChoice } from '../../machines/host/candidates.ts';
 import { vagrantCandidates } from './candidates.ts';
-import { listLabs, providerOfLab } from './known-labs.ts';
+import { listLabs, providerOfLab, unfinishedLabs, unfinishedNote } from './known-labs.ts';
 import { labsHome, type KnownLab, type LabDescription } from '../../run/lab-folder.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import type { Edition } from '../../stack/plans/plan.ts';
@@ -138,6 +138,8 @@ export async function existingLab(
       : name === wanted || ownStack?.file === resolvePath(context.cwd, wanted),
   );
   if (found !== undefined) return { ...found, home };
+  const unfinished = await unfinishedLabs(home, names.length === 0 ? options.name : (wanted ?? ''));
+  if (unfinished.length > 0) throw new UsageError(unfinished.map(unfinishedNote).join('\n'));
   if (names.length === 0)
     throw new UsageError(
       `there is no lab${wanted === undefined ? '' : ` ${inQuotes(wanted)}`} in ${home}`,

@@ -1,6 +1,7 @@
-import { readFile, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { InfrastructureError, UsageError, inQuotes } from '../../util/errors.ts';
+import { readOrEmpty } from '../../util/files.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { withDetails } from '../../results/event-details.ts';
@@ -33,7 +34,7 @@ export async function readRun(cwd: string, results: string, run: string): Promis
   for (const file of candidates)
     if ((await stat(file).catch(() => undefined))?.isFile() === true) {
       const directory = resolve(file, '..');
-      return { record: await withLogs(await readRecordFile(file), directory), directory };
+      return { record: withLogs(await readRecordFile(file), directory), directory };
     }
   const known = await runsIn(results);
   throw new UsageError(
@@ -45,14 +46,11 @@ export async function readRun(cwd: string, results: string, run: string): Promis
 }
 
 /** Older records contain no log lines. Adds them from the log files next to the record, if those files still exist. */
-async function withLogs(record: RunRecord, directory: string): Promise<RunRecord> {
+function withLogs(record: RunRecord, directory: string): RunRecord {
   // Parse the stored lines again: this version of lab may extract more details than the version that recorded them.
   if (record.logs !== undefined) return { ...record, logs: record.logs.map(withDetails) };
-  const read = async (file: string): Promise<[string, string]> => [
-    file,
-    await readFile(join(directory, file), 'utf8').catch(() => ''),
-  ];
-  return { ...record, logs: runLogsOf(record, await Promise.all(record.files.filter(isLog).map(read))) };
+  const read = (file: string): [string, string] => [file, readOrEmpty(join(directory, file))];
+  return { ...record, logs: runLogsOf(record, record.files.filter(isLog).map(read)) };
 }
 
 /** Reads the run that was asked for, by default the latest one. @throws what readRun throws; UsageError if there is no run */

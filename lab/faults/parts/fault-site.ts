@@ -24,13 +24,10 @@ export function nicOf({ nic }: { nic?: string | undefined }, { node, topology, t
 
 /** Validates the options peer= and network=. By default, selects all networks that the node shares with the peer. */
 export function affectedTrafficOf(
-  {
-    peer,
-    network,
-    direction = 'both',
-  }: { peer?: string | undefined; network?: string | undefined; direction?: Between['direction'] },
+  options: { peer?: string | undefined; network?: string | undefined; direction?: Between['direction'] },
   { node, topology }: FaultSite,
 ): Between {
+  const { peer, network, direction = 'both' } = options;
   const networksOf = (each: string): string[] =>
     named('node', each, topology.nodes).nics.map((nic) => nic.network);
   const shared = [

@@ -80,8 +80,8 @@ export async function untilPowerState(
   );
 }
 
-/** Waits until the kernel prints its final message, and returns that as evidence. */
-export async function untilKernelPrints(
+/** Waits until the kernel prints its final message, marks the node as unreachable, and returns the message as evidence. */
+export async function untilKernelStops(
   { lab, node, consoleFromByte, signal }: FaultContext,
   words: 'System halted' | 'Restarting system',
   timeoutMs: number,
@@ -96,5 +96,7 @@ export async function untilKernelPrints(
     },
     { timeoutMs, everyMs: 200, signal },
   );
+  // Mark the node as unreachable only after the shutdown, so that lab can keep recording while the services stop.
+  lab.machine(node).setAway(words === 'System halted' ? 'it was halted' : 'it is rebooting');
   return `the console of ${node} prints "reboot: ${words}"`;
 }

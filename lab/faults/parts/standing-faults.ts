@@ -5,14 +5,18 @@ import { messageOf } from '../../util/errors.ts';
 import { faultFolder, lastingFaultFolder } from './reversible-command.ts';
 import type { ActiveRule } from '../../machines/fabric/network.ts';
 
-/** Returns a line for each active fault. If a node or the network cannot be checked, that gets a line too. */
-export async function activeFaults(lab: Lab, signal: AbortSignal): Promise<string[]> {
+type Finding = Record<'found' | 'problem', string>;
+
+/** Returns a finding for each active fault, and for each node or network that cannot be checked. */
+export async function activeFaults(lab: Lab, signal: AbortSignal): Promise<Finding[]> {
+  const finding = (found: string, label = ''): Finding => ({ found, problem: label + found });
+  const unhealed = (faults: string[]): Finding[] => faults.map((each) => finding(each, 'not healed: '));
   const unchecked = (place: string) => (error: unknown) => [
-    `${place} could not be checked: ${messageOf(error)}`,
+    finding(`${place} could not be checked: ${messageOf(error)}`),
   ];
   const found = await Promise.all([
-    lab.network.rules().then((rules) => rules.map(ruleInWords), unchecked('the network')),
-    ...lab.topology.nodes.map(({ name }) => faultsOn(lab, name, signal).catch(unchecked(name))),
+    lab.network.rules().then((rules) => unhealed(rules.map(ruleInWords)), unchecked('the network')),
+    ...lab.topology.nodes.map(({ name }) => faultsOn(lab, name, signal).then(unhealed, unchecked(name))),
   ]);
   signal.throwIfAborted();
   return found.flat();

@@ -22,11 +22,9 @@ const virtualStartMs = Date.UTC(2035, 0);
  */
 export async function startCapture(segment: Segment, file: string): Promise<Capture> {
   const stream = createWriteStream(file, { mode: 0o600 });
-  try {
-    await once(stream, 'open');
-  } catch (cause) {
+  await once(stream, 'open').catch((cause: unknown) => {
     throw hostFailure(`cannot write the capture ${file}`, cause, 'choose a file in an existing folder');
-  }
+  });
   let failure: Error | undefined;
   stream.on('error', (error) => {
     failure = error;

@@ -155,19 +155,17 @@ function startObserver(
     }
   };
   socket.on('drain', reportMissed);
-  const removeTaps = [...fabric.segments.values()].map((segment) => {
+  const stops = [...fabric.segments.values()].map((segment) => {
     const watch = frameWatch(filter, report);
     return addTap(segment, (port, chunk, start, end, atMs) => {
       watch(port.node, segment.name, chunk, start, end, atMs);
     });
   });
-  const endFencing = filter.fencing === true ? fencing.watch(report) : () => undefined;
-  const endPace = filter.pace === true ? watchPace(report) : undefined;
+  if (filter.fencing === true) stops.push(fencing.watch(report));
+  if (filter.pace === true) stops.push(watchPace(report));
   return () => {
     socket.off('drain', reportMissed);
-    endPace?.();
-    for (const remove of removeTaps) remove();
-    endFencing();
+    for (const stop of stops) stop();
   };
 }
 

@@ -45,12 +45,10 @@ export function attachPort(fabric: Switch, port: Port, socket: Duplex): void {
   socket.on('error', (error) => {
     fabric.log(`${port.node} ${port.nic}: ${error.message}`);
   });
-  socket.on('end', () => {
-    unplug(fabric, port, socket);
-  });
-  socket.on('close', () => {
-    unplug(fabric, port, socket);
-  });
+  for (const event of ['end', 'close'])
+    socket.on(event, () => {
+      unplug(fabric, port, socket);
+    });
 }
 
 interface PartialFrame {

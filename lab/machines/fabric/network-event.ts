@@ -30,13 +30,13 @@ export const filterSchema = z.strictObject({
 });
 export type NetworkEventFilter = z.output<typeof filterSchema>;
 
+/** The fields of the events which report a frame. `node` is its sender. */
+const frame = { atMs: z.number(), network: name, node: name };
+
 /** The fields of the events which report that an address has moved. */
 const change = {
-  atMs: z.number(),
-  network: name,
+  ...frame,
   address: z.string(),
-  /** The node that sent the frame. */
-  node: name,
   /** The node that had the address before (for `announcer`: the previous MAC address); null in the first event for an address. */
   previous: z.string().nullable(),
 };
@@ -44,9 +44,7 @@ const change = {
 export const networkEventSchema = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('arp'),
-    atMs: z.number(),
-    network: name,
-    node: name,
+    ...frame,
     operation: z.enum(['request', 'reply']),
     senderMac: z.string(),
     senderIp: z.string(),
@@ -59,10 +57,7 @@ export const networkEventSchema = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('server'), ...change }),
   z.strictObject({
     kind: z.literal('tcp'),
-    atMs: z.number(),
-    network: name,
-    /** The node that sent the segment. */
-    node: name,
+    ...frame,
     from: z.string(),
     to: z.string(),
     flags: z.array(z.enum(['SYN', 'ACK', 'FIN', 'RST'])),

@@ -11,10 +11,7 @@ export const maxMessageLength = 1024 * 1024;
 const id = z.number().int().positive();
 
 const requestSchema = z.discriminatedUnion('op', [
-  z.strictObject({ id, op: z.literal('hello') }),
-  z.strictObject({ id, op: z.literal('ports') }),
-  z.strictObject({ id, op: z.literal('rules') }),
-  z.strictObject({ id, op: z.literal('fencings') }),
+  z.strictObject({ id, op: z.enum(['hello', 'ports', 'rules', 'fencings']) }),
   z.strictObject({ id, op: z.literal('addRule'), rule: ruleSchema }),
   z.strictObject({ id, op: z.literal('removeRule'), rule: z.string() }),
   /** The client chooses the observer's number, so that it knows the number before the first network event arrives. */

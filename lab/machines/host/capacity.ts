@@ -64,33 +64,22 @@ export function shortages(
   folders: { cache: string; labs: string },
 ): Warning[] {
   const found: Warning[] = [];
+  const noSpace = (folder: string, what: string, neededMib: number, freeMib: number, how: string): void => {
+    found.push({
+      why: `not enough disk space in ${folder}: ${what} needs ${neededMib} MiB, but only ${freeMib} MiB are free`,
+      hint: `free some space, e.g. with 'lab down --all --purge', or use another disk: ${how}`,
+    });
+  };
   if (capacity.memoryMib < needed.memoryMib)
     found.push({
       why: `not enough memory: the cluster needs ${needed.memoryMib} MiB, but only ${capacity.memoryMib} MiB are free`,
       hint: "close other programs, or stop your other labs with 'lab down --all'",
     });
   if (!needed.imageIsBuilt && capacity.cacheMib < imageSpaceMib)
-    found.push(
-      noSpace(folders.cache, 'the system image', imageSpaceMib, capacity.cacheMib, 'set XDG_CACHE_HOME'),
-    );
+    noSpace(folders.cache, 'the system image', imageSpaceMib, capacity.cacheMib, 'set XDG_CACHE_HOME');
   if (capacity.labsMib < labSpaceMib)
-    found.push(
-      noSpace(folders.labs, 'a cluster', labSpaceMib, capacity.labsMib, 'run lab in another folder'),
-    );
+    noSpace(folders.labs, 'a cluster', labSpaceMib, capacity.labsMib, 'run lab in another folder');
   return found;
-}
-
-function noSpace(
-  folder: string,
-  what: string,
-  neededMib: number,
-  freeMib: number,
-  howToUseOtherDisk: string,
-): Warning {
-  return {
-    why: `not enough disk space in ${folder}: ${what} needs ${neededMib} MiB, but only ${freeMib} MiB are free`,
-    hint: `free some space, e.g. with 'lab down --all --purge', or use another disk: ${howToUseOtherDisk}`,
-  };
 }
 
 /** Returns MemAvailable (proc(5)), capped by a container's limit. On other systems, returns the free memory. */

@@ -29,27 +29,29 @@ export interface Diagnosis {
   pace: string;
 }
 
+const isMissing = ({ verdict }: Diagnosed): boolean => verdict === 'missing';
+
 export function diagnose(findings: Findings, arch: string = process.arch): Diagnosis {
   if (findings.host.platform !== 'linux' || arch !== 'x64') return diagnoseVagrantOnlyHost(findings, arch);
+  const capacity = capacityRows(findings);
   const rows = [
     row('Node.js', findings.nodeVersion, 'ok'),
     ...findings.requirements.map((each) => requirementRow(each, findings)),
     namespaceRow(findings),
-    ...capacityRows(findings),
+    ...capacity,
     kvmRow(findings),
     acceleratorRow(findings),
     virtualTimeRow(findings),
     ...findings.candidates.map(candidateRow),
   ];
-  const qemuIsReady = rows.every((each) => each.verdict !== 'missing');
   const usable = findings.candidates.find((candidate) => candidate.usable);
   const best = bestProvider(findings.candidates, 'linux', arch);
-  const needsFlag = !qemuIsReady && best.name === 'qemu' && usable !== undefined;
+  const needsFlag = rows.some(isMissing) && best.name === 'qemu' && usable !== undefined;
   return {
     rows: rows.map((each) =>
-      each.verdict === 'missing' && usable !== undefined ? { ...each, verdict: 'note' } : each,
+      isMissing(each) && usable && !capacity.includes(each) ? { ...each, verdict: 'note' } : each,
     ),
-    ready: qemuIsReady || usable !== undefined,
+    ready: !(usable === undefined ? rows : capacity).some(isMissing),
     installable: findings.requirements.filter(isUnusable).map((each) => each.requirement),
     provider: needsFlag ? { name: usable.name, why: `pass --provider ${usable.name} the first time` } : best,
     pace: startupTimeText(findings),
@@ -57,7 +59,12 @@ export function diagnose(findings: Findings, arch: string = process.arch): Diagn
 }
 
 /** Diagnoses a host on which the provider `qemu` cannot run. Only the Vagrant providers count; on macOS and Windows, only VirtualBox. */
-function diagnoseVagrantOnlyHost({ candidates, host, nodeVersion }: Findings, arch: string): Diagnosis {
+function diagnoseVagrantOnlyHost(findings: Findings, arch: string): Diagnosis {
+  const { candidates, host, nodeVersion } = findings;
+  // On macOS, free memory leaves out the caches, so it says little about what is available.
+  const capacity = capacityRows(findings).filter(
+    ({ what }) => what !== 'memory' || host.platform !== 'darwin',
+  );
   const possible = candidates.filter(({ name }) => name === 'virtualbox' || host.platform === 'linux');
   const ready = possible.some(({ usable }) => usable);
   const linux = host.platform === 'win32' && arch === 'x64' ? 'WSL 2' : 'Linux on x86-64';
@@ -68,6 +75,7 @@ function diagnoseVagrantOnlyHost({ candidates, host, nodeVersion }: Findings, ar
         ...candidateRow(each),
         ...(ready ? {} : { verdict: 'missing' }),
       })),
+      ...capacity,
       row(
         'provider qemu',
         'needs Linux on x86-64',
@@ -75,7 +83,7 @@ function diagnoseVagrantOnlyHost({ candidates, host, nodeVersion }: Findings, ar
         `for virtual time, replays and hunts, run lab in ${linux}`,
       ),
     ],
-    ready,
+    ready: ready && !capacity.some(isMissing),
     installable: [],
     provider: bestProvider(candidates, host.platform, arch),
     pace: 'The first start downloads about 600 MB from Debian and builds a Vagrant box. Later clusters are cloned from that box.',
@@ -124,6 +132,7 @@ function capacityRows({ capacity, folders, neededMemoryMib, imageIsBuilt }: Find
       ? row(what, found, 'ok')
       : row(what, found, 'missing', `a cluster needs ${sizeInWords(neededMib * 2 ** 20)}`, mend);
   };
+  const cores = String(capacity.cores);
   return [
     capacityRow(
       'memory',
@@ -143,12 +152,9 @@ function capacityRows({ capacity, folders, neededMemoryMib, imageIsBuilt }: Find
       labSpaceMib,
       "free some space, e.g. with 'lab down --all --purge'",
     ),
-    row(
-      'CPU cores',
-      String(capacity.cores),
-      capacity.cores < 2 ? 'note' : 'ok',
-      capacity.cores < 2 ? 'four machines share one core, so takeovers take longer' : '',
-    ),
+    capacity.cores < 2
+      ? row('CPU cores', cores, 'note', 'four machines share one core, so takeovers take longer')
+      : row('CPU cores', cores, 'ok'),
   ];
 }
 

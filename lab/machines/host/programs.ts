@@ -41,10 +41,7 @@ export function findProgram(name: string, path: string): string | undefined {
 }
 
 /** Returns the requirements that are not installed. Starts no process, so it is cheap enough for every command. */
-export function missingRequirements(
-  host: HostKind,
-  wanted: readonly Requirement[] = requirements,
-): Requirement[] {
+export function missingRequirements(host: HostKind, wanted = requirements): Requirement[] {
   return wanted.filter((each) => isNeeded(each, host) && whereIs(each, host) === undefined);
 }
 

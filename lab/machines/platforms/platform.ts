@@ -21,7 +21,7 @@ export interface Platform {
   };
   /** The base platform, if any. Its box is copied, and the extra packages are installed in the copy. */
   addsTo?: Platform;
-  /** A public Vagrant box with this system. If `cloudImage` is set, lab builds its own box, unless the user gives this box a version or URL. */
+  /** A public Vagrant box with this system. If `cloudImage` is set, lab builds its own box by default instead. */
   box?: Box;
   /** The public box for VirtualBox, if it differs from `box`. */
   virtualboxBox?: Box;

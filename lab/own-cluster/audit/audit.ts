@@ -2,7 +2,7 @@ import { basename } from 'node:path/posix';
 import type { OwnCluster } from '../cluster.ts';
 import type { Answers } from './ask/answers.ts';
 import { missingParts, skippedFiles, serversDiffer, unparsedParts } from './coverage.ts';
-import { earlyAcknowledgement, notReplicated } from './durability.ts';
+import { earlyAcknowledgement, bypassesDrbd, oneReplica, outsideMounts } from './durability.ts';
 import {
   fenceDelayTooLong,
   fenceRace,
@@ -37,7 +37,7 @@ const rules: readonly Rule[] = [
   ...[watchdogWithoutSbd, sbdWithoutMajority, watchdogShorterThanQdeviceTimeout],
   ...[unknownNode, ignoredFile, votes, ignoresQuorum, oneLink, clientLinkNotMonitored],
   ...[twoPrimaries, promotedTwice, staleDataProtection, handlerOfOtherVersion, needsDrbd9, riskyOptions],
-  ...[earlyAcknowledgement, notReplicated, hangingHandler],
+  ...[earlyAcknowledgement, bypassesDrbd, oneReplica, outsideMounts, hangingHandler],
   ...[neverPromoted, withoutNotify, runsTwice, notTiedToData, addressElsewhere],
   ...[noTakeover, failsBack, notRestarted, notMonitored],
   ...[waitsForLease, stateStaysBehind, serverScope, addressBeforeExport],

@@ -53,13 +53,7 @@ export const earlyAcknowledgement: Rule = (configuration) => [
   }),
 ];
 
-export const notReplicated: Rule = (configuration) => [
-  ...bypassesDrbd(configuration),
-  ...oneReplica(configuration),
-  ...outsideMounts(configuration),
-];
-
-function bypassesDrbd(configuration: Configuration): AuditFinding[] {
+export function bypassesDrbd(configuration: Configuration): AuditFinding[] {
   return resourcesOf(configuration, 'filesystem', 'lun').flatMap((resource) => {
     const device = deviceOf(resource) ?? 'none';
     const owner = configuration.drbd?.resources.find(({ hosts }) =>
@@ -74,7 +68,7 @@ function bypassesDrbd(configuration: Configuration): AuditFinding[] {
   });
 }
 
-function oneReplica(configuration: Configuration): AuditFinding[] {
+export function oneReplica(configuration: Configuration): AuditFinding[] {
   return resourcesOf(configuration, 'drbd').flatMap((disk) => {
     const cloneMax = metaOf(configuration, disk, 'clone-max');
     const { hosts = [] } = drbdResourceOf(configuration, disk) ?? {};
@@ -89,7 +83,7 @@ function oneReplica(configuration: Configuration): AuditFinding[] {
 }
 
 /** Finds data outside the cluster's mounts. This is only a warning, because the files do not show symbolic links or fstab mounts. */
-function outsideMounts(configuration: Configuration): AuditFinding[] {
+export function outsideMounts(configuration: Configuration): AuditFinding[] {
   const all = resourcesOf(configuration);
   const mounts = paramsOf(configuration, 'filesystem', 'directory').map(({ value }) => value);
   if (mounts.length === 0 || all.some(isUnknownStorage) || configuration.cib?.isPartial === true) return [];

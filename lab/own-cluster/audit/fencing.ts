@@ -55,12 +55,8 @@ export function unfenceable(configuration: Configuration): string[] {
 export const noFencing: Rule = (configuration, { simulations }) => {
   const { cib, haCf } = configuration;
   const { severity, consequence } = splitBrainOf(configuration);
-  const splitBrainFinding = (
-    at: Place,
-    message: string,
-    remedy: string,
-    more?: { set: string[] },
-  ): AuditFinding => finding('no-fencing', severity, at, { message, consequence, remedy, ...more });
+  const splitBrainFinding = (at: Place, message: string, remedy: string, set?: string[]): AuditFinding =>
+    finding('no-fencing', severity, at, { message, consequence, remedy, ...(set && { set }) });
   const [data] = resourcesOf(configuration).filter((each) => kindOf(each) === 'drbd' || deviceOf(each));
   const usePacemaker = 'Use Pacemaker with a fence device, or accept the risk in lab.yaml.';
   if (managerOf(configuration) === 'keepalived')
@@ -84,9 +80,9 @@ export const noFencing: Rule = (configuration, { simulations }) => {
   const remedy = `Configure a fence device for each server, and set ${enabled?.name ?? 'stonith-enabled'}=true.`;
   const at = enabled?.at ?? { file: cib.source.file, line: 1 };
   if (enabled !== undefined && isOff(enabled.value))
-    return splitBrainFinding(at, `Fencing is off (${enabled.name}=${enabled.value}).`, remedy, {
-      set: [`property.${enabled.name}=true`],
-    });
+    return splitBrainFinding(at, `Fencing is off (${enabled.name}=${enabled.value}).`, remedy, [
+      `property.${enabled.name}=true`,
+    ]);
   const [device] = resourcesOf(configuration, 'fence');
   const blockedFinding = (words: Parameters<typeof finding>[3]): AuditFinding =>
     finding('no-fencing', seriousIf(!cib.isPartial), device?.at ?? at, words);

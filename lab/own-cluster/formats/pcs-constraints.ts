@@ -120,7 +120,7 @@ function ruleOf(entry: Entry, context: PcsParseContext): Element {
       skip('lab does not read this rule in the output of pcs', each);
       return [];
     }
-    if (!/^#|ping/.test(attribute))
+    if (!/^#|(?<![a-z])ping/.test(attribute))
       skip(`The output of pcs does not show the node attribute ${attribute}`, each);
     return make('expression', { attribute, operation, type, value });
   });

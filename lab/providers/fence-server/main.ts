@@ -32,6 +32,6 @@ await Promise.race([
     log,
   }),
 ]);
-log('ends');
+log('the fence server exits');
 await lock.release();
 process.exit(0);

@@ -9,7 +9,7 @@ import { hasVirtualisation } from '../../machines/host/processor.ts';
 import { hostClock } from '../../util/lab-clock.ts';
 import { messageOf } from '../../util/errors.ts';
 import { diesWithParent } from '../../util/run-program.ts';
-import { cpuModels, type Accelerator } from './arguments.ts';
+import { cpuModels, Accelerator } from './arguments.ts';
 import { cacheDirectory, makePrivateFolder } from './paths.ts';
 import { qemuProgram, qemuVersion } from '../../machines/host/qemu-versions.ts';
 import { readJson } from '../../util/strict-schema.ts';
@@ -19,10 +19,8 @@ export interface DetectedAccelerator extends Accelerator {
   why: string;
 }
 
-const CachedResult = z.strictObject({
+const CachedResult = Accelerator.pick({ name: true, threads: true }).extend({
   host: z.string(),
-  name: z.enum(['kvm', 'tcg']),
-  threads: z.enum(['multi', 'single']),
   why: z.string(),
 });
 

@@ -1,20 +1,24 @@
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
+import { z } from 'zod';
 import { fencePort } from '../../machines/fabric/fencing.ts';
 import { commandPort } from '../../machines/commands/port.ts';
 import type { Node, Topology } from '../../machines/topology.ts';
 import { savedState, socketNetdev } from '../../machines/host/qemu-versions.ts';
 import type { LabTime } from '../../provider.ts';
-import { storedHardware, type VirtualHardware } from './virtual-time/hardware.ts';
+import type { MachineSockets } from './paths.ts';
+import { storedHardware, VirtualHardware } from './virtual-time/hardware.ts';
 import { gatePlugin } from './virtual-time/plugin.ts';
 
-export interface Accelerator extends VirtualHardware {
-  name: 'kvm' | 'tcg';
+export const Accelerator = z.strictObject({
+  name: z.enum(['kvm', 'tcg']),
   /** Only for tcg: one host thread for each virtual processor, or one for all. */
-  threads: 'multi' | 'single';
+  threads: z.enum(['multi', 'single']),
   /** Set only in virtual time: the QEMU plugin API version for the "gate", the plugin that controls the guest's clock. */
-  gateVersion?: number | undefined;
-}
+  gateVersion: z.number().optional(),
+  ...VirtualHardware.shape,
+});
+export type Accelerator = z.infer<typeof Accelerator>;
 
 export function timeKindOf({ gateVersion }: Accelerator): LabTime {
   return gateVersion === undefined ? 'real' : 'virtual';
@@ -44,23 +48,15 @@ export function hardwareOf(node: Node, { serialLines = [] }: Pick<Topology, 'ser
   };
 }
 
-export interface MachineFiles {
-  kernel: string;
-  initrd: string;
-  disk: string;
-  console: string;
-  qmp: string;
-  /** A second monitor, reserved for fencing, because a monitor serves only one client at a time. */
-  switchQmp: string;
-  pidFile: string;
-}
+/** MAC address of eth0 in every machine. It can be the same, because each machine has its own user-mode network. */
+const managementMac = '52:54:00:00:00:01';
 
 export interface MachineSpec {
   name: string;
   hardware: Hardware;
   accelerator: Accelerator;
-  files: MachineFiles;
-  macs: { management: string; nics: readonly string[] };
+  files: MachineSockets & Record<'kernel' | 'initrd' | 'disk' | 'console' | 'saved', string>;
+  nicMacs: readonly string[];
   /** Socket of the fabric for each cluster NIC. A base machine has none, so its NICs are not connected. */
   nicSockets: readonly string[];
   /** Socket of the fabric for the null-modem cable on the second serial port. Not set for a base machine. */
@@ -140,7 +136,7 @@ const virtualKernelArguments = [
 
 /** The command line of one machine. Pure; every path is its own argument and commas in it are doubled (QEMU's escaping). */
 export function qemuArguments(spec: MachineSpec): string[] {
-  const { hardware, accelerator, files, macs } = spec;
+  const { hardware, accelerator, files, nicMacs } = spec;
   const isVirtual = accelerator.gateVersion !== undefined;
   const accel =
     accelerator.name === 'kvm' ? 'kvm' : `tcg,thread=${isVirtual ? 'single' : accelerator.threads}`;
@@ -173,9 +169,9 @@ export function qemuArguments(spec: MachineSpec): string[] {
       '-netdev',
       'user,id=management,restrict=on,net=10.0.2.0/24,ipv6=off,hostfwd=tcp:127.0.0.1:0-10.0.2.15:22',
     ],
-    ...['-device', `virtio-net-pci,id=eth0,netdev=management,mac=${macs.management},romfile=${nicOptions}`],
+    ...['-device', `virtio-net-pci,id=eth0,netdev=management,mac=${managementMac},romfile=${nicOptions}`],
   ];
-  macs.nics.forEach((mac, index) => {
+  nicMacs.forEach((mac, index) => {
     const id = `eth${index + 1}`;
     const socket = spec.nicSockets[index];
     if (socket !== undefined) args.push('-netdev', socketNetdev(`net-${id}`, escapeCommas(socket)));

@@ -33,9 +33,6 @@ export interface Base {
   memory: string;
 }
 
-/** MAC address of eth0 in every machine. It can be the same, because each machine has its own user-mode network. */
-export const managementMac = '52:54:00:00:00:01';
-
 export async function ensureBase(
   image: Image,
   hardware: Hardware,
@@ -92,19 +89,17 @@ async function bootAndFreeze(
         initrd: image.initrd,
         disk,
         console: join(folder, 'console.log'),
+        saved: join(folder, 'memory'),
         ...machineSockets(runtime, 'base'),
       },
-      macs: {
-        management: managementMac,
-        nics: Array.from({ length: hardware.nics }, (_, index) => `52:54:00:00:01:0${index}`),
-      },
+      nicMacs: Array.from({ length: hardware.nics }, (_, index) => `52:54:00:00:01:0${index}`),
       nicSockets: [],
       commandSocket: commandSockets(runtime, 'base').guest,
       ...(timeKindOf(accelerator) === 'virtual' ? { gateSocket: gateSocket(runtime, 'base') } : {}),
     };
     const endFabric = await startBaseFabric(runtime, spec);
     try {
-      const qmp = await startMachine(spec, { outgoing: join(folder, 'memory') }); // `saveState` writes this file.
+      const qmp = await startMachine(spec);
       try {
         await finishBoot(runtime, spec, signal);
         await qmp.command('stop');

@@ -8,16 +8,6 @@ import { interfacesFile } from './image-content.ts';
 import { commandSockets } from './paths.ts';
 import type { LabPlace } from './place.ts';
 
-export interface Identity {
-  node: Node;
-  domain: string;
-  macs: readonly string[];
-  /** The lab's public SSH key. It becomes the only authorized key. */
-  authorizedKey: string;
-  /** The private key of the node's sshd. */
-  hostKey: string;
-}
-
 /** Turns a new clone of the base machine into a node. @param hostKey the private key of the node's sshd */
 export async function giveIdentity(
   place: LabPlace,
@@ -28,29 +18,19 @@ export async function giveIdentity(
   const machine = commandMachine(node.name, commandSockets(place.runtime, node.name).clients);
   try {
     await untilTakesCommands(machine, `the clone for ${node.name}`, { timeoutMs: 90_000, signal });
-    await machine.exec('sh -s', {
-      timeoutMs: 60_000,
-      signal,
-      input: identityScript({
-        node,
-        domain: place.topology.domain,
-        macs: node.nics.map((nic) => macAddress(place.name, node.name, nic.name)),
-        authorizedKey: place.machines.publicKey,
-        hostKey,
-      }),
-    });
+    await machine.exec('sh -s', { timeoutMs: 60_000, signal, input: identityScript(place, node, hostKey) });
   } finally {
     machine.disconnect();
   }
 }
 
 /** Returns a script that gives a clone its own host name, machine-id, MAC and IP addresses, SSH keys and random seed. */
-export function identityScript({ node, domain, macs, authorizedKey, hostKey }: Identity): string {
+export function identityScript({ name, topology, machines }: LabPlace, node: Node, hostKey: string): string {
   const q = shellQuote;
   const write = (path: string, mode: string, content: string): string =>
     `umask 077; printf %s ${q(content)} > ${q(path)}; chmod ${mode} ${q(path)}`;
   const firstAddress = addressesOf(node)[0]?.address;
-  const hosts = `127.0.0.1 localhost\n${firstAddress === undefined ? '127.0.1.1' : addressOf(firstAddress)} ${node.name}.${domain} ${node.name}\n`;
+  const hosts = `127.0.0.1 localhost\n${firstAddress === undefined ? '127.0.1.1' : addressOf(firstAddress)} ${node.name}.${topology.domain} ${node.name}\n`;
   return [
     'set -e',
     setClockCommand(),
@@ -60,10 +40,12 @@ export function identityScript({ node, domain, macs, authorizedKey, hostKey }: I
     write('/etc/hosts', '644', hosts),
     write('/etc/machine-id', '444', `${hexToken(`machine ${node.name}`, 16)}\n`),
     write('/etc/network/interfaces', '644', interfacesFile(node.nics)),
-    ...node.nics.map((nic, index) => `ip link set dev ${q(nic.name)} address ${q(macs[index] ?? '')}`),
+    ...node.nics.map(
+      (nic) => `ip link set dev ${q(nic.name)} address ${q(macAddress(name, node.name, nic.name))}`,
+    ),
     ...node.nics.map((nic) => (nic.address === undefined ? ':' : `ifup ${q(nic.name)}`)),
     write('/etc/ssh/ssh_host_ed25519_key', '600', hostKey),
-    write('/root/.ssh/authorized_keys', '600', `${authorizedKey}\n`),
+    write('/root/.ssh/authorized_keys', '600', `${machines.publicKey}\n`),
     'kill -HUP "$(cat /run/sshd.pid)"',
   ].join('\n');
 }

@@ -35,7 +35,6 @@ const dpkgOptions = [
 export interface Image {
   /** The hash of the image's definition, followed by the id of this build. */
   id: string;
-  directory: string;
   disk: string;
   kernel: string;
   initrd: string;
@@ -102,7 +101,7 @@ async function newestBuild(images: string, id: string): Promise<Image | undefine
   };
   const keys = await readJson(join(directory, 'image.json'), ImageJson);
   if (keys === undefined || !Object.values(files).every(existsSync)) return undefined;
-  return { id: newest, directory, ...files, ...keys };
+  return { id: newest, ...files, ...keys };
 }
 
 async function build(

@@ -15,9 +15,8 @@ import { hasVirtualTime } from '../../util/lab-clock.ts';
 import { acceleratorName } from './arguments.ts';
 import { continueLoaded, createOverlay, quitMachine, saveState, sshPort, startMachine } from './machine.ts';
 import { commandSockets, machineSockets, nodeFiles } from './paths.ts';
-import { machineSpec, savedStateFile, type LabPlace } from './place.ts';
-import { endMachine, killNow, runningPid } from './process.ts';
-import { processesIn } from './running.ts';
+import { machineSpec, type LabPlace } from './place.ts';
+import { endMachine, killNow, processesIn, runningPid } from './process.ts';
 import { connectQmp, runState, type Qmp } from '../../machines/qmp.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import { nodeNamed } from '../../machines/topology.ts';
@@ -141,8 +140,7 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
       await powerOff(node);
       if (wanted === 'off') return;
       const date = hasVirtualTime() ? await dateOfOthers(node) : undefined;
-      const spec = { ...machineSpec(place, node), date };
-      const qmp = await startMachine(spec, { outgoing: savedStateFile(place, node) });
+      const qmp = await startMachine({ ...machineSpec(place, node), date });
       // Unplug the cables again, because a new QEMU process starts with all links up.
       for (const { name: nic } of nodeNamed(topology.nodes, node).nics)
         if (unplugged.has(`${node} ${nic}`)) await qmp.command('set_link', { name: nic, up: false });
@@ -226,7 +224,7 @@ async function storeSnapshot(place: LabPlace, name: string): Promise<void> {
   await makeFolder(incomplete);
   for (const { name: node } of place.topology.nodes) {
     await rename(nodeFiles(place.state, node).disk, join(incomplete, `${node}.qcow2`));
-    await rename(savedStateFile(place, node), join(incomplete, `${node}.memory`));
+    await rename(nodeFiles(place.state, node).saved, join(incomplete, `${node}.memory`));
   }
   await writeFile(join(incomplete, 'complete'), `${new Date().toISOString()}\n`);
   await rm(target, { recursive: true, force: true });
@@ -245,10 +243,7 @@ export async function resumeFrom(place: LabPlace, name: string): Promise<(readon
       await makeFolder(files.directory);
       await createOverlay(files.disk, join(directory, `${node}.qcow2`), 'qcow2');
       await writeFile(files.console, '');
-      const qmp = await startMachine(machineSpec(place, node), {
-        incoming: join(directory, `${node}.memory`),
-        outgoing: savedStateFile(place, node),
-      });
+      const qmp = await startMachine(machineSpec(place, node), join(directory, `${node}.memory`));
       return [node, qmp] as const;
     }),
   );

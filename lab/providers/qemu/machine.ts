@@ -12,15 +12,8 @@ import { forwardedPort, savedState } from '../../machines/host/qemu-versions.ts'
 import { gateEnvironment, pluginFolder } from './virtual-time/plugin.ts';
 import type { MachineSockets } from './paths.ts';
 
-export interface StartOptions {
-  /** File with a saved state to load instead of booting. The machine is then paused. */
-  incoming?: string;
-  /** File that `saveState` writes. */
-  outgoing: string;
-}
-
-/** Starts QEMU and connects to its monitor. With `incoming`, waits for the state to load and leaves the machine paused. */
-export async function startMachine(spec: MachineSpec, { incoming, outgoing }: StartOptions): Promise<Qmp> {
+/** Starts QEMU and connects to its monitor. With `incoming`, loads that saved state instead of booting, and leaves the machine paused. */
+export async function startMachine(spec: MachineSpec, incoming?: string): Promise<Qmp> {
   const { files, name } = spec;
   await endMachine(files);
   const args = qemuArguments({ ...spec, loadsState: incoming !== undefined });
@@ -28,7 +21,7 @@ export async function startMachine(spec: MachineSpec, { incoming, outgoing }: St
   // In virtual time, QEMU loads the clock plugin, called the gate, from its working directory.
   const workingDirectory = gateVersion === undefined ? dirname(files.disk) : await pluginFolder();
   await startQemu(args, workingDirectory, name, {
-    ...savedState.environment({ incoming, outgoing }),
+    ...savedState.environment({ incoming, outgoing: files.saved }),
     ...gateEnvironment(gateVersion),
   });
   const qmp = await connectQmp(files.qmp, name);
@@ -69,7 +62,7 @@ export async function continueLoaded(qmp: Qmp): Promise<void> {
 
 const Migration = z.looseObject({ status: z.string().optional(), 'error-desc': z.string().optional() });
 
-/** Writes memory and device state of a stopped machine to its `outgoing` file. The machine cannot resume afterwards. */
+/** Writes memory and device state of a stopped machine to its `saved` file. The machine cannot resume afterwards. */
 export async function saveState(qmp: Qmp, name: string): Promise<void> {
   await qmp.command('migrate-set-parameters', { 'max-bandwidth': 1e12 });
   await qmp.command('migrate', { uri: savedState.saveTo });

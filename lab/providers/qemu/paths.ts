@@ -61,16 +61,20 @@ export function isOwnFolder(directory: string): boolean {
   return found?.isDirectory() === true && found.uid === userInfo().uid;
 }
 
-/** Files of one node inside the lab's state folder. */
+/** Files of one node inside the lab's state folder. QEMU writes its memory and device state to `saved` for a snapshot. */
 export function nodeFiles(
   stateDirectory: string,
   node: string,
-): Record<'directory' | 'disk' | 'console', string> {
+): Record<'directory' | 'disk' | 'console' | 'saved', string> {
   const directory = join(stateDirectory, 'nodes', node);
-  return { directory, disk: join(directory, 'disk.qcow2'), console: join(directory, 'console.log') };
+  const at = (name: string): string => join(directory, name);
+  return { directory, disk: at('disk.qcow2'), console: at('console.log'), saved: at('saved') };
 }
 
-/** Sockets and pid file of one machine inside a runtime folder. */
+/**
+ * Sockets and pid file of one machine inside a runtime folder. `switchQmp` is a second monitor, reserved for fencing, because a monitor
+ * serves only one client at a time.
+ */
 export type MachineSockets = Record<'qmp' | 'switchQmp' | 'pidFile', string>;
 
 export function machineSockets(runtime: string, node: string): MachineSockets {

@@ -1,8 +1,6 @@
-import { join } from 'node:path';
 import { z } from 'zod';
 import { nodeNamed } from '../../machines/topology.ts';
-import { hardwareOf, macAddress, type MachineSpec } from './arguments.ts';
-import { managementMac } from './base.ts';
+import { Accelerator, hardwareOf, macAddress, type MachineSpec } from './arguments.ts';
 import {
   commandSockets,
   fenceSocket,
@@ -12,7 +10,6 @@ import {
   nodeFiles,
   serialSocket,
 } from './paths.ts';
-import { VirtualHardware } from './virtual-time/hardware.ts';
 import type { LabRequest } from '../../provider.ts';
 
 /** `.lab/<name>/machines.json`, which later commands read to reach the machines. It has mode 0600, as it holds SSH keys. */
@@ -21,13 +18,7 @@ export const Machines = z.strictObject({
   stateVersion: z.string(),
   kernel: z.string(),
   initrd: z.string(),
-  accelerator: z.strictObject({
-    name: z.enum(['kvm', 'tcg']),
-    threads: z.enum(['multi', 'single']),
-    /** The version of QEMU's plugin API; set only in virtual time. */
-    gateVersion: z.number().optional(),
-    ...VirtualHardware.shape,
-  }),
+  accelerator: Accelerator,
   privateKey: z.string(),
   publicKey: z.string(),
   hostKeys: z.record(z.string(), z.string()),
@@ -48,7 +39,6 @@ export interface LabPlace extends LabRequest {
 export function machineSpec(place: LabPlace, node: string): MachineSpec {
   const { runtime, machines } = place;
   const definition = nodeNamed(place.topology.nodes, node);
-  const files = nodeFiles(place.state, node);
   const hardware = hardwareOf(definition, place.topology);
   return {
     name: `${place.name}-${node}`,
@@ -57,23 +47,14 @@ export function machineSpec(place: LabPlace, node: string): MachineSpec {
     files: {
       kernel: machines.kernel,
       initrd: machines.initrd,
-      disk: files.disk,
-      console: files.console,
+      ...nodeFiles(place.state, node),
       ...machineSockets(runtime, node),
     },
-    macs: {
-      management: managementMac,
-      nics: definition.nics.map((nic) => macAddress(place.name, node, nic.name)),
-    },
+    nicMacs: definition.nics.map((nic) => macAddress(place.name, node, nic.name)),
     nicSockets: definition.nics.map((nic) => nicSocket(runtime, node, nic.name)),
     ...(hardware.secondSerial ? { serialSocket: serialSocket(runtime, node) } : {}),
     commandSocket: commandSockets(runtime, node).guest,
     ...(machines.accelerator.gateVersion !== undefined ? { gateSocket: gateSocket(runtime, node) } : {}),
     ...(definition.role === 'server' ? { fenceSocket: fenceSocket(runtime, node) } : {}),
   };
-}
-
-/** The file to which QEMU writes the node's memory and device state for a snapshot. */
-export function savedStateFile(place: LabPlace, node: string): string {
-  return join(nodeFiles(place.state, node).directory, 'saved');
 }

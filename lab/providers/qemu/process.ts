@@ -1,10 +1,12 @@
 import { readFile, readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { InfrastructureError } from '../../util/errors.ts';
 import { lastLines, runProgram } from '../../util/run-program.ts';
 import { hostClock } from '../../util/lab-clock.ts';
 import { waitFor } from '../../util/wait.ts';
 import { qemuProgram } from '../../machines/host/qemu-versions.ts';
-import type { MachineSockets } from './paths.ts';
+import { runningFabric } from '../../machines/fabric/identity.ts';
+import { machineSockets, runtimeDirectory, type MachineSockets } from './paths.ts';
 
 const kvmConflictHint =
   "stop VirtualBox's machines, because they conflict with KVM; or avoid KVM with --time virtual";
@@ -89,4 +91,32 @@ export async function endMachine(files: MachineSockets): Promise<void> {
   const pid = await runningPid(files.pidFile, files.qmp);
   if (pid !== undefined) await killNow(pid);
   for (const file of [files.pidFile, files.qmp, files.switchQmp]) await rm(file, { force: true });
+}
+
+/** True when at least one machine of the lab is running. */
+export async function runsOnQemu(home: string, name: string): Promise<boolean> {
+  return (await machinePids(runtimeDirectory(join(home, name)))).length > 0;
+}
+
+/** Returns the pids of a lab's running machines and of its fabric. */
+export async function processesIn(runtime: string): Promise<number[]> {
+  const fabric = await runningFabric(runtime);
+  return [...(await machinePids(runtime)), ...(fabric === undefined ? [] : [fabric.pid])];
+}
+
+/** Returns the nodes that have a pid file in a runtime folder. */
+export async function nodesIn(runtime: string): Promise<string[]> {
+  return (await readdir(runtime).catch(() => []))
+    .filter((entry) => entry.endsWith('.pid') && entry !== 'fabric.pid')
+    .map((entry) => entry.slice(0, -'.pid'.length));
+}
+
+export async function runningMachinePid(runtime: string, node: string): Promise<number | undefined> {
+  const { pidFile, qmp } = machineSockets(runtime, node);
+  return await runningPid(pidFile, qmp);
+}
+
+async function machinePids(runtime: string): Promise<number[]> {
+  const pids = await Promise.all((await nodesIn(runtime)).map((node) => runningMachinePid(runtime, node)));
+  return pids.filter((pid) => pid !== undefined);
 }

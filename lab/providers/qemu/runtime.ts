@@ -15,8 +15,7 @@ import {
   serialSocket,
 } from './paths.ts';
 import { machineSpec, type LabPlace } from './place.ts';
-import { endMachine, killNow, strayProcesses } from './process.ts';
-import { nodesIn } from './running.ts';
+import { endMachine, killNow, nodesIn, strayProcesses } from './process.ts';
 
 /** Makes the folder of a lab's sockets, and starts its fabric (the virtual switch). */
 export async function prepareRuntime(place: LabPlace): Promise<void> {

@@ -14,7 +14,7 @@ function indexDirectory(): string {
 const Entry = z.strictObject({ directory: z.string(), provider: z.enum(['virtualbox', 'libvirt']) });
 export type VagrantLabEntry = z.infer<typeof Entry>;
 
-function entryFile(directory: string): string {
+export function entryFile(directory: string): string {
   const hash = shortHash(resolve(directory), 16);
   return join(indexDirectory(), `${hash}.json`);
 }

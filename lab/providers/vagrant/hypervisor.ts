@@ -6,6 +6,8 @@ export interface MachineId {
   id: string;
 }
 
+export const hasPower = (state: string): boolean => state === 'running' || state === 'paused';
+
 /** Controls machines that Vagrant made, with the hypervisor's own tool. Calls have time limits and throw InfrastructureError or HostError. */
 export interface Hypervisor {
   readonly name: 'virtualbox' | 'libvirt';

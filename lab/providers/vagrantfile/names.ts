@@ -42,6 +42,6 @@ export function serialCableEnd(lab: string, topology: Topology, node: Node): Ser
 }
 
 /** Returns a port below the ephemeral range (Linux: from 32768) and above the ports of common services. */
-function portOf(text: string): number {
+export function portOf(text: string): number {
   return 20_000 + (createHash('sha256').update(text).digest().readUInt16BE() % 10_000);
 }

@@ -1,7 +1,7 @@
 import type { Node } from '../../machines/topology.ts';
 import { serialConsole, nicsInOrder, nodeCpusAndRam, commonCpusAndRam, type Dialect } from './machine.ts';
 import { block, rubyComment, rubyString } from './ruby.ts';
-import { machineName, networkName, safeName, serialCableEnd } from './names.ts';
+import { machineName, networkName, portOf, safeName, serialCableEnd } from './names.ts';
 import type { VagrantfileRequest } from './request.ts';
 
 /** 82540EM is VirtualBox's name for the Intel NIC that QEMU calls e1000. */
@@ -26,12 +26,15 @@ export const virtualbox: Dialect = {
 
   networkOptions: (network) => `virtualbox__intnet: ${rubyString(network)}`,
 
-  machine: (request, node) =>
-    block('node.vm.provider "virtualbox" do |vb|', [
+  machine: (request, node) => [
+    '# By default, Vagrant reuses the SSH ports of stopped machines, which their snapshots still need.',
+    `node.vm.network "forwarded_port", id: "ssh", guest: 22, host: ${portOf(machineName(request.lab, node.name))}, host_ip: "127.0.0.1", auto_correct: true`,
+    ...block('node.vm.provider "virtualbox" do |vb|', [
       `vb.name = ${rubyString(machineName(request.lab, node.name))}`,
       ...nodeCpusAndRam(request.topology, node, 'vb'),
       ...devices(request, node, rubyString(node.name)),
     ]),
+  ],
 };
 
 function devices(request: VagrantfileRequest, node: Node, name: string): string[] {

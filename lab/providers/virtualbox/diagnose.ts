@@ -1,7 +1,7 @@
 import type { Warning } from '../../machines/host/candidates.ts';
 import { isAtLeast } from '../../machines/host/programs.ts';
-import { HostError, messageOf } from '../../util/errors.ts';
-import { moduleHint } from './refusal.ts';
+import { LabError, messageOf } from '../../util/errors.ts';
+import { moduleHint, reconnecting } from './refusal.ts';
 import { versionConflict } from './releases.ts';
 import { findVBoxManage, findVBoxHeadless, runVBoxManage, parseVersion } from './tools.ts';
 
@@ -18,7 +18,7 @@ export interface VirtualBoxDiagnosis {
   hint: string;
 }
 
-const versionTimeoutMs = 20_000;
+const timeoutMs = 60_000;
 
 export function noVirtualbox(): Warning {
   const commands: Partial<Record<NodeJS.Platform, string>> = {
@@ -41,15 +41,17 @@ export async function diagnoseVirtualbox(
 ): Promise<VirtualBoxDiagnosis> {
   const found = findVBoxManage(env, process.platform);
   if (found === undefined) return { found, version: undefined, usable: false, ...noVirtualbox() };
-  let stdout;
   try {
-    stdout = await runVBoxManage(found, ['--version'], versionTimeoutMs);
-    if (diagnoseVersion(found, stdout, vagrant).usable) findVBoxHeadless(found); // Throws if VBoxHeadless is missing.
+    const stdout = await runVBoxManage(found, ['--version'], timeoutMs);
+    const diagnosis = diagnoseVersion(found, stdout, vagrant);
+    if (!diagnosis.usable) return diagnosis;
+    findVBoxHeadless(found); // Throws if VBoxHeadless is missing.
+    await reconnecting(() => runVBoxManage(found, ['list', 'vms'], timeoutMs)); // Unlike --version, this needs VBoxSVC.
+    return diagnosis;
   } catch (error) {
-    const hint = (error instanceof HostError ? error.hint : undefined) ?? 'reinstall VirtualBox';
+    const hint = (error instanceof LabError ? error.hint : undefined) ?? 'reinstall VirtualBox';
     return { found, version: undefined, usable: false, why: messageOf(error), hint };
   }
-  return diagnoseVersion(found, stdout, vagrant);
 }
 
 /** Evaluates the output of `VBoxManage --version`. */

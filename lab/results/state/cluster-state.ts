@@ -62,10 +62,7 @@ export function initialState(servers: readonly string[]): ClusterState {
   return { servers: Object.fromEntries(servers.map((name) => [name, server()])) };
 }
 
-export function afterPowerLoss(): Omit<
-  ServerState,
-  'power' | 'faults' | 'downBy' | 'declaredDead' | 'fencing' | 'fenceFailures' | 'replicas'
-> {
+export function afterPowerLoss() {
   return {
     watched: false,
     joining: 'alone',
@@ -76,7 +73,7 @@ export function afterPowerLoss(): Omit<
     addresses: [],
     mounted: false,
     serves: false,
-  };
+  } satisfies Partial<ServerState>;
 }
 
 /** Returns the names of the servers that are up and pass a test. */

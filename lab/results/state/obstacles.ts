@@ -16,10 +16,8 @@ import { blindPeriods, periodsOf, type Period, type StateChange } from './histor
  * A part of a stall in which one obstacle (e.g. no quorum) blocked the service. `obstacle` is undefined while the cluster is doing a normal
  * takeover or waiting for a fault to end.
  */
-export interface Stretch {
+export interface Stretch extends Pick<Stall, 'startMs' | 'endMs'> {
   obstacle: PhaseName | undefined;
-  startMs: number;
-  endMs: number;
   /** The state at the end of the stretch. `until` is the event that ended the stretch; undefined for the last stretch. */
   state: ClusterState;
   until: TimelineEvent | undefined;

@@ -6,7 +6,7 @@ import { joinShards, nightsOfShards } from '../night-shards.ts';
 import type { RunSummary } from '../run-summary.ts';
 import type { SetAside, Store } from '../store.ts';
 import { copyRun, filesOfRun, sameRun, type RunFiles } from './copy-run.ts';
-import { readIndex, summaryFrom } from './index-file.ts';
+import { summaryFrom } from './index-file.ts';
 import { linkLatest } from './latest-link.ts';
 import { saveNight, readNights } from './night-files.ts';
 import { openStore } from './open-store.ts';
@@ -78,9 +78,7 @@ async function readSource(into: string, folder: string): Promise<Source> {
   if (found?.isDirectory() !== true) throw new UsageError(`there is no folder ${folder}`);
   if ((await realpath(folder)) === (await realpath(into).catch(() => resolve(into))))
     throw new UsageError(`${folder} cannot be merged into itself`, 'name another target with --out');
-  const { entries, setAside } = await reconcile(folder, (await readIndex(folder)).entries, {
-    trusted: false,
-  });
+  const { entries, setAside } = await reconcile(folder, { trusted: false });
   const runs: Run[] = [];
   const summaries = new Map(entries.map((entry) => [entry.id, summaryFrom(entry)]));
   for (const id of [...summaries.keys(), ...setAside.map(({ run }) => run)]) {

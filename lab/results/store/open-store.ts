@@ -10,7 +10,7 @@ import { appendToIndex, readIndex, summaryFrom, writeIndex } from './index-file.
 import { linkLatest } from './latest-link.ts';
 import { pruneRuns } from './prune.ts';
 import { readRecordFile, recordFile } from './record-files.ts';
-import { reconcile, type Inspections, type Reconciled } from './reconcile.ts';
+import { reconcile, type ReconcileOptions, type Reconciled } from './reconcile.ts';
 import { writeSummaryFile, writeRun } from './run-folder.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 
@@ -36,10 +36,10 @@ export function openStore(folder: string): Store {
     keep: (record, extras = {}) => keep(folder, record, extras),
     add: (record, night = null) => explainSystemError(failure, add(folder, record, night)),
     rebuild: () => rebuild(folder),
-    prune: (retention, options) =>
+    prune: (retention, { remove }) =>
       explainSystemError(
         failure,
-        withIndexLock(folder, 'removing runs', () => pruneRuns(folder, retention, options)),
+        withIndexLock(folder, 'removing runs', () => pruneRuns(folder, retention, remove)),
       ),
   };
 }
@@ -56,11 +56,10 @@ export async function withIndexLock<T>(folder: string, purpose: string, work: ()
 
 /** Reads the index and adds runs that it lacks. */
 async function read(folder: string): Promise<StoreContents> {
-  const { entries, damaged } = await readIndex(folder);
-  const inspected: Inspections = new Map();
-  const found = await reconcile(folder, entries, { trusted: true, inspections: inspected });
-  const stale = found.fresh.length > 0 || (damaged && found.entries.length > 0);
-  return stale ? await bringUpToDate(folder, { trusted: true, inspections: inspected }) : contentsOf(found);
+  const options: ReconcileOptions = { inspections: new Map() };
+  const found = await reconcile(folder, options);
+  const stale = found.fresh.length > 0 || (found.damaged && found.entries.length > 0);
+  return stale ? await bringUpToDate(folder, options) : contentsOf(found);
 }
 
 /** Reads every folder again. The order of the runs is preserved. */
@@ -70,19 +69,15 @@ async function rebuild(folder: string): Promise<StoreContents> {
 }
 
 /** Updates the index. If it cannot be written or locked, the runs are still returned, with a note. */
-async function bringUpToDate(
-  folder: string,
-  options: { trusted: boolean; inspections: Inspections },
-): Promise<StoreContents> {
+async function bringUpToDate(folder: string, options: ReconcileOptions): Promise<StoreContents> {
   try {
     return await withIndexLock(folder, 'bringing the index up to date', async () => {
-      const { entries, damaged } = await readIndex(folder);
-      const found = await reconcile(folder, entries, options);
-      await persist(folder, found, { whole: damaged || !options.trusted });
+      const found = await reconcile(folder, options);
+      await persist(folder, found, { whole: found.damaged || options.trusted === false });
       return contentsOf(found);
     });
   } catch (error) {
-    const found = await reconcile(folder, (await readIndex(folder)).entries, options);
+    const found = await reconcile(folder, options);
     return contentsOf(found, [`cannot write the index of ${folder}: ${messageOf(error)}`]);
   }
 }
@@ -118,7 +113,7 @@ async function add(folder: string, record: RunRecord, night: string | null): Pro
     let { entries } = index;
     if (index.damaged) {
       // Rebuild the index without this run first, so that this run gets the highest sequence number.
-      const found = await reconcile(folder, entries, { trusted: true, except: record.id });
+      const found = await reconcile(folder, { except: record.id });
       await persist(folder, found, { whole: true });
       entries = new Map(found.entries.map((entry) => [entry.id, entry]));
     }

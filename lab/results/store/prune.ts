@@ -2,7 +2,7 @@ import { readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hostFailure } from '../../util/errors.ts';
 import type { Pruning, Retention } from '../store.ts';
-import { readIndex, summaryFrom, writeIndex } from './index-file.ts';
+import { summaryFrom, writeIndex } from './index-file.ts';
 import { linkLatest } from './latest-link.ts';
 import { nightsOfRuns, reconcile } from './reconcile.ts';
 import { chooseRuns } from './retention.ts';
@@ -17,12 +17,9 @@ const capturingPrefix = '.capturing-';
 const leftoverMs = 86_400_000;
 
 /** Deletes runs. Requires the lock of the index. Each folder is renamed first, so that an interruption leaves no partial run. */
-export async function pruneRuns(
-  folder: string,
-  retention: Retention,
-  { remove, now = new Date() }: { remove: boolean; now?: Date },
-): Promise<Pruning> {
-  const { entries } = await reconcile(folder, (await readIndex(folder)).entries, { trusted: true });
+export async function pruneRuns(folder: string, retention: Retention, remove: boolean): Promise<Pruning> {
+  const now = new Date();
+  const { entries } = await reconcile(folder);
   const runs = entries.map(summaryFrom);
   const nightsByRun = await nightsOfRuns(folder);
   for (const { id, night } of runs) if (night !== null && !nightsByRun.has(id)) nightsByRun.set(id, night);

@@ -6,7 +6,7 @@ import { messageOf } from '../../util/errors.ts';
 import type { RunSummary } from '../run-summary.ts';
 import type { SetAside } from '../store.ts';
 import { summaryOf } from '../summarise.ts';
-import type { IndexEntry } from './index-file.ts';
+import { readIndex, type IndexEntry } from './index-file.ts';
 import { readRecordFile, recordFile } from './record-files.ts';
 import { readSummaryFile, recordBytes, runFolders } from './run-folder.ts';
 import { readJson } from '../../util/strict-schema.ts';
@@ -23,6 +23,8 @@ export interface Reconciled {
   fresh: IndexEntry[];
   /** The runs whose record cannot be read. */
   setAside: SetAside[];
+  /** True if the index has to be rewritten. */
+  damaged: boolean;
 }
 
 interface Found {
@@ -33,25 +35,26 @@ interface Found {
 }
 
 /** A cache of what each run folder contained: a run, the reason why its record cannot be read, or undefined if it has no record. */
-export type Inspections = Map<string, Found | string | undefined>;
+type Inspections = Map<string, Found | string | undefined>;
+
+export interface ReconcileOptions {
+  /** If true (the default), keep the entries of the index without reading their folders again. */
+  trusted?: boolean;
+  /** A run to ignore. */
+  except?: string;
+  /** Results of an earlier call, which are used again. */
+  inspections?: Inspections;
+}
 
 /**
  * Compares the index with the folders of runs. Runs that the index lacks are added at the end: first those without a sequence in
  * summary.json, sorted by id, then the others by sequence number. So a lost index is restored in its old order, independent of clocks.
- * @param known entries of the index, by run
- * @param trusted if true, keep the entries of the index without reading their folders again
- * @param except a run to ignore
- * @param inspections results of an earlier call, which are used again
  */
 export async function reconcile(
   folder: string,
-  known: ReadonlyMap<string, IndexEntry>,
-  {
-    trusted,
-    except,
-    inspections = new Map(),
-  }: { trusted: boolean; except?: string; inspections?: Inspections },
+  { trusted = true, except, inspections = new Map() }: ReconcileOptions = {},
 ): Promise<Reconciled> {
+  const { entries: known, damaged } = await readIndex(folder);
   const entries: IndexEntry[] = [];
   const needSummaryFile: IndexEntry[] = [];
   const fresh: IndexEntry[] = [];
@@ -94,7 +97,7 @@ export async function reconcile(
     fresh.push(entry);
     if (!hasValidFile || storedSequence !== last) needSummaryFile.push(entry);
   }
-  return { entries, needSummaryFile, fresh, setAside };
+  return { entries, needSummaryFile, fresh, setAside, damaged };
 }
 
 async function inspectFolder(

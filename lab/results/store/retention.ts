@@ -9,10 +9,7 @@ export interface Protection {
   nightOf: ReadonlyMap<string, string>;
 }
 
-interface Chosen {
-  remove: { run: string; why: string }[];
-  protected: { run: string; why: string }[];
-}
+type Chosen = Record<'remove' | 'protected', { run: string; why: string }[]>;
 
 /**
  * Chooses the runs to delete: those that meet all conditions, except accepted runs and runs of the newest nights. To survive clock changes,

@@ -19,7 +19,7 @@ export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'p
   if (stall === undefined) return window;
   const phases = window.phases.map((phase) => {
     const { endMs, timer } = phase;
-    // `timer` is what the stack expected to bring the client back: its timeo, or a TCP reset. The traffic may show another cause.
+    // `timer` is the predicted trigger of the client's retry: its timeo, or a TCP reset caused by portblock. The traffic may show another cause.
     if (endMs === null || (timer !== 'timeo' && timer !== 'reset')) return phase;
     const clientEvents = events.filter(
       ({ subject, atMs }) => subject === stall.client && atMs >= stall.startMs && atMs <= endMs,
@@ -45,6 +45,7 @@ export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'p
     // timeo is in tenths of a second. Require only 90 % of it, because the timer may have started just before the stall.
     const hasTimeoPassed = cause.atMs - stall.startMs > 90 * mountTimeo;
     const governedBy = timerOf(cause, before, timeo, hasTimeoPassed);
+    // Replace the prediction with the general value 'retry', because `governedBy` now names the actual timer.
     return governedBy === undefined ? phase : { ...phase, governedBy, timer: 'retry' as const };
   });
   return { ...window, phases };
@@ -58,7 +59,7 @@ function timerOf(
   hasTimeoPassed: boolean,
 ): string | undefined {
   if (cause.kind === 'retransmission')
-    return timeo === undefined ? clientTimers.notReset : clientTimers.retransmission;
+    return timeo === undefined ? clientTimers.despitePortblock : clientTimers.retransmission;
   if (cause.kind === 'connection-attempt') {
     if (before?.kind === 'connection-refused') return clientTimers.refused;
     if (before?.kind === 'connection-attempt') return clientTimers.connecting;

@@ -61,12 +61,11 @@ function learnedBy(
   events: readonly TimelineEvent[],
 ): TimelineEvent | undefined {
   const asked = shortlyBefore(move, 'address-asked', events).some(({ node }) => node === client);
-  return asked
-    ? move
-    : events.find(
-        ({ kind, node, subject, atMs }) =>
-          kind === 'address-asked' && node === client && subject === move.subject && atMs > move.atMs,
-      );
+  if (asked) return move;
+  return events.find(
+    ({ kind, node, subject, atMs }) =>
+      kind === 'address-asked' && node === client && subject === move.subject && atMs > move.atMs,
+  );
 }
 
 /** Returns the events of a kind about the same address, up to a second earlier. */

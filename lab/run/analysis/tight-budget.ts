@@ -5,13 +5,15 @@ import { sum } from '../../results/figures.ts';
 
 /**
  * Lowers a budget to 2 × (downtime + the longest wait for a client's retry). Used in virtual time, which needs no margin for slow hosts.
- * It takes the measured downtime, adds how much later each timer could have expired, and caps the sum at the normal budget.
+ * The downtime is the worst case of this run: as measured, but with every timer expiring as late as it can. It is capped at the normal
+ * budget minus its allowance for the clients' retries.
  * @param timings the timers of the expected takeover, followed by those of other outcomes that could make clients wait longer
  */
 export function tightBudget(
   { budget, phases }: Pick<Window, 'budget' | 'phases'>,
   timings: readonly Timing[],
 ): Window['budget'] {
+  // Two client phases count as downtime too: a slow write, which waits for the server, and one that includes an unobserved server phase.
   const isDowntime = ({ name, includes: mergedPhases }: Phase): boolean =>
     !isClientPhase(name) || name === 'write' || !mergedPhases.every(isClientPhase);
   const measured = sum(phases.filter(isDowntime).map(({ seconds }) => seconds ?? 0));
@@ -24,6 +26,7 @@ export function tightBudget(
   );
   const roundUpToTenths = (seconds: number): number => Math.ceil(seconds * 10) / 10;
   const downtime = roundUpToTenths(Math.min(measured + slack, allowed));
+  // Take the clients' longest wait. Prefer `expectedSeconds`, which leaves out waits that this cluster avoids, e.g. a full grace period.
   const retries = roundUpToTenths(
     Math.max(...timings.map(({ clients }) => (clients.expectedSeconds ?? clients.mostSeconds)(downtime))),
   );
@@ -35,7 +38,7 @@ export function tightBudget(
       {
         name: 'timers and work',
         seconds: downtime,
-        from: `the worst case of the timers, plus the measured work; the settings allow at most ${roundUpToTenths(allowed)} s`,
+        from: `the worst case of the timers, plus the measured time to stop and start resources; capped at ${roundUpToTenths(allowed)} s`,
       },
       {
         name: 'retries of the clients',

@@ -65,15 +65,11 @@ function unblockingOf(
   episode: Episode,
   events: readonly TimelineEvent[],
 ): TimelineEvent | undefined {
-  const lastSecond = eventsDuring(events, {
-    startMs: Math.max(episode.startMs, episode.endMs - 1000),
-    endMs: episode.endMs,
-  });
-  const reply = lastSecond.findLast(
-    ({ kind, subject }) => kind === 'first-reply' && subject === episode.client,
-  );
-  const isSplit = episode.state !== undefined && serversThat(episode.state, isPrimary).length > 1;
-  if (!isSplit || episode.open || reply?.node !== oldServer) return undefined;
+  const { startMs, endMs, client, state, open } = episode;
+  const lastSecond = eventsDuring(events, { startMs: Math.max(startMs, endMs - 1000), endMs });
+  const reply = lastSecond.findLast(({ kind, subject }) => kind === 'first-reply' && subject === client);
+  const isSplit = state !== undefined && serversThat(state, isPrimary).length > 1;
+  if (!isSplit || open || reply?.node !== oldServer) return undefined;
   return lastSecond.find(
     ({ kind, node, atMs }) => kind === 'replication-lost' && node === oldServer && atMs <= reply.atMs,
   );

@@ -1,16 +1,26 @@
 import { hexToken } from '../../util/lab-token.ts';
 import { TimeoutError, ignoring } from '../../util/errors.ts';
-import {
-  judgeLock,
-  noNfsLock,
-  type LockFacts,
-  type LockTry,
-  type LockWatch,
-  type StartLockWatch,
-} from './nfs-lock.ts';
+import { judgeLock, noNfsLock, type LockFacts, type LockTry } from './nfs-lock.ts';
 import type { NfsLock } from '../../results/record.ts';
 import { clientsOf } from '../../machines/topology.ts';
 import { startLockContender, startLockHolder } from './lock-clients.ts';
+import type { Lab } from '../../provider.ts';
+import type { Workload } from '../../stack.ts';
+
+/** Holds a lock on one client, and tries to get it on another one until the end of the run. */
+export interface LockWatch {
+  /** The contender tries a last time, the holder releases the lock, and the contender tries again. `timeoutMs` applies to each step. */
+  conclude(options: { timeoutMs: number; signal: AbortSignal }): Promise<void>;
+  /** Ends both programs and returns the result. May be called twice. */
+  stop(): Promise<NfsLock>;
+}
+
+/** Starts the lock test, and returns when the lock is held or could not be taken. `zeroMs` is when the run began. */
+export type StartLockWatch = (
+  lab: Lab,
+  workload: Workload,
+  at: { zeroMs: number; signal: AbortSignal },
+) => Promise<LockWatch>;
 
 /** Long enough to outlast the grace period of a newly started server, which is 50 s by default for lockd. */
 const lockTimeoutMs = 75_000;
@@ -22,29 +32,36 @@ export const startLockWatch: StartLockWatch = async (lab, workload, { zeroMs, si
   if (workload.kind !== 'nfs-append' || first === undefined) return nothingToWatch;
   const path = `${workload.directory}/lock-${hexToken('lock', 4)}`;
   const holder = await startLockHolder(first, path, zeroMs);
-  const facts: LockFacts = { ...initialFacts, holder: first.name, contender: second?.name ?? null };
-  let stopped: Promise<NfsLock> | undefined;
-  let triesBeforeReboot: readonly LockTry[] = [];
-  let triesWhileHeld: number | undefined;
-  const end = async (): Promise<NfsLock> => {
-    facts.holderEndedMs = holder.endedMs();
-    facts.contenderEndedMs = contender?.endedMs() ?? null;
-    await Promise.all([holder.stop(stopTimeoutMs), contender?.stop(stopTimeoutMs)]);
-    const tries = [...triesBeforeReboot, ...(contender?.tries.slice(0, triesWhileHeld) ?? [])];
-    return judgeLock({ ...facts, mountOptions: holder.mountOptions(), tries });
-  };
-
   const stopHolder = async (error: unknown): Promise<never> => {
     await holder.stop(stopTimeoutMs);
     throw error;
   };
   const taken = await holder.taken(lockTimeoutMs, signal).catch(ignoring(TimeoutError)).catch(stopHolder);
-  facts.takenMs = taken?.error === null ? taken.atMs : null;
-  facts.refusal = taken?.error ?? null;
+  const facts: Omit<LockFacts, 'holderEndedMs' | 'contenderEndedMs' | 'mountOptions' | 'tries'> = {
+    holder: first.name,
+    contender: second?.name ?? null,
+    takenMs: taken?.error === null ? taken.atMs : null,
+    refusal: taken?.error ?? null,
+    lastTry: null,
+    released: null,
+    tryAfterRelease: null,
+  };
   let contender =
     second === undefined || facts.takenMs === null
       ? undefined
       : await startLockContender(second, path, zeroMs).catch(stopHolder);
+  let stopped: Promise<NfsLock> | undefined;
+  let triesBeforeReboot: readonly LockTry[] = [];
+  let triesWhileHeld: number | undefined;
+  const end = async (): Promise<NfsLock> => {
+    const holderEndedMs = holder.endedMs();
+    const contenderEndedMs = contender?.endedMs() ?? null;
+    await Promise.all([holder.stop(stopTimeoutMs), contender?.stop(stopTimeoutMs)]);
+    const tries = [...triesBeforeReboot, ...(contender?.tries.slice(0, triesWhileHeld) ?? [])];
+    const mountOptions = holder.mountOptions();
+    return judgeLock({ ...facts, holderEndedMs, contenderEndedMs, mountOptions, tries });
+  };
+
   return {
     conclude: async ({ timeoutMs, signal: inner }) => {
       if (second === undefined || contender === undefined || holder.endedMs() !== null) return;
@@ -68,15 +85,3 @@ const nothingToWatch: LockWatch = {
   conclude: () => Promise.resolve(),
   stop: () => Promise.resolve(noNfsLock),
 };
-
-const initialFacts = {
-  mountOptions: null,
-  takenMs: null,
-  refusal: null,
-  holderEndedMs: null,
-  contenderEndedMs: null,
-  tries: [],
-  lastTry: null,
-  released: null,
-  tryAfterRelease: null,
-} as const;

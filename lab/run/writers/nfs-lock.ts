@@ -1,6 +1,4 @@
 import type { NfsLock } from '../../results/record.ts';
-import type { Lab } from '../../provider.ts';
-import type { Workload } from '../../stack.ts';
 import { inSeconds } from '../../results/figures.ts';
 
 /** One attempt by the second client (the contender) to take the lock. `disputed` means refused, although F_GETLK reports no holder. */
@@ -28,21 +26,6 @@ export interface LockFacts {
   /** The contender's attempt after the lock was released; null if there was no answer. */
   tryAfterRelease: LockTry | null;
 }
-
-/** Holds a lock on one client, and tries to get it on another one until the end of the run. */
-export interface LockWatch {
-  /** The contender tries a last time, the holder releases the lock, and the contender tries again. `timeoutMs` applies to each step. */
-  conclude(options: { timeoutMs: number; signal: AbortSignal }): Promise<void>;
-  /** Ends both programs and returns the result. May be called twice. */
-  stop(): Promise<NfsLock>;
-}
-
-/** Starts the lock test, and returns when the lock is held or could not be taken. `zeroMs` is when the run began. */
-export type StartLockWatch = (
-  lab: Lab,
-  workload: Workload,
-  at: { zeroMs: number; signal: AbortSignal },
-) => Promise<LockWatch>;
 
 /**
  * Judges the lock. It was kept if the contender was refused until the end, the holder could release it, and the contender then got it.

@@ -72,11 +72,7 @@ export function readBacksOf(
   written: Written,
   texts: readonly { reader: string; text: string; cutOff?: boolean }[],
 ): Pick<ClientResult, 'lost' | 'damaged' | 'readBacks'> {
-  const found = texts.map(({ reader, text, cutOff = false }) => ({
-    reader,
-    cutOff,
-    ...compare(written, text),
-  }));
+  const found = texts.map(({ text, ...source }) => ({ ...source, ...compare(written, text) }));
   const readBacks = found.map(({ reader, cutOff, records, lost, damaged }): ReadBack => {
     const missing = [...lost, ...damaged].sort((a, b) => a - b);
     return {

@@ -32,6 +32,8 @@ export interface DrbdState {
   peerRole: string;
   disk: string;
   peerDisk: string;
+  /** Whether DRBD blocks all I/O, e.g. until the peer is fenced. */
+  suspended: boolean;
   /** NaN if the text has no `oos:` counter. */
   outOfSyncKib: number;
 }
@@ -48,6 +50,7 @@ export function parseProcDrbd(text: string, minor: number): DrbdState | undefine
     peerRole,
     disk,
     peerDisk,
+    suspended: /^ [ABC ] s/.test(counters),
     outOfSyncKib: Number(/\boos:(\d+)/.exec(counters)?.[1]),
   };
 }
@@ -65,6 +68,7 @@ export function drbdProblems(state: DrbdState | undefined, server: string, peer:
   if (state.peerRole === 'Unknown')
     return [...diskProblems(server, disk), `DRBD on ${server} is not connected to ${peer} (${connection})`];
   const disks = [...diskProblems(server, disk), ...diskProblems(peer, peerDisk)].sort();
+  if (state.suspended) return [...disks, `DRBD on ${server} has suspended all I/O`];
   return disks.length > 0 || connection === 'Connected'
     ? disks
     : [`DRBD on ${server} is still in ${connection}`];

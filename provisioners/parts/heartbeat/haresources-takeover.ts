@@ -70,6 +70,7 @@ export function storagePhases(on: string, next: string): PhaseMarker[] {
 
 /**
  * Returns the delays that make up the stall budget of a takeover. A planned takeover waits for scripts, but for no timer.
+ * Each delay explains itself to the user in its field `from`.
  * @param starts the phases in which scripts start resources
  */
 export function takeoverDelays(
@@ -114,6 +115,7 @@ function detectionTimer(settings: Settings): Timer {
     likelySeconds: deadtime - keepalive / 2,
     mostSeconds: deadtime,
     from: `deadtime=${deadtime} counts from the last heartbeat, which was sent up to keepalive=${keepalive} before the fault`,
+    // The terms that this timer adds to the budget.
     allowed: [
       { name: 'detection', seconds: deadtime, from: `deadtime=${deadtime}` },
       {

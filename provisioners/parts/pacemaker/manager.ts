@@ -149,7 +149,7 @@ function movesOf(
   return { standby: (from) => pinTo(othersThan(from, anyOf)[0] ?? from), takeover: pinTo, forget };
 }
 
-/** Returns the health condition for a ban. It passes, with a warning, if failure-timeout will lift the ban within `longestBanMs`. */
+/** Returns the health condition for a ban. It passes, with a note, if an operator set the ban, or if it expires within `longestBanMs`. */
 function banCondition(
   { resource, cause }: ClusterStatus['bans'][number],
   server: string,
@@ -158,9 +158,13 @@ function banCondition(
   const seconds = failureTimeoutOf?.(resource) ?? failureTimeouts[0] ?? 0;
   const expires = cause === 'failures' && seconds > 0 && 1000 * seconds <= longestBanMs;
   const end = expires ? `failure-timeout=${seconds}s expires` : "you run 'crm_resource --cleanup'";
-  const why = cause === 'failures' ? `for its failures, until ${end}` : "by DRBD's fence-peer handler";
+  const why = {
+    failures: `for its failures, until ${end}`,
+    'fence-peer': "by DRBD's fence-peer handler",
+    move: "by a manual move, until you run 'crm_resource --clear'",
+  }[cause];
   const problem = `${resource} is banned from ${server} ${why}`;
-  return { what: `${server} has no lasting ban`, ok: expires, found: problem, problem };
+  return { what: `${server} has no lasting ban`, ok: expires || cause === 'move', found: problem, problem };
 }
 
 function statusConditions(

@@ -83,7 +83,10 @@ export function corosyncSteps(
  */
 export function nfsCib(
   settings: Settings,
-  { firstServerScore: score, ...own }: Omit<ClusterConfiguration, 'nodes'> & { firstServerScore: string },
+  {
+    initialLocationScore: score,
+    ...own
+  }: Omit<ClusterConfiguration, 'nodes'> & { initialLocationScore: string },
 ): string {
   const fenced = fences(settings);
   const victims = fenced ? servers : [];

@@ -10,8 +10,8 @@ export interface ClusterStatus {
   quorate: boolean;
   /** The failed, blocked or unmanaged resources, each as its id followed by its problems. */
   failing: string[];
-  /** The bans that failures have left behind. A cluster serves normally with them, until it needs the banned node. */
-  bans: { node: string; resource: string; cause: 'failures' | 'fence-peer' }[];
+  /** The bans that failures and manual moves have left behind. A cluster serves normally with them, until it needs the banned node. */
+  bans: { node: string; resource: string; cause: 'failures' | 'fence-peer' | 'move' }[];
 }
 
 export const statusCommand = 'crm_mon -1 --output-as=xml';
@@ -75,11 +75,11 @@ export function parseStatus(xml: string): ClusterStatus | undefined {
     bans: [
       ...history.node.flatMap(bansForFailures).filter(({ resource }) => !fenceDevices.includes(resource)),
       ...bans.ban
-        .filter((ban) => String(ban['@id']).startsWith('drbd-fence-by-handler'))
+        .filter((ban) => /^(?:drbd-fence-by-handler|cli-ban-)/.test(String(ban['@id'])))
         .map((ban) => ({
           node: String(ban['@node']),
           resource: String(ban['@resource']),
-          cause: 'fence-peer' as const,
+          cause: String(ban['@id']).startsWith('cli-') ? ('move' as const) : ('fence-peer' as const),
         })),
     ],
     failing: all.flatMap((resource) => {

@@ -2,6 +2,8 @@ import { placeText, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { Hopeless } from '../../../lab/stack/plans/plan.ts';
 import { parseLog } from '../../../lab/results/log-lines.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
+import type { Manager } from '../../model/cluster-model.ts';
+import { condition } from '../../parts/guest/conditions.ts';
 import { wait } from '../../parts/guest/steps.ts';
 import { heartbeat } from '../../parts/heartbeat/manager.ts';
 import { timerProblems } from '../../parts/heartbeat/settings.ts';
@@ -35,6 +37,18 @@ export function givenUp({ group }: Pick<Layout, 'group'>, node: string): Hopeles
     };
   };
 }
+
+/** Reports the links to the peer that heartbeat considers dead. It lists them itself, because each server can have its own ha.cf. */
+const deadLinks: NonNullable<Manager['obstacles']> = (server) => ({
+  commands: {
+    links:
+      'for node in $(cl_status listnodes -n | grep -vixF "$(uname -n)"); do for link in $(cl_status listhblinks $node); do echo "$node on $link $(cl_status hblinkstatus $node $link)"; done; done',
+  },
+  read: (output) =>
+    [...output('links').matchAll(/^(.+) dead$/gm)].map(([found, link = '']) =>
+      condition(`${server} hears ${link}`, found, `${server} is missing heartbeats from ${link}`),
+    ),
+});
 
 export function heartbeatManager(layout: Layout): ManagerDesign {
   const { configuration, servers, group, address, storage } = layout;
@@ -86,9 +100,10 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
         },
         memberOf: (node) => serverNamed(servers, node)?.host.toLowerCase() ?? node,
       });
-      // Also allow for wfc-timeout, which applies at boot if the server was not degraded when it went down.
       return {
         ...base,
+        obstacles: deadLinks,
+        // Also allow for wfc-timeout, which applies at boot if the server was not degraded when it went down.
         waits: { ...base.waits, startMs: base.waits.startMs + 1000 * secondsOf('wfc-timeout') },
       };
     },

@@ -1,5 +1,5 @@
 import type { RunRecord, Window, ClientResult } from '../../../lab/results/record.ts';
-import type { TimelineEvent } from '../../../lab/results/timeline.ts';
+import { eventsDuring, type TimelineEvent } from '../../../lab/results/timeline.ts';
 import { listed, moment, percent, shortSeconds, times } from '../../shared/figures.ts';
 import { counted } from '../../../lab/util/counted.ts';
 import { groupBy } from '../../../lab/util/group-by.ts';
@@ -7,7 +7,7 @@ import { groupBy } from '../../../lab/util/group-by.ts';
 /** What each client sent while it waited, and what its kernel logged. */
 export function networkSentences(window: Window, { events }: RunRecord): string[] {
   return window.stalls.flatMap((stall) => {
-    const during = events.filter((event) => event.atMs >= stall.startMs && event.atMs <= stall.endMs);
+    const during = eventsDuring(events, stall);
     const { client } = stall;
     const before = (event: TimelineEvent): string =>
       `${shortSeconds((stall.endMs - event.atMs) / 1000)} before ${stall.open ? 'the window ended' : 'it wrote again'}`;

@@ -44,7 +44,7 @@ export function renderExplanation(
       `${paint(verdictStyle[verdict], verdict.toUpperCase())}  ${paint('bold', name)}, ${printable(dateOf(startedAt))}`,
       ...wrap(summary, width),
     ],
-    ...outages.map(({ title, rows }) => titled(printable(title), timelineLines(rows, width, paint), paint)),
+    ...outages.map(({ title, rows }) => titled(printable(title), timelineLines(rows, screen), paint)),
     ...windows.map((window) => windowLines(window, inStories.includes(window.name), screen)),
     titled('What the audit predicted', findingLines(findings, width), paint),
     titled('What you can change', changeLines(explanation, width), paint),
@@ -92,7 +92,7 @@ function windowLines(window: ExplainedWindow, hasStory: boolean, screen: Explain
   return [
     paint('bold', printable(`${heading} (${name})`)),
     ...(parts.length > 1 && !isOrdinary
-      ? timelineLines([first, ...rowsOf(parts, evidence)], width, paint)
+      ? timelineLines([first, ...rowsOf(parts, evidence)], screen)
       : indented([isOrdinary ? 'No write stalled.' : (parts[0]?.sentence ?? lead)], width)),
     ...indented([window.blameless, ...others].filter(Boolean), width),
   ];
@@ -165,7 +165,7 @@ function lockLines({ locking, changes }: Explanation, screen: ExplainScreen): st
       return `${change.setting ?? ''}=${change.to ?? ''} ${savingText(change, change.savesLockSeconds)}${risk}`;
     });
   const lines = evidence
-    ? timelineLines(rowsOf(locking.parts, true), width, paint)
+    ? timelineLines(rowsOf(locking.parts, true), screen)
     : indented([`${capitalised(causes.join(', '))}.`], width);
   return titled(`Locks: unavailable for ${length}`, [...lines, ...indented(gains, width)], paint);
 }

@@ -21,13 +21,7 @@ ${changes.length > 0 && changeTable(changes.map(rowOf))}
 ${option !== null && h`<p class="note">Try it: repeat the run with <code>${option}</code> added, then run <code>lab compare</code>.</p>`}</section>`;
 }
 
-interface ChangeRow {
-  saves: Content;
-  reason: Content;
-  risk: Content;
-  change: Content;
-  tested: string;
-}
+type ChangeRow = Record<'saves' | 'reason' | 'risk' | 'change', Content> & { tested: string };
 
 export function changeTable(rows: readonly ChangeRow[]): Html {
   return h`<table class="changes"><thead><tr><th scope="col" class="num">Saves</th><th scope="col">Because</th><th scope="col">Risk</th><th scope="col">Change</th></tr></thead>

@@ -58,7 +58,7 @@ ${lockOutcome(record)}</section>`;
 }
 
 function readBackTable(rows: Content[][]): Html {
-  const head = ['Writes of', 'Read by', 'Records', 'Lost', 'Damaged', 'Which ones'];
+  const head = ['Written by', 'Read by', 'Found', 'Lost', 'Damaged', 'Affected writes'];
   return table('Acknowledged writes, read back', head, rows, { numeric: [2, 3, 4] });
 }
 

@@ -40,6 +40,8 @@ Vagrant.configure("2") do |config|
     node.vm.network "private_network",
                     ip: "10.20.0.11", netmask: "255.255.0.0",
                     virtualbox__intnet: "everything-lan"
+    # By default, Vagrant reuses the SSH ports of stopped machines, which their snapshots still need.
+    node.vm.network "forwarded_port", id: "ssh", guest: 22, host: 25241, host_ip: "127.0.0.1", auto_correct: true
     node.vm.provider "virtualbox" do |vb|
       vb.name = "everything-sv01"
       vb.memory = 384
@@ -64,6 +66,8 @@ Vagrant.configure("2") do |config|
     node.vm.network "private_network",
                     auto_config: false,
                     virtualbox__intnet: "everything-bonded"
+    # By default, Vagrant reuses the SSH ports of stopped machines, which their snapshots still need.
+    node.vm.network "forwarded_port", id: "ssh", guest: 22, host: 29352, host_ip: "127.0.0.1", auto_correct: true
     node.vm.provider "virtualbox" do |vb|
       vb.name = "everything-nfs01"
       vb.memory = 1024
@@ -98,6 +102,8 @@ Vagrant.configure("2") do |config|
     node.vm.network "private_network",
                     auto_config: false,
                     virtualbox__intnet: "everything-bonded"
+    # By default, Vagrant reuses the SSH ports of stopped machines, which their snapshots still need.
+    node.vm.network "forwarded_port", id: "ssh", guest: 22, host: 23298, host_ip: "127.0.0.1", auto_correct: true
     node.vm.provider "virtualbox" do |vb|
       vb.name = "everything-nfs02"
       vb.memory = 1024

@@ -53,6 +53,8 @@ Vagrant.configure("2") do |config|
     node.vm.network "private_network",
                     ip: "192.168.0.100", netmask: "255.255.255.0",
                     virtualbox__intnet: "heartbeat-sarge-lan"
+    # By default, Vagrant reuses the SSH ports of stopped machines, which their snapshots still need.
+    node.vm.network "forwarded_port", id: "ssh", guest: 22, host: 27802, host_ip: "127.0.0.1", auto_correct: true
     node.vm.provider "virtualbox" do |vb|
       vb.name = "heartbeat-sarge-client"
     end
@@ -63,6 +65,8 @@ Vagrant.configure("2") do |config|
     node.vm.network "private_network",
                     ip: "192.168.0.172", netmask: "255.255.255.0",
                     virtualbox__intnet: "heartbeat-sarge-lan"
+    # By default, Vagrant reuses the SSH ports of stopped machines, which their snapshots still need.
+    node.vm.network "forwarded_port", id: "ssh", guest: 22, host: 24761, host_ip: "127.0.0.1", auto_correct: true
     node.vm.provider "virtualbox" do |vb|
       vb.name = "heartbeat-sarge-server1"
     end
@@ -73,6 +77,8 @@ Vagrant.configure("2") do |config|
     node.vm.network "private_network",
                     ip: "192.168.0.173", netmask: "255.255.255.0",
                     virtualbox__intnet: "heartbeat-sarge-lan"
+    # By default, Vagrant reuses the SSH ports of stopped machines, which their snapshots still need.
+    node.vm.network "forwarded_port", id: "ssh", guest: 22, host: 21229, host_ip: "127.0.0.1", auto_correct: true
     node.vm.provider "virtualbox" do |vb|
       vb.name = "heartbeat-sarge-server2"
     end

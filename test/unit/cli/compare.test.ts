@@ -76,6 +76,13 @@ describe('lab compare', () => {
       );
     }));
 
+  it('reports an unreadable run, which may be the latest', () =>
+    withRuns(async (folder) => {
+      await mkdir(join(folder, 'lab-results', 'run-4'));
+      await writeFile(join(folder, 'lab-results', 'run-4', 'record.json'), '{');
+      expect((await runLab(folder, ['compare'])).stderr).to.contain('note: run-4 is left out');
+    }));
+
   it('puts two nights side by side, and names versions from their records', () =>
     withRuns(async (folder) => {
       const { code, stdout } = await runLab(folder, ['compare', 'night-1', 'night-2', '--json']);

@@ -1,9 +1,15 @@
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import type { LabDescription } from '../../../lab/run/lab-folder.ts';
 import { rememberLab, rememberedLabs } from '../../../lab/providers/vagrant/all-labs.ts';
+import { writeState } from '../../../lab/providers/vagrant/state.ts';
+import { generateKeyPair } from '../../../lab/machines/ssh.ts';
+import { resolveSettings } from '../../../lab/stack/settings.ts';
+import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 import { withPrograms, type FakePrograms } from '../providers/vagrant/fake-programs.ts';
 import { fakeVagrant } from '../providers/vagrant/fake-vagrant.ts';
 import { runLab, type Outcome } from './run-lab.ts';
@@ -69,7 +75,7 @@ const onRig = (work: (rig: Rig) => Promise<void>) => (): Promise<void> =>
             stack: 'heartbeat-sarge',
             edition: 'current',
             provider: 'libvirt',
-            settings: {},
+            settings: resolveSettings(heartbeatSarge, 'current', {}),
             createdAt: '2024-05-01T12:00:00.000Z',
             snapshot: null,
           };
@@ -85,7 +91,7 @@ describe('a lab through Vagrant, on the command line', () => {
   const stopDaemon = ({ folder }: FakePrograms): Promise<void> => writeFile(join(folder, 'no-daemon'), '');
 
   it(
-    'runs when one of its machines does, and is stopped when libvirt does not answer',
+    'runs when one of its machines does, and is unknown when libvirt does not answer',
     onRig(async (rig) => {
       const { make, lab, setState, cwd } = rig;
       await make('one');
@@ -97,9 +103,106 @@ describe('a lab through Vagrant, on the command line', () => {
       expect(await state()).to.equal('stopped');
       await setState(ids[1], 'running');
       await stopDaemon(rig);
-      expect(await state()).to.equal('stopped');
+      expect(await state()).to.equal('unknown');
       await rm(join(cwd, '..', 'path', 'virsh'));
-      expect(await state()).to.equal('stopped');
+      expect(await state()).to.equal('unknown');
+    }),
+  );
+
+  it(
+    'is neither healthy nor stopped while its hypervisor does not answer',
+    onRig(async (rig) => {
+      const one = await rig.make('one');
+      await stopDaemon(rig);
+      const status = await rig.lab(['status', '--health']);
+      expect(status.stdout).to.match(/unknown .*failed to connect/);
+      const down = await rig.lab(['down', '--all']);
+      expect(down.stderr).to.include(`could not stop ${one}`);
+      expect([status.code, down.code]).to.deep.equal([2, 69]);
+    }),
+  );
+
+  it(
+    'is stopped by down --all in a guru meditation',
+    onRig(async ({ lab, home, script, folder }) => {
+      const machine = join(home, 'one', '.vagrant', 'machines', 'nfs01', 'virtualbox');
+      await mkdir(machine, { recursive: true });
+      await writeFile(join(machine, 'id'), ids[0]);
+      await writeFile(join(home, 'one', 'lab.json'), '');
+      await rememberLab({ directory: join(home, 'one'), provider: 'virtualbox' });
+      await writeFile(join(folder, 'vm'), 'VMState=gurumeditation');
+      await script('VBoxManage', '[ "$3" != poweroff ] || echo VMState=poweroff >"$here/vm"; cat "$here/vm"');
+      expect((await lab(['down', '--all'])).stdout).to.include('stopped: ');
+      expect(await readFile(join(folder, 'vm'), 'utf8')).to.include('poweroff');
+    }),
+  );
+
+  it(
+    'may still run after its folder was moved, and is stopped from the new one',
+    onRig(async ({ make, lab, folder, home }) => {
+      const old = await make('one', { home: join(folder, 'old', '.lab') });
+      await rename(old, join(folder, 'moved'));
+      for (const flags of [['--purge'], []]) {
+        const { stdout, stderr } = await lab(['down', '--all', ...flags]);
+        expect(stdout).to.equal('no lab was stopped\n');
+        expect(stderr).to.include(`${old} was moved or deleted`);
+      }
+      await rename(join(folder, 'moved'), join(home, 'one'));
+      expect((await lab(['down', '--all'])).stdout).to.equal(`stopped: ${join(home, 'one')}\n`);
+    }),
+  );
+
+  for (const command of ['status', 'down', 'prune'])
+    it(
+      `is named by ${command} even if it is unfinished`,
+      onRig(async ({ make, lab }) => {
+        await make('half', { whole: false });
+        const { stdout, stderr } = await lab([command]);
+        expect(stdout + stderr)
+          .to.include("'lab down half")
+          .and.not.include('no lab');
+      }),
+    );
+
+  it(
+    'is not offered VirtualBox in WSL, but may ask for it',
+    onRig(async ({ script }) => {
+      const { vagrantCandidates } = await import('../../../lab/cli/labs/candidates.ts');
+      for (const name of ['VBoxManage', 'VBoxHeadless']) await script(name, 'echo 7.0.20r163906');
+      for (const wanted of [undefined, 'virtualbox']) {
+        const [found] = await vagrantCandidates(process.env, wanted, () => Promise.resolve({ isWsl: true }));
+        expect(found?.usable).to.equal(wanted !== undefined);
+      }
+    }),
+  );
+
+  it(
+    'has paused nodes reported as faults, but not nodes that could not be checked',
+    onRig(async ({ make, lab, folder, script }) => {
+      const one = await make('one');
+      const names = ['nfs01', 'nfs02', 'sv01', 'sv02'];
+      for (const name of names.slice(2))
+        await cp(join(one, '.vagrant/machines/nfs02'), join(one, '.vagrant/machines', name), {
+          recursive: true,
+        });
+      await script(
+        'virsh',
+        `${virsh}[ "$1" != dumpxml ] || echo "<domain type='kvm'><name>one</name><devices><disk/></devices></domain>"`,
+      );
+      const server = createServer((socket) => socket.destroy()).unref();
+      await once(server.listen(0, '127.0.0.1'), 'listening');
+      const ssh = { host: '127.0.0.1', port: (server.address() as AddressInfo).port };
+      const { privateKey, publicKey: hostKey } = generateKeyPair('test');
+      const nodes = Object.fromEntries(
+        names.map((name) => [name, { ssh, hostKey, macs: { eth1: '', eth2: '' } }]),
+      );
+      await writeState(one, { schema: 1, provider: 'libvirt', box: '', versions: {}, privateKey, nodes });
+      await writeFile(join(folder, ids[1]), 'paused');
+      const { stdout } = await lab(['status', '--health']);
+      server.close();
+      expect(stdout, stdout)
+        .to.include('FAIL  not healed: nfs02 is paused')
+        .and.include('FAIL  nfs01 could not be checked');
     }),
   );
 
@@ -245,12 +348,10 @@ describe('a lab through Vagrant, on the command line', () => {
   );
 
   it(
-    'is ended by down --all wherever its folder is, and forgotten where that is gone',
+    'is ended by down --all wherever its folder is',
     onRig(async ({ make, lab, folder, vagrant }) => {
       const elsewhere = join(folder, 'elsewhere', '.lab');
       const far = await make('far', { home: elsewhere });
-      const gone = await make('gone', { home: elsewhere });
-      await rm(gone, { recursive: true });
       const { code, stdout } = await lab(['down', '--all']);
       expect({ code, stdout }).to.deep.equal({ code: 0, stdout: `stopped: ${far}\n` });
       expect(await readFile(join(folder, ids[0]), 'utf8')).to.equal('shut off\n');
@@ -267,7 +368,8 @@ describe('a lab through Vagrant, on the command line', () => {
       const whole = await make('whole');
       const half = await make('half', { whole: false });
       for (const id of ids) await setState(id, 'shut off');
-      const { code } = await lab(['down', '--all', '--purge']);
+      const { code, stdout } = await lab(['down', '--all', '--purge']);
+      expect(stdout).to.include('deleted: whole, half');
       expect(code).to.equal(0);
       expect([far, whole, half].map((directory) => existsSync(directory))).to.deep.equal([
         true,

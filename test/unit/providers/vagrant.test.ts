@@ -158,6 +158,20 @@ describe('the provider through Vagrant', () => {
   );
 
   it(
+    'attaches to paused machines for a repair, and names a machine that was deleted',
+    onRig(async ({ provider, request, up, states }) => {
+      (await up()).close();
+      for (const name of names) states.set(idOf(name), 'paused');
+      const lab = await provider.attach(request, never, { evenBroken: true });
+      lab?.close();
+      expect(lab?.machines).to.have.length(2);
+      states.set(idOf('nfs01'), 'missing');
+      const error = await failureOf(provider.attach(request, never, { evenBroken: true }));
+      expect(error.message).to.include('the machine nfs01 is missing');
+    }),
+  );
+
+  it(
     'goes on where a vagrant up died, with what it had made',
     onRig(async ({ provider, request, up, knob, verbs, directory }) => {
       await knob('up-dies-at', 'nfs01');

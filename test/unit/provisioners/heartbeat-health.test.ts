@@ -81,6 +81,7 @@ for (const [name, mountPoint] of Object.entries(mountPoints))
         {},
         [/^nfs01: .*UpToDate\/Inconsistent/],
       ],
+      ['I/O is suspended', { drbd: active['drbd']?.replace('C r-', 'C s-') }, {}, [/^nfs01: Connected/]],
       [
         'replication is interrupted',
         {},
@@ -94,6 +95,23 @@ for (const [name, mountPoint] of Object.entries(mountPoints))
         expect(seen).to.have.length(found.length);
         for (const [n, pattern] of found.entries()) expect(seen[n]).to.match(pattern);
       });
+
+    it('are not healthy if the data is mounted read-only, or ext4 has counted errors', async () => {
+      const problems = async (mounts: string, ext4 = '') => {
+        const lab = labOf({ nfs01: { ...active, mounts, ext4 }, nfs02: standby });
+        const health = await stack.health(lab, resolveSettings(stack, 'current', {}), { thorough: false });
+        return health.flatMap(({ ok, what, problem }) =>
+          !ok && what.includes('file systems') ? problem : [],
+        );
+      };
+      const mount = (options: string) =>
+        `/dev/sr0 /cdrom iso9660 ro 0 0\n/dev/drbd0 ${mountPoint} ext4 ${options} 0 0`;
+      expect(await problems(mount('ro,relatime'))).to.deep.equal([`${mountPoint} is read-only on nfs01`]);
+      expect(await problems(mount('rw'), '/sys/fs/ext4/drbd0/errors_count:1')).to.deep.equal([
+        'the file system on drbd0 of nfs01 has errors',
+      ]);
+      expect(await problems(mount('rw,errors=remount-ro'))).to.deep.equal([]);
+    });
 
     it('are not healthy if one does not respond', async () => {
       expect(await failed({ nfs01: active })).to.deep.equal(['nfs02: nfs02 does not answer']);

@@ -185,7 +185,7 @@ describe('reading back from heartbeat-lenny-vm', () => {
 
   it('leaves the replicas alone when two servers run the virtual machine', async () => {
     const { texts, replicas, unread } = await read(answering({ nfs01: stateText(), nfs02: stateText() }));
-    expect(unread).to.deep.equal(['the replicas were not read, because both servers are active']);
+    expect(unread).to.deep.equal(['the replicas were not read, because several servers are active']);
     expect(texts).to.have.length(2);
     expect(replicas).to.equal(null);
   });

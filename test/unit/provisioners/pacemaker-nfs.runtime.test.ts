@@ -88,6 +88,7 @@ describe('the state of pacemaker-nfs', () => {
     ['failures without a threshold', history('0', '9'), false],
     ['failures of a fence device', history('3', '3'), false, 'stonith:fence_lab'],
     ["a ban by DRBD's handler", ban('drbd-fence-by-handler-r0-rule-drbd-master'), true],
+    ['a ban by a manual move', ban('cli-ban-drbd-master-on-nfs02'), true],
     ['a ban in the configuration', ban('only-votes'), false],
   ] as const)
     it(`reports ${isBanned ? 'a ban, except at the start,' : 'no ban'} if the standby has ${what}`, async () => {
@@ -95,9 +96,9 @@ describe('the state of pacemaker-nfs', () => {
         text.replace('<failures>', `${xml}$&`).replace('ocf:heartbeat:Filesystem', agent);
       const answers = { nfs01: changed(holding), nfs02: changed(standby) };
       const conditions = await health(answering(answers), settings(), { thorough: false });
-      // Only bans for failures expire.
+      // Bans for failures expire on this stack, and an operator's ban may be intended.
       expect(conditions.flatMap(({ what, ok, problem }) => (problem ? [what, ok] : []))).to.deep.equal(
-        isBanned ? ['nfs02 has no lasting ban', xml.includes('fail-count')] : [],
+        isBanned ? ['nfs02 has no lasting ban', !xml.includes('drbd-fence')] : [],
       );
       const atStart = await health(answering(answers), settings(), { thorough: false, isStarting: true });
       expect(atStart.filter(({ ok }) => !ok)).to.deep.equal([]);

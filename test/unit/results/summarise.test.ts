@@ -44,11 +44,11 @@ describe('the summary of a run', () => {
     expect(Object.keys(summed)).to.deep.equal(['EACCES', 'EIO']);
   });
 
-  it('tells a loss though another client could not be read back, and null where nobody could', () => {
+  it('tells a loss though another client could not be read back, and no zero unless all could', () => {
     const counts: [number | null, number | null, number | null][] = [
       [2, 3, 5],
       [null, 3, 3],
-      [0, null, 0],
+      [0, null, null],
       [null, null, null],
     ];
     for (const [first, second, sum] of counts) {

@@ -1,5 +1,5 @@
 import type { NightFinding, Rules } from '../../../results/judgement.ts';
-import { lossOf } from '../../../results/record.ts';
+import { hasLoss, lossOf } from '../../../results/record.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import type { Night } from '../../../results/night.ts';
 import { counterpart, type CellFigures } from './night-figures.ts';
@@ -21,24 +21,19 @@ const stallCheck = 'stall-within-budget';
  */
 export function lostWrites({ runs, unknown, broken, history }: CellFigures, rules: Rules): NightFinding[] {
   const all = [...runs, ...unknown, ...broken.flatMap(({ summary }) => summary ?? [])];
-  const withLoss = all.filter((run) => lossOf(run) > 0);
-  if (withLoss.length > 0 && withLoss.every((run) => wasUndetectable(run, history)))
-    return [
-      lossFinding(
-        withLoss,
-        'notice',
-        '; the NFS writer of the accepted runs could not detect such a small loss',
-      ),
-    ];
+  const withLoss = all.filter(lossOf);
+  if (withLoss.length === 0) return [];
+  const notice = (suffix: string): NightFinding[] => [lossFinding(withLoss, 'notice', suffix)];
+  if (withLoss.every((run) => wasUndetectable(run, history)))
+    return notice('; the NFS writer of the accepted runs could not detect such a small loss');
   const forbidden = withLoss.filter(
     ({ failed, lossExpected }) => !lossExpected && failed.some(({ name }) => name === lossCheck),
   );
   const wasAllowed = history.some((run) => lossOf(run) > 0 && run.verdict === 'pass');
   if (forbidden.length > 0 && !wasAllowed) return [lossFinding(forbidden, 'regression', '')];
-  if (withLoss.length === 0 || history.some((run) => lossOf(run) > 0)) return [];
-  return history.length < rules.leastHistory
-    ? [lossFinding(withLoss, 'notice', ', which this scenario may cause')]
-    : [lossFinding(withLoss, 'regression', `; none in ${counted(history.length, 'accepted run')}`)];
+  if (hasLoss(history)) return [];
+  if (history.length < rules.leastHistory) return notice(', which this scenario may cause');
+  return [lossFinding(withLoss, 'regression', `; none in ${counted(history.length, 'accepted run')}`)];
 }
 
 function lossFinding(
@@ -46,13 +41,11 @@ function lossFinding(
   weight: NightFinding['weight'],
   suffix: string,
 ): NightFinding {
-  const lost = runs.reduce((sum, run) => sum + (run.lost ?? 0), 0);
-  const damaged = runs.reduce((sum, run) => sum + (run.damaged ?? 0), 0);
-  const writes = [
-    ...(lost > 0 ? [`${counted(lost, 'acknowledged write')} lost`] : []),
-    ...(damaged > 0 ? [`${counted(damaged, 'acknowledged write')} damaged`] : []),
-  ].join(', ');
-  const message = `${writes} in ${counted(runs.length, 'run')}${suffix}`;
+  const writes = (['lost', 'damaged'] as const).flatMap((how) => {
+    const total = runs.reduce((sum, run) => sum + (run[how] ?? 0), 0);
+    return total > 0 ? `${counted(total, 'acknowledged write')} ${how}` : [];
+  });
+  const message = `${writes.join(', ')} in ${counted(runs.length, 'run')}${suffix}`;
   return { kind: 'lost-write', weight, message, runs: idsOf(runs) };
 }
 
@@ -163,7 +156,7 @@ export function outsidePrediction({ runs }: CellFigures): NightFinding[] {
   const message =
     `${outside.length} of ${counted(runs.length, 'run')} outside the prediction, e.g. ` +
     `${secondsText(first.stallSeconds)} instead of ${secondsText(first.fromSeconds)} to ${secondsText(first.toSeconds)}`;
-  return [{ kind: 'outside-prediction', weight: 'notice', message, runs: outside.map(({ id }) => id) }];
+  return [{ kind: 'outside-prediction', weight: 'notice', message, runs: idsOf(outside) }];
 }
 
 /** Returns a notice for each group of runs that have no usable result. */
@@ -199,7 +192,7 @@ export function notRun(figures: CellFigures, night: Night): NightFinding[] {
   return [{ kind: 'not-run', weight: 'notice', message, runs: [] }];
 }
 
-function idsOf(runs: readonly RunSummary[]): string[] {
+function idsOf(runs: readonly { id: string }[]): string[] {
   return runs.map(({ id }) => id);
 }
 
@@ -247,14 +240,10 @@ function failedUnderCurrentRules(run: RunSummary, budgets: readonly number[]): s
  * - the error check, if `nightly.yaml` ignores all of the run's errors;
  * - the loss and overlap checks, if the loss or overlap is too small for the accepted runs to have detected it.
  */
-function comparableFails(
-  run: RunSummary,
-  history: readonly RunSummary[],
-  { ignoredErrors }: Pick<Rules, 'ignoredErrors'>,
-): string[] {
+function comparableFails(run: RunSummary, history: readonly RunSummary[], rules: Rules): string[] {
   const skipped = [
     ...(history.some(({ lock }) => lock !== null) ? [] : [lockCheck]),
-    ...(Object.keys(run.errors).every((name) => ignoredErrors.includes(name)) ? [errorCheck] : []),
+    ...(Object.keys(run.errors).every((name) => rules.ignoredErrors.includes(name)) ? [errorCheck] : []),
     ...(wasUndetectable(run, history) ? [lossCheck] : []),
     ...(wasOverlapIgnored(run, history) ? [overlapCheck] : []),
   ];

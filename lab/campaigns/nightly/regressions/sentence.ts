@@ -8,8 +8,8 @@ export function verdictSentence(
   cells: readonly CellJudgement[],
   { finished }: { finished: boolean },
 ): string {
-  const cellsWith = (...wanted: CellJudgement['verdict'][]): CellJudgement[] =>
-    cells.filter((cell) => wanted.includes(cell.verdict));
+  const cellsWith = (wanted: CellJudgement['verdict']): CellJudgement[] =>
+    cells.filter((cell) => cell.verdict === wanted);
   const [missing, unknown] = [cellsWith('not-run'), cellsWith('unknown')];
   const gaps = joinNonEmpty(
     !finished && 'the night did not finish',
@@ -108,7 +108,6 @@ function comparedText(cells: readonly CellJudgement[]): string {
 /** Describes the failed runs of cells that have no history. Such failures are not regressions. */
 function failingText(cells: readonly CellJudgement[]): string {
   const failing = cells.filter(({ findings }) => findings.some(({ kind }) => kind === 'verdict-rate'));
-  return failing.length === 0
-    ? ''
-    : `failed runs in ${counted(failing.length, 'new cell')} (${keysOf(failing)})`;
+  if (failing.length === 0) return '';
+  return `failed runs in ${counted(failing.length, 'new cell')} (${keysOf(failing)})`;
 }

@@ -49,9 +49,8 @@ function phaseText({ name, beforeSeconds, nowSeconds, governedBy }: Phase): stri
 function phaseThatChanged({ runs: now, history: before }: CellFigures, grew: boolean): Phase | null {
   let most: Phase | null = null;
   let largestChange = 0;
-  for (const name of new Set(
-    [...now, ...before].flatMap(({ phases }) => phases.map((phase) => phase.name)),
-  )) {
+  const names = [...now, ...before].flatMap(({ phases }) => phases.map(({ name }) => name));
+  for (const name of new Set(names)) {
     const [nowValues, beforeValues] = [secondsOf(now, name), secondsOf(before, name)];
     if (nowValues.length === 0 || beforeValues.length === 0) continue;
     const [nowSeconds, beforeSeconds] = [median(nowValues), median(beforeValues)];

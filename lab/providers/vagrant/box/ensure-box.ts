@@ -112,7 +112,7 @@ function fileOf(provider: BoxProvider): string {
   return `${provider}.box`;
 }
 
-/** Hashes the disk format and metadata. The hash goes into the cache path but not the box name, as the guest is the same. */
+/** Hashes the disk format and metadata. The hash goes into the cache path but not the box name, which only identifies the guest system. */
 function formatHash(provider: BoxProvider, hostName: string): string {
   const definition = boxFormat(provider, hostName, 2 ** 30);
   return shortHash(JSON.stringify(definition), 8);

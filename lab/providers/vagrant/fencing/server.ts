@@ -5,7 +5,7 @@ import { fenceDevice } from '../../../machines/fabric/fencing.ts';
 import { InfrastructureError, messageOf } from '../../../util/errors.ts';
 import { hostClock } from '../../../util/lab-clock.ts';
 import { pause } from '../../../util/wait.ts';
-import type { Hypervisor } from '../hypervisor.ts';
+import { hasPower, type Hypervisor } from '../hypervisor.ts';
 import type { FenceEvent, FenceConfig } from './files.ts';
 
 type Server = FenceConfig['servers'][number];
@@ -25,8 +25,6 @@ export const fenceTerminalCommand = [
 ].join('; ');
 
 const maxHypervisorSilenceMs = 120_000;
-
-const hasPower = (state: string): boolean => state === 'running' || state === 'paused';
 
 export interface FenceServer {
   config: FenceConfig;

@@ -1,5 +1,5 @@
 import { inSeconds } from '../../figures.ts';
-import type { Stall } from '../../stall.ts';
+import type { Period } from '../../timeline.ts';
 import { hasAddress, isActive, isInSync, isPrimary, serversThat } from '../cluster-state.ts';
 import { busyMs } from '../history.ts';
 import {
@@ -29,8 +29,6 @@ import {
   joinNotes,
 } from './name-settings.ts';
 
-type TimeRange = Pick<Stall, 'startMs' | 'endMs'>;
-
 const refusalText = 'refuses connections';
 
 /** Returns true if a client's error is a server's reply rather than a timeout. EIO is excluded: soft NFS mounts return it on timeout. */
@@ -42,7 +40,7 @@ function commonestFailure(
   run: Run,
   server: string,
   client: string,
-  { startMs, endMs }: TimeRange,
+  { startMs, endMs }: Period,
 ): string | undefined {
   const { error = [], endMs: ends = [] } = run.clients.find(({ name }) => name === client)?.samples ?? {};
   const errors = error.filter((_, n) => (ends[n] ?? 0) > startMs && (ends[n] ?? 0) < endMs).sort();
@@ -61,7 +59,7 @@ function commonestFailure(
 const maxRequests = 15;
 
 /** Returns the machine with a `slow-disk` fault, if its disk was in use throughout the wait and its latency can explain the wait. */
-function slowDiskIn(run: Run, { startMs, endMs }: TimeRange): string | undefined {
+function slowDiskIn(run: Run, { startMs, endMs }: Period): string | undefined {
   const fault = before(run, startMs + 1000, { kind: 'fault-injected', subject: 'slow-disk' });
   if (fault?.node === undefined || !(endMs - startMs <= maxRequests * Number(fault.value))) return undefined;
   const { node, atMs, subject } = fault;
@@ -72,7 +70,7 @@ function slowDiskIn(run: Run, { startMs, endMs }: TimeRange): string | undefined
     : undefined;
 }
 
-type Outage = TimeRange & { client: string; service: string | undefined };
+type Outage = Period & { client: string; service: string | undefined };
 
 /** The settings that let a cluster notice that its clients are unreachable, by cluster manager. */
 const linkWatchers = {
@@ -85,7 +83,7 @@ const linkWatchers = {
 const agentPattern = /(?:(?:^primitive|create) \S+ (?:\S+:)?| type=")([^\s"]+)/;
 
 /** Says why the cluster manager has not noticed an outage; undefined if one of its checks did fail. */
-function blindSpotOf(run: Run, { startMs, endMs }: TimeRange, isHanging: boolean): string | undefined {
+function blindSpotOf(run: Run, { startMs, endMs }: Period, isHanging: boolean): string | undefined {
   const manager = managerOf(run);
   const failedCheck = before(run, endMs, { shows: ['monitor-failed', 'monitor-result', 'check-failed'] });
   if (manager === undefined || failedCheck !== undefined) return undefined;
@@ -115,7 +113,7 @@ function blindSpotOf(run: Run, { startMs, endMs }: TimeRange, isHanging: boolean
 function lastingFault(
   run: Run,
   outage: Outage,
-  time: TimeRange,
+  time: Period,
   server: string,
 ): { text: string; toMs: number; setting: string | undefined } | undefined {
   const fault = [time, outage]
@@ -140,7 +138,7 @@ function lastingFault(
 }
 
 /** Describes a connection attempt that the client itself reset at once, which suggests a half-open connection (RFC 9293, 3.5.1). */
-function resetAttempt(run: Run, { client }: Outage, { startMs, endMs }: TimeRange): string | undefined {
+function resetAttempt(run: Run, { client }: Outage, { startMs, endMs }: Period): string | undefined {
   const resetMs = lastEventMs(run, endMs - 1000, { kind: 'connection-reset', node: client });
   const attemptMs = lastEventMs(run, resetMs, { kind: 'connection-attempt', node: client });
   if (attemptMs < startMs || resetMs - attemptMs > 100) return undefined;
@@ -148,7 +146,7 @@ function resetAttempt(run: Run, { client }: Outage, { startMs, endMs }: TimeRang
 }
 
 /** Lists the actions that Pacemaker ran during a wait; undefined unless they fill over 80% of the wait. */
-function actionsIn(run: Run, { startMs, endMs }: TimeRange): string | undefined {
+function actionsIn(run: Run, { startMs, endMs }: Period): string | undefined {
   const actions = run.events
     .filter(
       ({ kind, atMs }) => /^resource-st(?:art|opp)ing$/.test(kind) && atMs > startMs - 1000 && atMs < endMs,
@@ -167,7 +165,7 @@ function actionsIn(run: Run, { startMs, endMs }: TimeRange): string | undefined 
  * if a cause was found, e.g. a series of short Pacemaker actions, a missing address, or a server that rejects its clients.
  * @param unexplainedMs the unexplained part of `time`
  */
-export function silentWait(run: Run, outage: Outage, time: TimeRange, unexplainedMs: number): Happening {
+export function silentWait(run: Run, outage: Outage, time: Period, unexplainedMs: number): Happening {
   const { startMs, endMs } = time;
   const length = inSeconds(endMs - startMs);
   // If a command or a fault came just before the wait, quote the logs from that moment on.

@@ -51,7 +51,7 @@ describe('hunt.json of an older release', () => {
         'Nothing takes over after power-off',
       ]);
       expect(remediesFor({}, { 'property.stonith-timeout': 20 }, harms)).to.have.length(1);
-      expect(summaryOf(hunt)).to.include('reached 3 states');
+      expect(summaryOf(hunt)).to.include('reached 3 combinations');
       expect(gapsOf(hunt).join()).to.include('during a takeover').and.not.include('resync');
       const fitting = (action: string, on: 'active' | 'standby') =>
         hunt.runs['key']?.moments.map((each) => canBeNextStep({ do: action, on }, [], each));

@@ -177,7 +177,7 @@ describe('a finding', () => {
     const finding = findingsIn([tryOf([cut, crash])])[0] ?? expect.fail('no finding');
     const remedy = { setting: 'drbd.wfc-timeout=0', harm: null, excused: 'sv01 got EIO' };
     expect(detailsOf({ ...finding, remedy }).at(-1)).to.equal(
-      'With drbd.wfc-timeout=0, these steps do no harm, except while no server could serve safely: sv01 got EIO.',
+      'With drbd.wfc-timeout=0, the only harm left comes from an unavoidable outage: sv01 got EIO.',
     );
   });
 });

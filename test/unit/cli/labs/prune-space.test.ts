@@ -91,6 +91,15 @@ describe('lab prune of clusters and images', () => {
       expect(existing([cluster, ...needed])).to.deep.equal([]);
     }));
 
+  it('deletes an image of which an interrupted deletion left an earlier copy', () =>
+    withClusters(async ({ folder, unused: [image = ''], prune }) => {
+      await mkdir(join(folder, 'lab-results'));
+      await mkdir(join(image, '..', '.removing-a-2', 'rest'), { recursive: true });
+      await utimes(image, 1, 1);
+      await prune('--images', '--older-than', '1d', '--yes');
+      expect(existsSync(image)).to.equal(false);
+    }));
+
   it('keeps what a process has open, even if nothing else shows that the cluster runs', () =>
     withClusters(async ({ cluster, needed, unused, prune }) => {
       const disk = await open(join(cluster, 'snapshots', 'healthy', 'nfs01.qcow2'));

@@ -208,6 +208,18 @@ describe('lab scenario --failed', () => {
     );
   });
 
+  it('names the stack if it has left out the failures of other stacks', () =>
+    withRuns(
+      [
+        { verdict: 'fail', stack: 'pacemaker-nfs' },
+        { verdict: 'pass', stack: 'heartbeat-sarge' },
+      ],
+      async (folder) => {
+        const { stdout } = await runLab(folder, ['scenario', '--failed', '--stack', 'heartbeat-sarge']);
+        expect(stdout).to.include('the newest runs of heartbeat-sarge in');
+      },
+    ));
+
   it('says so if nothing failed', () =>
     withRuns([{ verdict: 'pass' }], async (folder) => {
       const { code, stdout } = await runLab(folder, ['scenario', '--failed']);

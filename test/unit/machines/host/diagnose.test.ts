@@ -85,6 +85,19 @@ describe('the diagnosis of a host', () => {
       expect(rowOf(installed, 'VirtualBox')).to.include({ verdict: 'note', mend: 'turn it off' });
     });
 
+  for (const platform of ['linux', 'darwin', 'win32'] as const)
+    it(`needs room for VirtualBox too on ${platform}`, () => {
+      const readyWith = (capacity: Partial<Findings['capacity']>): boolean =>
+        diagnose({
+          ...healthy,
+          host: { ...healthy.host, platform },
+          capacity: { ...healthy.capacity, ...capacity },
+          candidates: healthy.candidates.map((each) => ({ ...each, usable: true })),
+        }).ready;
+      expect([{}, { labsMib: 100 }, { cacheMib: 100 }].map(readyWith)).to.deep.equal([true, false, false]);
+      expect(readyWith({ memoryMib: 300 })).to.equal(platform === 'darwin');
+    });
+
   it('does not offer qemu on Linux for ARM', () => {
     const { ready, provider, rows } = diagnose(healthy, 'arm64');
     expect([ready, provider.name]).to.deep.equal([false, 'libvirt']);

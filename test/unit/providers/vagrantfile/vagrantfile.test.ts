@@ -120,6 +120,16 @@ const reduced: readonly Change[] = [
   }),
 ];
 
+/** SSH ports are derived from the names. */
+const withoutPorts = (code: string): string => code.replaceAll(/host: \d+/g, '');
+
+describe('two labs on VirtualBox', () => {
+  it('ask for different SSH ports', () => {
+    const texts = ['a', 'b'].map((lab) => vagrantfile({ ...everythingRequest('virtualbox'), lab }));
+    expect(new Set(texts.join('').match(/id: "ssh", guest: 22, host: \d+/g)).size).to.equal(6);
+  });
+});
+
 for (const provider of vagrantProviders)
   describe(`a Vagrantfile for ${provider}`, () => {
     const request = everythingRequest(provider);
@@ -130,7 +140,7 @@ for (const provider of vagrantProviders)
 
     for (const text of hostile)
       it(`is the same code with ${JSON.stringify(text)} in every place`, () => {
-        expect(read([...literal, ...reduced], text).code).to.equal(harmless.code);
+        expect(withoutPorts(read([...literal, ...reduced], text).code)).to.equal(withoutPorts(harmless.code));
         const { texts } = read(literal, text);
         expect(texts.filter((each) => each.includes(text))).to.have.length.of.at.least(literal.length);
       });

@@ -106,6 +106,8 @@ describe('the diagnosis of VirtualBox', () => {
       chmodSync(program, 0o755);
       expect((await diagnoseVirtualbox({ PATH: folder }, '2.3.4')).why).to.contain('no VBoxHeadless');
       writeFileSync(join(folder, 'VBoxHeadless'), '');
+      expect((await diagnoseVirtualbox({ PATH: folder }, '2.3.4')).why).to.contain('VBoxManage list vms');
+      writeFileSync(program, '#!/bin/sh\necho 7.0.20r163906\n');
       expect(await diagnoseVirtualbox({ PATH: folder }, '2.3.4')).to.include({
         usable: true,
         found: program,

@@ -126,6 +126,7 @@ export function fakeVirtualBox(names: readonly string[] = ['nfs01', 'nfs02']): F
         fake.nowMs += fake.delayMs(args);
         const [verb, id = ''] = args;
         if (verb === '--version') return '7.0.20r163906\n';
+        if (verb === 'list') return '';
         if (verb !== 'showvminfo') done.push(args.join(' '));
         const refusal = fake.refuse(args);
         if (refusal !== undefined) fail(args, refusal);

@@ -151,7 +151,7 @@ describe('a cluster with three servers, two services and a helper', () => {
       'a file that appears on the second attempt as unread',
       '/dev/null',
       [],
-      'the first attempt failed',
+      '/dev/null could be opened only at the second attempt',
       '/no/such/file',
     ],
     ['a missing file as empty', '/no/such/file', [''], undefined],

@@ -61,11 +61,14 @@ describe('two runs side by side', () => {
     const { events } = record;
     const later = events.map((event, i) => (i < 3 ? event : { ...event, atMs: event.atMs + 0.001 }));
     const shown = (b: ComparedRun) => renderComparison(compareRuns(of({}), b), plain);
-    expect(shown(of({ id: 'again' }))).to.include('The runs are identical: everything');
+    expect(shown(of({ id: 'again' }))).to.include('The runs are identical:');
+    const damaged = of({ clients: record.clients.map((client) => ({ ...client, damaged: 1 })) });
+    for (const other of [damaged, of({ durationMs: 1 })])
+      expect(shown(other)).to.include('The events are the same, but the runs differ');
     const atMs = events[3]?.atMs ?? expect.fail('too few events');
     expect(compareRuns(of({}), of({ events: later })).parting).to.include({ atMs });
     expect(shown(of({ events: later }))).to.include(
-      `identical for ${(atMs / 1000).toFixed(3)} s, then they differ`,
+      `The events are the same for ${(atMs / 1000).toFixed(3)} s, then they differ`,
     );
     expect(shown(of({ events: later }))).to.include(`at ${((atMs + 0.001) / 1000).toFixed(6)} s`);
     expect(compareRuns(of({}), of({ events: events.slice(0, 2) })).parting).to.include({ b: null });
@@ -100,6 +103,19 @@ describe('two runs side by side', () => {
     const changed = slowed(17);
     const lost = { ...changed, summary: { ...changed.summary, lock: 'lost' as const } };
     expectGolden('compare/runs.txt', renderComparison(compareRuns(asIs, lost), plain));
+  });
+
+  it('show a stall that never ended as a lower bound, without a difference', () => {
+    const windows = record.windows.map((window) => ({
+      ...window,
+      stalls: window.stalls.map((stall) => ({ ...stall, open: stall.client === 'sv02' })),
+      phases: window.phases.slice(0, 1).map((phase) => ({ ...phase, name: 'open' })),
+    }));
+    const stuck = { ...asIs, record: { ...record, windows } };
+    expect(renderComparison(compareRuns(asIs, stuck), plain)).to.match(
+      /stall +28.4 s +≥ 28.4 s +-\n +sv01 .* ±0 s\n +sv02 +28.4 s +≥ 28.4 s +-\n/,
+    );
+    expect(renderComparison(compareRuns(stuck, stuck), plain)).to.match(/still waiting .* s +- /);
   });
 
   it('say so where both are alike', () => {
@@ -182,6 +198,25 @@ describe('two nights side by side', () => {
   it('count writes that were lost in attempts that broke afterwards', () => {
     const runs = b.runs.map((run) => (run.broken === null ? run : { ...run, lost: 20 }));
     expect(compareNights(a, { ...b, runs }, new Map()).cells[9]?.b).to.include({ runs: 0, lost: 20 });
+  });
+
+  it('compare later windows too, and mark stalls that never ended', () => {
+    const night = (stallSeconds: number, name = 'release') => {
+      const windows = [
+        { name: 'failback', stallSeconds, phases: [{ name, seconds: stallSeconds, governedBy: null }] },
+      ];
+      return { ...b, runs: b.runs.map((run) => ({ ...run, windows })) };
+    };
+    const shown = (other: ReturnType<typeof night>) =>
+      renderComparison(compareNights(night(3), other, new Map()), plain);
+    expect(shown(night(27))).to.match(/failback +3.0 s +27.0 s +\+24.0 s/);
+    expect(shown(night(27, 'open'))).to.match(/failback +3.0 s +≥ 27.0 s +-\n/);
+  });
+
+  it('do not trust a stored zero if the check for lost writes had no verdict', () => {
+    const failed = [{ name: 'no-acknowledged-write-lost', verdict: 'unknown' as const, message: '' }];
+    const runs = b.runs.map((run) => ({ ...run, failed }));
+    expect(compareNights(a, { ...b, runs }, new Map()).cells[0]?.b).to.include({ isLossKnown: false });
   });
 
   it('take no stall from runs without a verdict', () => {

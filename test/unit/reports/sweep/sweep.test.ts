@@ -41,6 +41,17 @@ describe('a sweep of records', () => {
     expect(starved.cells[1]?.windows[0]?.distribution).to.equal(null);
   });
 
+  it('shows no exact median or spread of stalls that never ended', () => {
+    const sweep = sweepOf(exampleSweep());
+    for (const each of sweep.cells[2]?.windows[0]?.measured ?? []) each.open = true;
+    expect(renderSweep(sweep, { colour: false, width: 120 })).to.match(/≥ [\d.]+ s +> 61.2 s +- /);
+  });
+
+  it('sorts values with a unit by their numbers', () => {
+    const runs = ['20s', '120s', '5s'].map((timeout, i) => sweptRun(`r${i}`, 20, { timeout }));
+    expect(sweepOf(runs).axes[0]?.values).to.deep.equal(['5s', '20s', '120s']);
+  });
+
   it('sorts numbers as numbers, over several settings', () => {
     const runs = [30, 5, 10].flatMap((deadtime) => [2, 1].map((keepalive) => ({ deadtime, keepalive })));
     const sweep = sweepOf(runs.map((settings, i) => sweptRun(`r${i}`, 20, settings)));

@@ -1,9 +1,8 @@
 import { expect } from 'chai';
 import { hostClock } from '../../../../lab/util/lab-clock.ts';
 import { InterruptedError } from '../../../../lab/util/errors.ts';
-import type { LockWatch } from '../../../../lab/run/writers/nfs-lock.ts';
 import { startLockContender } from '../../../../lab/run/writers/lock-clients.ts';
-import { startLockWatch } from '../../../../lab/run/writers/lock-watch.ts';
+import { startLockWatch, type LockWatch } from '../../../../lab/run/writers/lock-watch.ts';
 import { eventually, failureOf } from '../../../fakes/failure.ts';
 import { fakeLab, type FakeLab } from '../../../fakes/lab.ts';
 
