@@ -416,7 +416,7 @@ describe('the plan of a twin', () => {
     expect(await failsBack('script "ping -c1 192.0.2.1"\n weight -30')).to.equal(true);
   });
 
-  it('is unhealthy while a link of heartbeat to the peer is dead', async () => {
+  it('is unhealthy while a link of heartbeat to the peer is dead, or cannot be checked', async () => {
     const twin = twinOf(await readCluster(await collect(folderWith(nfs)), await tools()), {
       name: 'nfs',
       path: '',
@@ -428,6 +428,7 @@ describe('the plan of a twin', () => {
         'listnodes -n') echo north; echo south ;;
         listhblinks*) printf '\\tens18\\n\\tens19\\n' ;;
         'hblinkstatus ${node} '* | 'hblinkstatus south ens19') echo dead ;;
+        'hblinkstatus north ens19') false ;;
         *) echo up ;;
       esac; }`;
     const machine = (node: string) => ({
@@ -447,7 +448,10 @@ describe('the plan of a twin', () => {
     );
     expect(
       health.filter(({ what }) => what.includes(' hears ')).map(({ ok, problem }) => [ok, problem]),
-    ).to.deep.equal([[false, 'north is missing heartbeats from south on ens19']]);
+    ).to.deep.equal([
+      [false, 'north is missing heartbeats from south on ens19'],
+      [false, 'south could not check its link to north on ens19'],
+    ]);
   });
 
   it('is unhealthy while the last state that keepalived has logged for its instance is FAULT', async () => {

@@ -38,16 +38,19 @@ export function givenUp({ group }: Pick<Layout, 'group'>, node: string): Hopeles
   };
 }
 
-/** Reports the links to the peer that heartbeat considers dead. It lists them itself, because each server can have its own ha.cf. */
+/** Reports the links to the peer that are not known to be up. The list comes from heartbeat, because each server can have its own ha.cf. */
 const deadLinks: NonNullable<Manager['obstacles']> = (server) => ({
   commands: {
     links:
       'for node in $(cl_status listnodes -n | grep -vixF "$(uname -n)"); do for link in $(cl_status listhblinks $node); do echo "$node on $link $(cl_status hblinkstatus $node $link)"; done; done',
   },
   read: (output) =>
-    [...output('links').matchAll(/^(.+) dead$/gm)].map(([found, link = '']) =>
-      condition(`${server} hears ${link}`, found, `${server} is missing heartbeats from ${link}`),
-    ),
+    [...output('links').matchAll(/^(\S+ on \S+) ?(.*)$/gm)]
+      .filter(([, , state]) => state !== 'up')
+      .map(([found, link = '', state]) => {
+        const problem = state === 'dead' ? 'is missing heartbeats from' : 'could not check its link to';
+        return condition(`${server} hears ${link}`, found, `${server} ${problem} ${link}`);
+      }),
 });
 
 export function heartbeatManager(layout: Layout): ManagerDesign {
