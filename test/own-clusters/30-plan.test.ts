@@ -422,11 +422,12 @@ describe('the plan of a twin', () => {
       path: '',
       options: {},
     });
+    let listing = "printf '\\tens18\\n\\tens19\\n'";
     // A healthy server can report links to itself as dead, e.g. a serial line.
     const programs = (node: string) => `uname() { echo ${node}; }
       cl_status() { case "$*" in
         'listnodes -n') echo north; echo south ;;
-        listhblinks*) printf '\\tens18\\n\\tens19\\n' ;;
+        listhblinks*) ${listing} ;;
         'hblinkstatus ${node} '* | 'hblinkstatus south ens19') echo dead ;;
         'hblinkstatus north ens19') false ;;
         *) echo up ;;
@@ -441,16 +442,22 @@ describe('the plan of a twin', () => {
         });
       },
     });
-    const health = await membersOf(twin).health(
-      { topology: twin.topology('current'), machine },
-      resolveSettings(twin, 'current', {}),
-      { thorough: false },
-    );
-    expect(
-      health.filter(({ what }) => what.includes(' hears ')).map(({ ok, problem }) => [ok, problem]),
-    ).to.deep.equal([
-      [false, 'north is missing heartbeats from south on ens19'],
-      [false, 'south could not check its link to north on ens19'],
+    const problems = async () => {
+      const health = await membersOf(twin).health(
+        { topology: twin.topology('current'), machine },
+        resolveSettings(twin, 'current', {}),
+        { thorough: false },
+      );
+      return health.flatMap(({ what, ok, problem }) => (!ok && what.includes(' hears ') ? problem : []));
+    };
+    expect(await problems()).to.deep.equal([
+      'north is missing heartbeats from south on ens19',
+      'south could not check its link to north on ens19',
+    ]);
+    listing = 'false';
+    expect(await problems()).to.deep.equal([
+      'north could not list its links',
+      'south could not list its links',
     ]);
   });
 

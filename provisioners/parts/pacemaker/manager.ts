@@ -6,7 +6,7 @@ import { numberSetting } from '../../../lab/stack/settings.ts';
 import type { Manager } from '../../model/cluster-model.ts';
 import { commandOn } from '../../model/fault-targets.ts';
 import { othersThan } from '../../model/server-state.ts';
-import { condition } from '../guest/conditions.ts';
+import { condition, conditionFromProblems } from '../guest/conditions.ts';
 import { parsePacemakerLine } from './pacemaker-log.ts';
 import { parseStatus, statusCommand, type ClusterStatus } from './pacemaker-status.ts';
 import { takeoverDelays, detectionMs, firstPhases, type TakeoverOptions } from './pacemaker-takeover.ts';
@@ -45,14 +45,21 @@ export const longestBanMs = 15 * 60_000;
 /** Pacemaker 2.1 or 3.0 with Corosync 3.1. */
 export function pacemaker(settings: Settings, options: PacemakerOptions): Manager {
   const { log, promotable, memberOf = (server: string) => server, joinDelaySeconds = 0 } = options;
+  const hasSpareLink = options.networks.length > 1;
   return {
     packages: ['corosync', 'pacemaker', 'resource-agents'],
     logs: [log],
     parse: parsePacemakerLine,
     files: [log, '/var/log/pacemaker/pacemaker.log', '/etc/corosync/corosync.conf', ...options.files],
     status: (server, others) => ({
-      commands: { cluster: statusCommand },
-      read: (output) => statusConditions(output('cluster'), server, others, memberOf),
+      commands: { cluster: statusCommand, ...(hasSpareLink && { links: 'corosync-cfgtool -s' }) },
+      read: (output) => {
+        const conditions = statusConditions(output('cluster'), server, others, memberOf);
+        const areAllOnline = conditions[0]?.ok === true;
+        return hasSpareLink && areAllOnline
+          ? [...conditions, linkCondition(output('links'), server)]
+          : conditions;
+      },
     }),
     obstacles: (server) => ({
       commands: { cluster: statusCommand },
@@ -165,6 +172,15 @@ function banCondition(
   }[cause];
   const problem = `${resource} is banned from ${server} ${why}`;
   return { what: `${server} has no lasting ban`, ok: expires || cause === 'move', found: problem, problem };
+}
+
+/** Checks the output of `corosync-cfgtool -s`. Pacemaker reports no problem as long as one link works. */
+function linkCondition(output: string, server: string): Health[number] {
+  const what = `${server} has all its links`;
+  const links = output.split('LINK ID ').slice(1);
+  if (links.length === 0) return condition(what, output, `${server} could not check the links of Corosync`);
+  const dead = links.filter((link) => link.includes('disconnected')).map((link) => `link ${parseInt(link)}`);
+  return conditionFromProblems(what, `Corosync on ${server} has lost a connection`, dead);
 }
 
 function statusConditions(

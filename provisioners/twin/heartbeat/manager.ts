@@ -44,13 +44,17 @@ const deadLinks: NonNullable<Manager['obstacles']> = (server) => ({
     links:
       'for node in $(cl_status listnodes -n | grep -vixF "$(uname -n)"); do for link in $(cl_status listhblinks $node); do echo "$node on $link $(cl_status hblinkstatus $node $link)"; done; done',
   },
-  read: (output) =>
-    [...output('links').matchAll(/^(\S+ on \S+) ?(.*)$/gm)]
+  read: (output) => {
+    const links = [...output('links').matchAll(/^(\S+ on \S+) ?(.*)$/gm)];
+    if (links.length === 0)
+      return [condition(`${server} hears its peer`, output('links'), `${server} could not list its links`)];
+    return links
       .filter(([, , state]) => state !== 'up')
       .map(([found, link = '', state]) => {
         const problem = state === 'dead' ? 'is missing heartbeats from' : 'could not check its link to';
         return condition(`${server} hears ${link}`, found, `${server} ${problem} ${link}`);
-      }),
+      });
+  },
 });
 
 export function heartbeatManager(layout: Layout): ManagerDesign {

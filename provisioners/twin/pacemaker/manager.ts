@@ -204,9 +204,9 @@ export function givenUp({ configuration, address }: Layout, mayRetry: boolean): 
 
 const hasVoteCommand = "corosync-qdevice-tool -s | grep -q '^State:.*Connected'";
 
-/** Checks the quorum device, SBD and redundant Corosync links. A failover may need them, but Pacemaker does not report them. */
+/** Checks the quorum device and SBD. A failover may need them, but Pacemaker does not report them. */
 function supportHealth(layout: Layout): HealthCheck | undefined {
-  const { configuration, nodes, networks } = layout;
+  const { configuration, nodes } = layout;
   const all: [applies: boolean, what: string, failure: string, command: string][] = [
     [
       quorumDeviceOf(configuration) !== undefined,
@@ -222,12 +222,6 @@ function supportHealth(layout: Layout): HealthCheck | undefined {
         'systemctl -q is-active sbd.service',
         ...sbdDisks(layout).map(({ path }) => `sbd -d ${path} dump >/dev/null`),
       ].join(' && '),
-    ],
-    [
-      networks.heartbeat.length > 1,
-      'has all its links',
-      'lacks a link',
-      '! corosync-cfgtool -s | grep -w disconnected',
     ],
   ];
   const conditions = all.filter(([applies]) => applies);

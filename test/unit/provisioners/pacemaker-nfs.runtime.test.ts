@@ -25,6 +25,16 @@ const standby = `=== addresses
 === etab
 === cluster
 ${crmMonXml}
+=== links
+Local node ID 2, transport knet
+LINK ID 0 udp
+\tstatus:
+\t\tnodeid:          1:\tconnected
+\t\tnodeid:          2:\tlocalhost
+LINK ID 1 udp
+\tstatus:
+\t\tnodeid:          1:\tconnected
+\t\tnodeid:          2:\tlocalhost
 === lease
 === grace
 === clients
@@ -75,6 +85,21 @@ describe('the state of pacemaker-nfs', () => {
     expect(await failed({ nfs01: holding, nfs02: holding })).to.have.length(1);
     expect(await failed({ nfs01: holding })).to.deep.equal(['nfs02 responds']);
   });
+
+  for (const [nfs02, problem] of [
+    [
+      standby.replace(/(LINK ID 1.*?)connected/s, '$1disconnected'),
+      'Corosync on nfs02 has lost a connection: link 1',
+    ],
+    [
+      standby.replace(/Local node[^=]*/, 'Could not initialize corosync configuration API\n'),
+      'nfs02 could not check the links of Corosync',
+    ],
+  ] as const)
+    it(`is not healthy if ${problem}`, async () => {
+      const conditions = await health(answering({ nfs01: holding, nfs02 }), settings(), { thorough: false });
+      expect(conditions.flatMap((each) => (each.ok ? [] : each.problem))).to.deep.equal([problem]);
+    });
 
   const history = (threshold: string, count: string) =>
     `<node_history><node name="nfs02"><resource_history id="fs" orphan="false" migration-threshold="${threshold}" fail-count="${count}"/></node></node_history>`;
