@@ -34,7 +34,7 @@ function impliedFor(settings: Settings): Settings {
 
 /** Returns true if the user's files disagree on a setting, e.g. a different `deadtime` per server, and it was not overridden. */
 export function differsBetweenFiles(settings: Settings, name: string): boolean {
-  // The setting `asWritten` lists all such settings, with the value that each has without --set, as `name=value; name=value`.
+  // The setting `asWritten` lists all such settings, each with the one value that lab uses as its default, as `name=value; name=value`.
   return `; ${String(settings['asWritten'])}; `.includes(`; ${name}=${String(settings[name])}; `);
 }
 
@@ -43,8 +43,8 @@ export function withImplied(settings: Settings): Settings {
 }
 
 /**
- * Removes the settings that have their implied value. recommended=on changes the defaults, so with it a setting is kept if it differs from
- * the recommended value. Otherwise a rerun would get the wrong one.
+ * Removes the settings that have their implied value. Keeps those that override recommended=on, e.g. heartbeat.dopd=false,
+ * because a rerun would otherwise switch dopd on.
  */
 export function withoutImplied(settings: Settings, recommended: Settings = {}): Settings {
   const implied = impliedFor(settings);

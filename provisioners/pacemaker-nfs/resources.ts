@@ -20,6 +20,7 @@ const clients = clientsOf(machines).map(({ name }) => addressOn(machines, name, 
 
 export function cibOf(settings: Settings): string {
   return nfsCib(settings, {
+    // Pins the service to the first server during provisioning. The constraint is removed afterwards.
     initialLocationScore: 'INFINITY',
     properties: {
       'priority-fencing-delay': `${numberSetting(settings, 'fencing.delay')}s`,

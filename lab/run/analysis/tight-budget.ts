@@ -7,13 +7,14 @@ import { sum } from '../../results/figures.ts';
  * Lowers a budget to 2 × (downtime + the longest wait for a client's retry). Used in virtual time, which needs no margin for slow hosts.
  * The downtime is the worst case of this run: as measured, but with every timer expiring as late as it can. It is capped at the normal
  * budget minus its allowance for the clients' retries.
- * @param timings the timers of the expected takeover, followed by those of other outcomes that could make clients wait longer
+ * @param timings one entry for each way in which the cluster may react to the fault, with the expected one first
  */
 export function tightBudget(
   { budget, phases }: Pick<Window, 'budget' | 'phases'>,
   timings: readonly Timing[],
 ): Window['budget'] {
-  // Two client phases count as downtime too: a slow write, which waits for the server, and one that includes an unobserved server phase.
+  // The 'write' phase waits for the server, so it is downtime too. So is a client phase into which lab merged
+  // a server phase whose end it missed.
   const isDowntime = ({ name, includes: mergedPhases }: Phase): boolean =>
     !isClientPhase(name) || name === 'write' || !mergedPhases.every(isClientPhase);
   const measured = sum(phases.filter(isDowntime).map(({ seconds }) => seconds ?? 0));

@@ -41,7 +41,7 @@ export async function askPacemakerAndCorosync(configuration: Configuration, tool
  */
 export interface Simulation {
   node: string;
-  /** True if this node has a replica, or if the data is on a shared disk. */
+  /** False if the data is replicated, and this node has no replica. */
   hasData: boolean;
   start: Activation[];
   loss: Activation[];
