@@ -28,6 +28,7 @@ interface Downtime {
   governedBy: string | undefined;
   /** The NFS server was restarted, so it grants no new locks during its grace period. */
   restarted: boolean;
+  reconnectedMs: number;
 }
 
 /** Returns the longest time in which a client asked for a lock and got no answer; undefined if every answer was prompt. */
@@ -80,10 +81,9 @@ function downtimesIn(windows: readonly Window[]): Downtime[] {
     const governing = highest(governed, ({ seconds }) => seconds ?? 0);
     const restarted = phases.some(({ name }) => ['serve', 'start', 'restart', 'export'].includes(name));
     // If NFS was not restarted, extend the downtime until the client reconnects: lock requests wait for that, as writes do.
-    const reconnectedMs = restarted ? null : phases.findLast(({ name }) => name === 'reconnect')?.endMs;
-    return [
-      { fromMs, toMs: Math.max(toMs, reconnectedMs ?? toMs), governedBy: governing?.governedBy, restarted },
-    ];
+    const reconnectedMs = Math.max(toMs, phases.findLast(({ name }) => name === 'reconnect')?.endMs ?? 0);
+    const governedBy = governing?.governedBy;
+    return [{ fromMs, toMs: restarted ? toMs : reconnectedMs, governedBy, restarted, reconnectedMs }];
   });
 }
 
@@ -117,10 +117,13 @@ function phasesOf(
     graceTime === undefined ? `grace-time=${graceSeconds} of nfsd` : `nfs.graceTime=${graceSeconds}`;
 
   const overlapping = downtimes.filter((each) => each.toMs > startMs && each.fromMs < endMs);
-  for (const [i, { fromMs: downMs, toMs, governedBy, restarted }] of overlapping.entries()) {
+  for (const [i, { fromMs: downMs, toMs, governedBy, restarted, reconnectedMs }] of overlapping.entries()) {
     const again = i > 0;
     const nextMs = overlapping[i + 1]?.fromMs ?? endMs;
+    if (downMs - fromMs > maxNormalReplyMs) add('unexplained', downMs, 'the service stopped');
     add(again ? 'away-again' : 'away', toMs, 'the writes of the clients stalled', governedBy);
+    // If locks worked as soon as the clients had reconnected, the grace period did not delay them.
+    if (!open && endMs < reconnectedMs + 1000) add('reconnect', reconnectedMs, 'the clients reconnected');
     const sawGrace = events.some(
       ({ kind, atMs }) => kind === 'grace-begun' && atMs >= downMs && atMs < nextMs,
     );

@@ -35,6 +35,21 @@ export function lostOnlyOnDisk(client: ClientResult): number {
   return read?.damaged === client.damaged ? Math.max(...reads.map(({ lost }) => lost)) - read.lost : 0;
 }
 
+/** Returns the server whose disconnected replica still has all lost writes; undefined if there is none. */
+export function replicaWithLostWrites(clients: readonly ClientResult[]): string | undefined {
+  const holders = clients
+    .filter(({ lost, damaged }) => lost !== 0 || damaged !== 0)
+    .map((client) => {
+      const lost = independentReads(client).flatMap(({ missing = [] }) => missing);
+      const isLost = ([from, to]: [number, number]): boolean =>
+        lost.some(([first, last]) => from <= last && first <= to);
+      return client.readBacks.find(
+        ({ cutOff, missing }) => cutOff && lost.length > 0 && missing?.some(isLost) === false,
+      )?.reader;
+    });
+  return new Set(holders).size === 1 ? holders[0]?.replace('replica ', '') : undefined;
+}
+
 /** Returns why a loss of this client's acknowledged writes may have gone undetected; undefined if all were checked. */
 export function whyUnchecked(client: ClientResult): string | undefined {
   const writes = `${client.acknowledged} acknowledged writes of ${client.name}`;

@@ -66,7 +66,7 @@ const table = {
   'failed-start': { label: 'failed start', endsWhen: 'the start has failed', colour: 6, ends: [] },
   trouble: {
     label: 'other trouble',
-    endsWhen: 'the problem that the story reports is over',
+    endsWhen: 'the problem shown in the timeline has ended',
     colour: 5,
     ends: [],
   },
@@ -106,6 +106,7 @@ const table = {
   },
   'manager-restart': {
     label: 'restart cluster manager',
+    because: 'the cluster manager restarts itself',
     endsWhen: 'the cluster manager has restarted',
     colour: 7,
     ends: [['manager-started']],

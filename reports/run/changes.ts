@@ -127,9 +127,8 @@ function wasTakeoverBlocked({ phases }: Window): boolean {
 
 /** Returns false for a short phase, because advice on it would distract from the phases that matter. */
 function deservesAdvice({ name, seconds }: Phase, window: Window): boolean {
-  // Give no advice on fencing if no server could take over afterwards, because quicker fencing would not have helped.
-  const lackedStandby = window.phases.some((phase) => ['no-data', 'server-boot'].includes(phase.name));
-  if (name === 'fence' && lackedStandby) return false;
+  // Give no advice on fencing if something else blocked the takeover, because a shorter delay would not have helped.
+  if (name === 'fence' && wasTakeoverBlocked(window)) return false;
   return (seconds ?? 0) >= Math.max(minGainSeconds, 0.05 * (window.stallSeconds ?? 0));
 }
 

@@ -1,5 +1,10 @@
 import { toleratedProblemsOf } from '../../lab/results/health.ts';
-import { lostOnlyOnDisk, unreadReplicas, whyUnchecked } from '../../lab/results/missing-writes.ts';
+import {
+  lostOnlyOnDisk,
+  replicaWithLostWrites,
+  unreadReplicas,
+  whyUnchecked,
+} from '../../lab/results/missing-writes.ts';
 import { overlapsOf } from '../../lab/results/overlaps.ts';
 import { longestLockWait } from '../../lab/results/lock-wait.ts';
 import {
@@ -166,20 +171,32 @@ function harmSentences(record: RunRecord): string[] {
   const seconds = twoPrimariesSeconds(record);
   const isFenced = record.events.some(({ kind }) => kind.startsWith('fence'));
   const split = `both servers were active for ${shortSeconds(seconds)}${isFenced ? '' : ', and neither was fenced'}`;
-  const staleNode = historyOf(record).find(promotesOldData)?.event.node;
+  const holder = replicaWithLostWrites(record.clients);
+  const staleNodes = historyOf(record)
+    .filter((each) => promotesOldData(each) && each.event.node !== holder)
+    .map(({ event }) => event.node);
+  const stale =
+    staleNodes.length === 0
+      ? undefined
+      : `${[...new Set(staleNodes)].join(' and then ')} took over with old data`;
   const findings =
     record.verdict === 'fail'
       ? confirmedFindings(record).filter(({ id }) => id !== 'fails-back' || wasFailbackHarmful(record))
       : [];
   const asyncCause = findings.find(({ id }) => id === 'async-export' || id === 'async-replication')?.harm;
   const cause =
-    seconds > 0 ? split : staleNode === undefined ? asyncCause : `${staleNode} took over with old data`;
+    seconds > 0 && (stale === undefined || wroteDuringSplit(record)) ? split : (stale ?? asyncCause);
   const why =
     cause === undefined ? (findings.length > 0 ? '' : `; ${lossHint(record)}`) : `, because ${cause}`;
   // `harm` is the consequence of an audit finding that this run showed. Skip a failed fencing, which has its own sentence.
   const predicted = findings.flatMap(({ id, harm }) => (/^(?:no-fencing|fence-delay)/.test(id) ? [] : harm));
   return [
-    ...(loss === '' ? (seconds > 0 ? [split] : []) : [loss + why]),
+    ...(loss === '' ? [] : [loss + why]),
+    ...(holder === undefined ? [] : [`the disk of ${holder} still has these writes`]),
+    ...record.clients
+      .filter(({ lost, acknowledged }) => lost === acknowledged && lost > 0)
+      .map(({ name }) => `no write of ${name} is left`),
+    ...(seconds > 0 && (loss === '' || cause !== split) ? [split] : []),
     ...(record.locks?.outcome === 'lost' &&
     !findings.some(({ id }) => id === 'server-scope' || id === 'state-stays-behind')
       ? ['a file lock was lost']
@@ -258,9 +275,19 @@ function failedWritesSentence(clients: readonly ClientResult[]): string {
   return failed === 0 ? '' : `${counted(failed, 'write')} failed with ${Object.keys(errors).join(', ')}.`;
 }
 
-function twoPrimariesSeconds({ tenures: holdingPeriods }: RunRecord): number {
-  const splits = overlapsOf(holdingPeriods.filter(({ of }) => of === 'replica'));
-  return Math.max(0, ...splits.map(({ fromMs, toMs }) => toMs - fromMs)) / 1000;
+const splitsOf = ({ tenures }: RunRecord): ReturnType<typeof overlapsOf> =>
+  overlapsOf(tenures.filter(({ of }) => of === 'replica'));
+
+function twoPrimariesSeconds(record: RunRecord): number {
+  return Math.max(0, ...splitsOf(record).map(({ fromMs, toMs }) => toMs - fromMs)) / 1000;
+}
+
+function wroteDuringSplit(record: RunRecord): boolean {
+  return splitsOf(record).some(({ fromMs, toMs }) =>
+    record.clients.some(({ samples }) =>
+      samples.endMs.some((ms, n) => ms > fromMs && ms < toMs && samples.error[n] === null),
+    ),
+  );
 }
 
 /** Says why lost writes may have gone undetected; empty if all acknowledged writes were read back. */

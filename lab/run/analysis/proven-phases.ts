@@ -16,7 +16,7 @@ import {
   settingsOf,
   detectionMs,
 } from '../../results/state/story/name-settings.ts';
-import { retryKinds } from '../../results/client-timers.ts';
+import { clientTimers, retryKinds } from '../../results/client-timers.ts';
 import { isServerError } from '../../results/state/story/silent-waits.ts';
 
 /**
@@ -133,6 +133,10 @@ function withClientEvidence(phase: Phase, client: string | null, { events, clien
   // If the client connected over 0.5 s into `resume`, it was still reconnecting, not waiting for the NFS grace period.
   if (name === 'resume')
     return [(acceptedMs ?? 0) > startMs + 500 ? { ...withoutSetting(phase), name: 'reconnect' } : phase];
+  // If the client connected 3 s after a refusal, it made a fixed pause, and none of its configurable timeouts expired.
+  const refusal = segments.findLast(({ kind, atMs }) => kind === 'connection-refused' && atMs < endMs);
+  if (timer === undefined && refusal && Math.abs((acceptedMs ?? 0) - refusal.atMs - 3000) < 100)
+    return [{ ...withoutSetting(phase), includes: phase.includes, governedBy: clientTimers.refused }];
   // If the client made no new connection, blame its retry timer only up to the last TCP segment, and split off the rest.
   const lastSegmentMs = Math.max(startMs, during.at(-1)?.atMs ?? 0);
   if (
@@ -239,6 +243,10 @@ function relabelIfUnconfirmed(
   if (name === 'reconnect' && history.length > 0 && hasNoPrimary && endMs - startMs >= 1000)
     return [unexplained];
   if (endMs - startMs < longWaitMs || name === 'open') return [phase];
+  // If the scenario restarted the service, the clients were waiting for that repair until then.
+  const repairMs = eventSince(startMs + longWaitMs, ({ kind }) => kind === 'fault-lifted')?.atMs;
+  if (name === 'restart' && repairMs !== undefined)
+    return [...part({ ...phase, name: 'outage' }, startMs, repairMs), ...part(phase, repairMs, endMs)];
   // `includes` lists earlier phases whose end was not observed. If one of them is a server-side phase, the delay may belong to that phase.
   if (includes.some((each) => !isClientPhase(each))) return [unexplained];
   // If a demotion ended the phase, the takeover was rolled back, so the step that names the phase (e.g. the mount) may never have run.

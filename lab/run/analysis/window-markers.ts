@@ -115,6 +115,10 @@ function markersWithoutTakeover(
     resyncPhases(events, episode),
   ].filter((each) => each.length > 0);
   if (markers[0]?.name !== 'outage') return markers;
+  // Both servers report a lost connection, but the clients wait for the active one.
+  const gaveUp = during.find(({ kind, node }) => kind === 'replication-lost' && node === window.from);
+  if (gaveUp && markers[0].matches(gaveUp))
+    markers[0] = { ...markers[0], matches: (event) => event === gaveUp };
   // Add a `fence` phase if fencing came last, since DRBD may suspend writes until then. SBD only produces `fence-confirmed`.
   const fencing = during.some(({ kind }) => kind === 'fenced') ? 'fenced' : 'fence-confirmed';
   const last = during.findLast(({ kind }) => kind === fencing || kind === 'replication-lost');

@@ -1,6 +1,7 @@
 import { phaseFacts } from '../../../lab/results/phases.ts';
 import type { LockWait } from '../../../lab/results/lock-wait.ts';
 import type { RunRecord, Window } from '../../../lab/results/record.ts';
+import { eventsDuring } from '../../../lab/results/timeline.ts';
 import { exactSeconds, listed, shortSeconds } from '../../shared/figures.ts';
 import { retriesIn } from '../estimated-stall.ts';
 import { phaseParts, unattributed, type PhasePart } from '../phase-parts.ts';
@@ -26,7 +27,8 @@ export interface ExplainedPart {
 }
 
 /** Returns the parts of the stall in order. The seconds of the observed parts add up to the stall. */
-export function partsOf(window: Window, { faults, events }: RunRecord): ExplainedPart[] {
+export function partsOf(window: Window, record: RunRecord): ExplainedPart[] {
+  const { events } = record;
   if (window.stallSeconds === null || window.stallSeconds === 0) return [];
   const parts = phaseParts(window);
   return parts.map((part, i) => {
@@ -34,7 +36,7 @@ export function partsOf(window: Window, { faults, events }: RunRecord): Explaine
     const event = eventOf(part, part === parts.at(-1), window.worst ?? 'the client', endEvent);
     const words = explainPart(part, event);
     if (expectsNoTakeover(window))
-      return { ...words, sentence: `The service did not have to move${causeOf(window, faults)}.` };
+      return { ...words, sentence: `The service did not have to move${causeOf(window, record)}.` };
     if (part.name !== 'reconnect') return words;
     const notes = [attemptNote(window, events), words.note];
     return { ...words, note: notes.filter((note) => note !== '').join('; ') };
@@ -53,7 +55,14 @@ function attemptNote(window: Window, events: RunRecord['events']): string {
   const retries = retriesIn(window, events);
   const last = retries.at(-1) ?? 0;
   const before = retries.findLast((seconds) => last - seconds > sameAttemptSeconds);
-  return before === undefined ? '' : `its previous attempt was ${shortSeconds(last - before)} earlier`;
+  if (before === undefined) return '';
+  // An attempt that fails at ARP sends no TCP segment. Ignore the ARP requests that belong to the two known attempts.
+  const stallMs = window.stalls.find(({ client }) => client === window.worst)?.startMs ?? 0;
+  const pause = { startMs: stallMs + 1000 * (before + 10), endMs: stallMs + 1000 * (last - 3) };
+  const hasAsked = eventsDuring(events, pause).some(
+    ({ kind, node }) => kind === 'address-asked' && node === window.worst,
+  );
+  return hasAsked ? '' : `its previous attempt was ${shortSeconds(last - before)} earlier`;
 }
 
 function explainPart(part: PhasePart, event: string): ExplainedPart {
@@ -85,7 +94,7 @@ export function expectsNoTakeover({ phases }: Pick<Window, 'phases'>): boolean {
 export const ordinaryWriteSeconds = 0.1;
 
 /** Returns a clause that names the faults that were in effect during the whole stall. */
-function causeOf({ stalls, worst }: Window, faults: RunRecord['faults']): string {
+function causeOf({ stalls, worst }: Window, { faults, events }: RunRecord): string {
   const stall = stalls.find(({ client }) => client === worst);
   const unknown = '; the cause of the stall is not known';
   if (stall === undefined) return unknown;
@@ -93,13 +102,18 @@ function causeOf({ stalls, worst }: Window, faults: RunRecord['faults']): string
     ({ injectedMs, healedMs }) =>
       injectedMs !== null && injectedMs <= stall.startMs && (healedMs ?? Infinity) >= stall.endMs,
   );
-  if (lasting.length > 0)
-    return `; ${listed(lasting.map(({ name, node }) => `${name} on ${node}`))} lasted for the whole stall`;
+  const titles = lasting.map(
+    ({ name, node, injectedMs }) =>
+      events.find(
+        (each) => each.kind === 'fault-injected' && each.subject === name && each.atMs === injectedMs,
+      )?.text ?? `${name} on ${node}`,
+  );
+  if (lasting.length > 0) return `; ${listed(titles)} lasted for the whole stall`;
   return stall.seconds < ordinaryWriteSeconds ? '' : unknown;
 }
 
 function eventOf(
-  { name, label }: PhasePart,
+  { name, label, governedBy }: PhasePart,
   isLast: boolean,
   client: string,
   endEvent?: RunRecord['events'][number],
@@ -112,6 +126,9 @@ function eventOf(
     return endEvent.kind === 'window-closed' ? 'the window ends' : endEvent.text;
   if (name === 'outage' && endEvent?.kind === 'replication-lost')
     return `DRBD on ${endEvent.node ?? ''} is disconnected`;
+  if (governedBy === 'the fault itself') return 'the fault ends';
+  if (name === 'server-boot' && endEvent?.kind === 'peer-active')
+    return 'the servers are up and see each other';
   const lacksSubject = template?.includes('{subject}') === true && endEvent?.subject === undefined;
   if (template !== undefined && endEvent?.node !== undefined && !lacksSubject)
     return template.replace('{node}', endEvent.node).replace('{subject}', endEvent.subject ?? '');

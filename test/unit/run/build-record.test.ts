@@ -214,6 +214,7 @@ describe('the record of a run', () => {
     },
     kind = 'fault-lifted',
     moved = false,
+    earlier: ReturnType<typeof event>[] = [],
   ): ReturnType<typeof built> {
     const { material: made, remove } = material();
     cleanups.push(remove);
@@ -223,8 +224,8 @@ describe('the record of a run', () => {
     const others = made.journal.events.filter((each) => moved || each.kind !== 'promoted');
     return buildRecord({
       ...made,
-      journal: { ...made.journal, events: [...others, lifted] },
-      stage: { ...made.stage, windows: [{ ...window, cause: 'none', ...changes }] },
+      journal: { ...made.journal, events: [...others, ...earlier, lifted] },
+      stage: { ...made.stage, windows: [{ ...window, cause: 'none', from: 'nfs01', ...changes }] },
     });
   }
 
@@ -302,6 +303,14 @@ describe('the record of a run', () => {
     ]);
     const lifted = outage({ outageMs: 10_500, outageEnds: 'replication-lost' }).windows[0];
     expect(lifted?.phases[0]?.observed).to.equal(false);
+  });
+
+  it('does not end that outage when only the standby has given up', () => {
+    const standby = event(18_000, 'replication-lost', 'nfs02');
+    const made = outage({ outageMs: 10_500, outageEnds: 'replication-lost' }, 'replication-lost', false, [
+      standby,
+    ]);
+    expect(made.windows[0]?.phases[0]).to.include({ name: 'outage', endMs: 20_000 });
   });
 
   it('cuts the stall of servers without power into boot, waiting and start', () => {

@@ -198,7 +198,7 @@ const attributeChanged: Teller = ({ atMs, resource = '', server = '', value = ''
   const isDelayed =
     next.kind === 'resource-stopping' && next.atMs - atMs > longWaitMs && !clientsStillWrite(run, next.atMs);
   const delay = isDelayed
-    ? (settingsOf(run, settingNames(run, '*.dampen')) ?? 'dampen of the attribute')
+    ? (settingsOf(run, settingNames(run, '*.dampen')) ?? 'its dampen time, which each change restarts')
     : undefined;
   const setting = joinNotes(
     citeLines(run, resource),

@@ -7,7 +7,7 @@ import { obstaclesDuring } from '../obstacles.ts';
 import { before, clientsStillWrite, nextMs } from './find-events.ts';
 import { isTrouble, longWaitMs, type Happening, type Run, type Wait } from './happening.ts';
 import { happeningsOf } from './happenings.ts';
-import { silentWait } from './silent-waits.ts';
+import { resetAttempt, silentWait } from './silent-waits.ts';
 import { detectionMs } from './name-settings.ts';
 
 /** A time in which the clients of one service got no write acknowledged, possibly spanning several windows. `client` waited longest. */
@@ -125,6 +125,10 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   const nextGap = allGaps.find((each) => each.startMs > startMs && each.startMs < endMs + 1000 && !each.open);
   const othersWrite = clientsStillWrite(run, Math.max(endMs - shortestMs, startMs + 600));
   const [who, write] = othersWrite ? [gap.client, 'writes'] : ['the clients', 'write'];
+  // Mention a failed attempt that led to a long pause. If a phase is unexplained, `silentWait` already mentions it.
+  const wastedAttempt =
+    phases.every(({ name }) => name !== 'unexplained') &&
+    resetAttempt(run, gap, { startMs: (last?.startMs ?? endMs) - lateMs, endMs: endMs - longWaitMs });
   const end: Happening = {
     atMs: endMs,
     text: open
@@ -135,7 +139,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
     category: 'step',
     setting:
       !open && last !== undefined && isClientPhase(last.name) && (last.seconds ?? 0) > 1
-        ? last.governedBy
+        ? [last.governedBy, wastedAttempt].filter(Boolean).join('; ') || undefined
         : undefined,
   };
   // The phase `outage` only says that the clients waited for a fault to end. Add why the cluster did not react.

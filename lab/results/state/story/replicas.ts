@@ -132,7 +132,8 @@ const resync: Teller = ({ node, subject, atMs, drbd }, run) => {
   const begins = { text: `a resync to ${node} begins`, category: 'step', setting } as const;
   if (end.drbd?.['replication'] !== 'Established')
     return [
-      begins,
+      // The rate only matters if a fault interrupted the resync. Otherwise it may have been stuck.
+      { ...begins, setting: lastTriggerMs(run, end.atMs) > atMs ? setting : undefined },
       { atMs: end.atMs, text: `the resync is aborted and leaves ${node} inconsistent`, category: 'step' },
     ];
   const delaysTakeover =

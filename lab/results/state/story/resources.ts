@@ -297,7 +297,7 @@ const fileSystem: Teller = (event, run) => {
   const text = `the file system on ${resource} of ${node} refuses writes after an error`;
   const toMs = nextMs(run, atMs, { kind: ['unmounted', 'mounted'] });
   const isUnnoticed = managerOf(run) === 'pacemaker' && nextMs(run, atMs, { shows: 'monitor-failed' }) > toMs;
-  const setting = isUnnoticed ? 'a monitor only tests writes with OCF_CHECK_LEVEL=20' : undefined;
+  const setting = isUnnoticed ? 'the monitor tests no writes without OCF_CHECK_LEVEL=20' : undefined;
   return [{ text, category: 'serious', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
 };
 

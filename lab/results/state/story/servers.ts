@@ -242,6 +242,7 @@ export const serverTellers: Record<string, Teller> = {
   'fault-injected': fault,
   'fault-lifted': fault,
   order: operatorCommand,
+  'powered-on': ({ text }) => [{ text, category: 'step' }],
   'manager-begun': managerBegun,
   'peer-dead': peerDead,
   fenced,

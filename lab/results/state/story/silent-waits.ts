@@ -133,12 +133,12 @@ function lastingFault(
     ? `see ${linkWatchers[managerOf(run) ?? 'keepalived']}`
     : subject === 'disk-stall' && node === server
       ? (settingOf(run, ['drbd.disk-timeout']) ?? 'without disk-timeout, DRBD waits for its disk for ever')
-      : undefined;
+      : possibly(subject === 'slow-disk' ? settingOf(run, ['http.timeoutSeconds']) : undefined);
   return isCause ? { text: `the fault lasts for ${inSeconds(toMs - atMs)}`, toMs, setting } : undefined;
 }
 
 /** Describes a connection attempt that the client itself reset at once, which suggests a half-open connection (RFC 9293, 3.5.1). */
-function resetAttempt(run: Run, { client }: Outage, { startMs, endMs }: Period): string | undefined {
+export function resetAttempt(run: Run, { client }: Outage, { startMs, endMs }: Period): string | undefined {
   const resetMs = lastEventMs(run, endMs - 1000, { kind: 'connection-reset', node: client });
   const attemptMs = lastEventMs(run, resetMs, { kind: 'connection-attempt', node: client });
   if (attemptMs < startMs || resetMs - attemptMs > 100) return undefined;
@@ -225,7 +225,9 @@ export function silentWait(run: Run, outage: Outage, time: Period, unexplainedMs
   // If the cluster manager was idle when the address disappeared, another program must have removed it.
   const hasVanished =
     isQuiet && lastEventMs(run, startMs + 1000, managerActivity) < (removed?.atMs ?? 0) - longWaitMs;
-  if (removed?.kind === 'address-removed' && holder === undefined && (isIdle || hasVanished)) {
+  // If the service is a virtual machine, the address belongs to that machine, and no server ever has it.
+  const wasHeld = before(run, endMs, { kind: 'address-added' }) !== undefined;
+  if (removed?.kind === 'address-removed' && wasHeld && holder === undefined && (isIdle || hasVanished)) {
     const gone = explained(`no server has the service address ${removed.subject ?? ''}`);
     return { ...gone, setting: hasVanished ? blindSpotOf(run, outage, false) : undefined, isUnnoticed: true };
   }

@@ -156,7 +156,7 @@ describe('a stall with several faults', () => {
 
   it('names a takeover with old data as the cause of a loss', () => {
     const record = recordOf('stale-standby');
-    expect(verdictSentence(record)).to.contain('because nfs02 took over with old data');
+    expect(verdictSentence(record)).to.contain('nfs01 took over with old data');
     expect(preventionSentence(record)).to.match(/^A fencing policy/);
     expect(preventionSentence({ ...recordOf('crash-in-takeover'), clients: record.clients })).to.equal('');
   });
