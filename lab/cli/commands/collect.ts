@@ -49,7 +49,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const places = written.flatMap(({ server, replaced }) =>
         replaced.map((at) => `  ${server}/${placeText(at)}`),
       );
-      const differentSecrets = compareSecrets(servers);
+      const secrets = compareSecrets(servers);
       const lines = [
         ...written.flatMap(({ server, files }) => [`${server}:`, ...files.map((path) => `  ${path}`)]),
         '',
@@ -57,13 +57,17 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         ...places,
         'Read the files before you share them. lab cannot recognise a secret in a comment, under an unusual name,',
         'in the path of a URL with an IP address, or among the arguments of your own scripts.',
-        ...differentSecrets.flatMap(({ name, files }) => [
+        ...secrets.differentSecrets.flatMap(({ name, files }) => [
           `Warning: the ${name} differs between the servers: ${files.join(', ')}`,
           '  Set the same secret on all servers. lab audit cannot see this difference in the copies.',
         ]),
+        ...secrets.uncomparedSecrets.flatMap(({ name, files, notFoundOn }) => [
+          `Warning: lab found the ${name} in ${files.join(', ')}, but not on ${notFoundOn.join(', ')}`,
+          '  It could not be compared there. Check that every server that needs this secret has the same one.',
+        ]),
         `Next: lab audit ${shellQuote(/^[./]/.test(out) ? out : `./${out}`)}\n`,
       ];
-      printResult(context, options, { folder, servers: written, differentSecrets }, lines.join('\n'));
+      printResult(context, options, { folder, servers: written, ...secrets }, lines.join('\n'));
     });
 }
 

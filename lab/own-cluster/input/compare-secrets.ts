@@ -5,18 +5,27 @@ import { UnreadableError, sourcesOf, valueOf, type Option, type Source } from '.
 import { kindOf } from './file-kinds.ts';
 import type { ServerFile } from './read-server.ts';
 
-/** Returns the secrets on which the servers disagree, without their values. */
-export function compareSecrets(servers: Map<string, ServerFile[]>): { name: string; files: string[] }[] {
+interface Comparison {
+  differentSecrets: { name: string; files: string[] }[];
+  uncomparedSecrets: { name: string; files: string[]; notFoundOn: string[] }[];
+}
+
+/** Returns the secrets that differ between the servers or were not found on all of them, without their values. */
+export function compareSecrets(servers: Map<string, ServerFile[]>): Comparison {
   const secrets = [...servers].flatMap(([server, files]) =>
     secretsIn(files).map((each) => ({ ...each, server })),
   );
-  return [...groupBy(secrets, ({ name }) => name)].flatMap(([name, all]) => {
+  const result: Comparison = { differentSecrets: [], uncomparedSecrets: [] };
+  for (const [name, all] of groupBy(secrets, (each) => each.name)) {
+    const byServer = groupBy(all, ({ server }) => server);
+    const files = [...new Set(all.map(({ server, at }) => `${server}/${at.file}`))];
     // A resource may have a secret for each connection, so it is enough that one server has all the values.
-    const agree = [...groupBy(all, ({ server }) => server).values()].some((own) =>
-      all.every(({ value }) => own.some((each) => each.value === value)),
-    );
-    return agree ? [] : { name, files: [...new Set(all.map(({ server, at }) => `${server}/${at.file}`))] };
-  });
+    const hasAll = (own: Option[]) => all.every(({ value }) => own.some((each) => each.value === value));
+    if (![...byServer.values()].some(hasAll)) result.differentSecrets.push({ name, files });
+    const notFoundOn = [...servers.keys()].filter((server) => !byServer.has(server));
+    if (notFoundOn.length > 0) result.uncomparedSecrets.push({ name, files, notFoundOn });
+  }
+  return result;
 }
 
 function secretsIn(files: readonly ServerFile[]): Option[] {

@@ -67,6 +67,7 @@ describe('lab collect', () => {
         folder: join(folder, 'my-cluster'),
         servers: ['one', 'two'].map((name) => ({ server: name, files: all, replaced })),
         differentSecrets: [],
+        uncomparedSecrets: [],
       });
       for (const file of files)
         expect(readFileSync(join(folder, 'my-cluster/two', file), 'utf8'), file)
@@ -148,6 +149,37 @@ describe('lab collect', () => {
           'hush',
         );
       }));
+
+  for (const [what, file, one, two] of [
+    ['no shared-secret', res, drbd('resource a', 'hush'), 'resource a {}'],
+    ['no such resource', res, drbd('resource a', 'hush'), ''],
+    ['no auth_pass', conf, vrrp(1, 'hush'), 'vrrp_instance V1 {\n virtual_router_id 1\n}\n'],
+    ['a syntax error', conf, vrrp(1, 'hush'), '}'],
+  ] as const)
+    it(`says that it could not compare a secret if one server has ${what}`, () =>
+      inFolder(async (folder) => {
+        await put(folder, { [`one/${file}`]: one, [`two/${file}`]: two });
+        const { code, stdout } = await collectIn(folder, ['one', 'two'], `${inOwnFolder} sh -s`);
+        expect(stdout)
+          .to.include(`in one/${file}, but not on two`)
+          .and.not.match(/hush|differs/);
+        expect(code).to.equal(0);
+      }));
+
+  it('lists a secret that differs on two servers and is missing on a third', () =>
+    inFolder(async (folder) => {
+      await put(folder, {
+        [`a/${conf}`]: vrrp(1, 'hush-a'),
+        [`b/${conf}`]: vrrp(1, 'hush-b'),
+        [`c/${conf}`]: '',
+      });
+      const { stdout } = await collectIn(folder, ['a', 'b', 'c', '--json'], `${inOwnFolder} sh -s`);
+      const secret = { name: 'auth_pass of virtual router 1', files: [`a/${conf}`, `b/${conf}`] };
+      expect(JSON.parse(stdout)).to.deep.include({
+        differentSecrets: [secret],
+        uncomparedSecrets: [{ ...secret, notFoundOn: ['c'] }],
+      });
+    }));
 
   it('follows the includes of DRBD', () =>
     inFolder(async (folder) => {
