@@ -76,11 +76,13 @@ function isProvided(input: Input, resource: Resource): boolean {
 /** The programs of the image that units and scripts commonly start. */
 const imagePrograms =
   words(`sh bash dash env perl python3 true false sleep echo test touch rm mkdir cp mv ln cat chown chmod kill logger
-  date mount umount ip socat systemctl exportfs drbdadm nice timeout start-stop-daemon`);
+  date mount umount ip socat systemctl exportfs drbdadm nice timeout start-stop-daemon pkill pgrep killall fuser sync rmdir grep sed find`);
 
-/** Matches the program that a unit runs, or that an init script names as its daemon. */
-const startedProgramPattern =
-  /^\s*(?:Exec(?:Start|StartPre)=[-@+!:]*|(?:DAEMON|daemon|exec|prog)=["']?|.*--exec\s+)([\w./+-]+)/;
+/** Matches the program in any command of a unit. */
+const unitProgramPattern =
+  /(?<=^\s*Exec(?:Start|Stop|Reload|Condition)\w*\s*=[-@+!:\s"']*)(?:(?<=["'][-@+!:]*)\/[^"']+|[\w./][\w./+-]*)/;
+/** Matches the program that an init script names as its daemon. */
+const daemonPattern = /(?<=^\s*(?:DAEMON|daemon|exec|prog)=["']?|--exec\s+)\/[\w./+-]+/;
 /** Matches programs below /opt, /home and /usr/local, including scripts that are passed to an interpreter. */
 const userProgramPattern =
   /(?<![\w$}./-])\/(?:opt|home|usr\/local)\/(?:[\w./+-]*\.(?:sh|py|pl|jar)|(?:[\w./+-]+\/)?s?bin\/[\w.+-]+)(?![\w./])/g;
@@ -92,13 +94,9 @@ function missingProgramOf(
 ): string | undefined {
   // Assume that nothing is missing if the user adds packages, because they may contain any program.
   if ((options.debs ?? options.apt) !== undefined) return undefined;
-  const isUnit = script.file.endsWith('.service');
+  const patterns = [unitProgramPattern, daemonPattern, userProgramPattern];
   return linesOf(script)
-    .map(({ text }) => uncommented(text))
-    .flatMap((text) => [
-      ...(startedProgramPattern.exec(text)?.slice(1) ?? []).filter((path) => isUnit || path.startsWith('/')),
-      ...(text.match(userProgramPattern) ?? []),
-    ])
+    .flatMap(({ text }) => patterns.flatMap((pattern) => uncommented(text).match(pattern) ?? []))
     .find(
       (path) =>
         !(/^(?:(?:\/usr)?\/s?bin\/)?[^/]+$/.test(path) && imagePrograms.includes(basename(path))) &&

@@ -78,6 +78,13 @@ describe('a twin that could not start as the files are', () => {
     [unit('/opt/shop/bin/server --port 80'), '/opt/shop/bin/server'],
     [unit('-/usr/bin/java -jar a.jar'), '/usr/bin/java'],
     [unit('/usr/bin/python3 /opt/shop/app.py'), '/opt/shop/app.py'],
+    ...['Stop', 'StopPost', 'StartPost', 'Reload', 'Condition'].map((name): [Files, string] => [
+      unit(`/bin/true\nExec${name}=/srv/${name}`),
+      `/srv/${name}`,
+    ]),
+    [unit('"/srv/my shop/run" -d'), '/srv/my shop/run'],
+    [unit("/bin/true\nExecStop = '-/srv/halt'"), '/srv/halt'],
+    [unit('"/bin/sleep" 9\nExecStop=/usr/bin/pkill sleep\nExecPaths=/srv\nExecSearchPath=/srv'), undefined],
     [unit('/usr/local/bin/shop'), '/usr/local/bin/shop'],
     [{ ...unit('/usr/local/bin/shop'), 'usr/local/bin/shop': '#!/bin/sh\n' }, undefined],
     [unit('/usr/bin/socat TCP-LISTEN:80,fork /dev/null'), undefined],
@@ -91,7 +98,7 @@ describe('a twin that could not start as the files are', () => {
       program === undefined ? 'keeps a unit whose program it has' : `lists a stand-in for ${program}`,
       async () => {
         const said = await saidOf(files, /gets a stand-in/);
-        expect(said.map((each) => /have (\S+),/.exec(each)?.[1])).to.deep.equal(
+        expect(said.map((each) => /have (.+?),/.exec(each)?.[1])).to.deep.equal(
           program === undefined ? [] : [program],
         );
       },
