@@ -53,6 +53,22 @@ describe('the plan of a twin', () => {
     for (const line of writing) expect(line).to.include(' || ');
   });
 
+  it('makes a script named *.service.sh executable, but not a unit or a drop-in', async () => {
+    const modes = {
+      'usr/local/bin/shop.service.sh': 0o755,
+      'etc/systemd/system/my-application.service': 0o644,
+      'etc/systemd/system/nfs-server.service.d/a.conf': 0o644,
+    };
+    const own = Object.fromEntries(Object.keys(modes).map((path) => [path, '# empty\n']));
+    const { stdout } = await typed('plan', folderWith({ ...filesOf('sbd'), ...own }), '--json');
+    const steps = (JSON.parse(stdout) as Plan).sections.flatMap((section) => section.steps);
+    for (const [path, mode] of Object.entries(modes))
+      expect(
+        steps.find((step) => step.kind === 'file' && step.path === `/${path}`),
+        path,
+      ).to.include({ mode });
+  });
+
   it("has the user's files as they are, but for the peer of ucast", async () => {
     const file = await planOf(nfs);
     for (const [name, text] of Object.entries(nfs)) expect(file('north', `/${name}`), name).to.equal(text);
