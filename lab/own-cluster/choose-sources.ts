@@ -5,7 +5,7 @@ import { nameOf, unreadable, valueOf, type Source } from './source.ts';
 import type { Configuration } from './cluster.ts';
 import { isSameMachine, nodeLists, type NamedNode } from './nodes.ts';
 
-const backupPath = /(?:^|\/)(?:backups?|bak|old|orig)(?:[^/]*\/|[_.-])/i;
+export const backupPath = /(?:^|\/)(?:backups?|bak|old|orig)(?:[^/]*\/|[_.-])/i;
 
 export const hasNonstandardName = ({ file, path = file }: Source): boolean => kindByPath(path) === undefined;
 

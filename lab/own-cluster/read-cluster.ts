@@ -1,4 +1,5 @@
 import {
+  backupPath,
   bestFirst,
   byServer,
   ensureOneCluster,
@@ -11,6 +12,7 @@ import { olderNames } from './formats/cib-pairs.ts';
 import { readCib } from './formats/cib.ts';
 import { readCorosync } from './formats/corosync.ts';
 import { plainCrmsh } from './formats/crmsh.ts';
+import { joinDrbdFiles } from './formats/drbd-includes.ts';
 import { readDrbd, type Drbd } from './formats/drbd.ts';
 import { readHaCf, readHaresources } from './formats/heartbeat.ts';
 import { readExports, readNfsConf } from './formats/nfs.ts';
@@ -18,6 +20,7 @@ import { readPcsScript } from './formats/pcs.ts';
 import type { Collected } from './input/collect.ts';
 import { pacemakerKinds, type Kind } from './input/file-kinds.ts';
 import { withoutPlaceholders } from './input/placeholders.ts';
+import { groupBy } from '../util/group-by.ts';
 import { asSentence } from '../util/sentence.ts';
 import { UnreadableError, nameOf, firstLineOf, unreadable, type Line, type Source } from './source.ts';
 import type { Tools } from './tools/sandbox.ts';
@@ -104,7 +107,9 @@ async function readConfiguration(
       unused.add(source);
       if (first === undefined || chosen.some(({ text }) => text === source.text)) continue;
       const isAmbiguous =
-        (source.kind === first.kind && hasNonstandardName(first)) || (isScript(source) && isScript(first));
+        (source.kind === 'drbd' && source.file.startsWith(folder) && !backupPath.test(source.file)) ||
+        (source.kind === first.kind && hasNonstandardName(first)) ||
+        (isScript(source) && isScript(first));
       // If it is unclear which of the two files is in use, report this file as unchecked rather than skipped.
       (isAmbiguous ? report.unchecked : skipped).push({
         text: `${first.file} is read instead of this file`,
@@ -113,7 +118,6 @@ async function readConfiguration(
     }
     return chosen;
   };
-  const keepBest = (among: Source[]): Source | undefined => keepOnly(bestFirst(among).slice(0, 1), among)[0];
   const readOrReport = async <T>(read: () => T | Promise<T>): Promise<T | undefined> => {
     try {
       return await read();
@@ -124,13 +128,11 @@ async function readConfiguration(
     }
   };
   const readBest = <T>(kind: Kind, read: (source: Source) => T): Promise<T | undefined> => {
-    const source = keepBest(all(kind));
+    const [source] = keepOnly(bestFirst(all(kind)).slice(0, 1), all(kind));
     return readOrReport(() => source && read(source));
   };
   const pacemakerFiles = pacemakerKinds.flatMap(all);
   const [pacemaker, ...later] = keepOnly(choosePacemakerSources(pacemakerFiles), pacemakerFiles);
-  for (const name of new Set(all('drbd').map(nameOf)))
-    keepBest(all('drbd').filter((each) => nameOf(each) === name));
   /** Reads the DRBD files. If drbdadm refuses a file, tries again without that file, because the others may be fine. */
   const readDrbdFiles = async (): Promise<Drbd | undefined> => {
     const sources = all('drbd').toSorted(
@@ -138,6 +140,11 @@ async function readConfiguration(
     );
     if (sources.length === 0) return undefined;
     try {
+      const included = [...joinDrbdFiles(sources).files.values()];
+      for (const sameName of groupBy(sources, nameOf).values()) {
+        const used = sameName.filter((each) => included.includes(each));
+        keepOnly(used.length > 0 ? used : bestFirst(sameName).slice(0, 1), sameName);
+      }
       const drbd = await readDrbd(sources, tools);
       for (const { text, at } of drbd.missing) {
         const reason = `the included file ${text} is missing`;

@@ -1,5 +1,5 @@
-import { basename } from 'node:path/posix';
 import type { OwnCluster } from '../cluster.ts';
+import { sharedName } from '../formats/drbd-includes.ts';
 import type { Answers } from './ask/answers.ts';
 import { missingParts, skippedFiles, serversDiffer, unparsedParts } from './coverage.ts';
 import { earlyAcknowledgement, bypassesDrbd, oneReplica, outsideMounts } from './durability.ts';
@@ -58,7 +58,7 @@ const rules: readonly Rule[] = [
 export function audit(cluster: OwnCluster, answers: readonly Answers[] = []): AuditFinding[] {
   const seen = new Map<string, AuditFinding[]>();
   const isNew = (each: AuditFinding): boolean => {
-    const key = [each.id, basename(each.file), each.line, each.remedy].join('\n');
+    const key = [each.id, sharedName(cluster.configurations, each.file), each.line, each.remedy].join('\n');
     const similar = seen.get(key) ?? [];
     seen.set(key, [...similar, each]);
     const isOtherServersCopy = similar.some(({ file }) => file !== each.file);

@@ -1,4 +1,5 @@
 import type { OwnCluster, Configuration } from '../cluster.ts';
+import { sharedName } from '../formats/drbd-includes.ts';
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
 import { include } from '../formats/keepalived.ts';
 import { collectHint, othersInWords } from '../input/collect.ts';
@@ -169,7 +170,9 @@ export function serversDiffer({ configurations: [first, ...otherServers] }: OwnC
     .flatMap(({ sources }) => sources)
     .filter(({ kind }) => /^(?:ha\.cf|haresources|corosync|drbd|exports|nfs\.conf|sbd)$/.test(kind))
     .flatMap((source) => {
-      const other = first.sources.find(({ file }) => basename(file) === basename(source.file));
+      const name = sharedName(otherServers, source.file);
+      const copies = first.sources.filter(({ file }) => basename(file) === basename(source.file));
+      const other = copies.find(({ file }) => sharedName([first], file) === name) ?? copies[0];
       return other === undefined ? [] : [...onlyIn(source, other), ...onlyIn(other, source)].slice(0, 1);
     });
 }

@@ -33,6 +33,7 @@ export const staleDataProtection: Rule = (configuration) =>
     const set = twinSetting('fencing=resource-only');
     // A missing include file may contain the option, so the findings are serious only if all files are present.
     const hasAllFiles = configuration.drbd?.missing.length === 0;
+    const doubt = hasAllFiles ? '' : ', unless a missing file sets one';
     if (quorum !== undefined && quorum.value !== '1' && resource?.hosts.length === 2)
       return finding('quorum-of-two', 'serious', quorum.at, {
         message: `${resource.name} needs quorum, and has only two replicas.`,
@@ -41,7 +42,7 @@ export const staleDataProtection: Rule = (configuration) =>
       });
     if (policy !== undefined && handler === undefined)
       return finding('policy-without-handler', seriousIf(hasAllFiles), policy.at, {
-        message: `DRBD has the fencing policy ${policy.value}, but no fence-peer handler.`,
+        message: `DRBD has the fencing policy ${policy.value}, but no fence-peer handler${doubt}.`,
         consequence:
           'It cannot mark a lost peer as outdated, so it refuses the promotion or blocks all writes.',
         remedy: `Add the handler ${script}.`,
@@ -54,7 +55,7 @@ export const staleDataProtection: Rule = (configuration) =>
     const customScript = onResync.find((each) => !each.startsWith('/usr/lib/drbd/'));
     if (policy && handler?.value.includes('crm-fence-peer') && !onResync.join().includes('crm-unfence-peer'))
       return finding('never-unfenced', seriousIf(hasAllFiles && !customScript), handler.at, {
-        message: `This handler bans the peer when replication fails, and no handler lifts the ban${customScript ? `, unless ${customScript} does` : ''}.`,
+        message: `This handler bans the peer when replication fails, and no handler lifts the ban${customScript ? `, unless ${customScript} does` : doubt}.`,
         consequence: `At the next failure ${customScript ? 'the takeover may be blocked' : 'nothing takes over'}, even if the replicas are in sync again.`,
         remedy: 'Add the handler unfence-peer, with crm-unfence-peer.sh (crm-unfence-peer.9.sh for DRBD 9).',
         set: twinSetting('unfence-peer=/usr/lib/drbd/crm-unfence-peer.sh'),
@@ -62,7 +63,7 @@ export const staleDataProtection: Rule = (configuration) =>
     const unusedHandlerSeverity = quorum === undefined ? seriousIf(hasAllFiles) : 'note';
     if (policy === undefined && handler !== undefined)
       return finding('handler-never-called', unusedHandlerSeverity, handler.at, {
-        message: 'DRBD has a fence-peer handler, but no fencing policy, so the handler is never called.',
+        message: `DRBD has a fence-peer handler, but no fencing policy, so the handler is never called${hasAllFiles ? '' : ', unless a missing file sets a policy'}.`,
         consequence: quorum === undefined ? consequence : 'DRBD quorum protects the data anyway.',
         remedy: quorum === undefined ? `Add ${addPolicy}.` : 'Remove the handler.',
         set,
@@ -70,7 +71,7 @@ export const staleDataProtection: Rule = (configuration) =>
     // There is no fence-peer handler for keepalived; the finding no-fencing covers that case.
     if (resource === undefined || (policy ?? quorum) !== undefined || manager === 'keepalived') return [];
     return finding('stale-takeover', seriousIf(hasAllFiles && manager !== undefined), resource.at, {
-      message: `${resource.name} has neither a fencing policy nor quorum.`,
+      message: `${resource.name} has neither a fencing policy nor quorum${doubt}.`,
       consequence: `If replication fails first, ${consequence.toLowerCase()}`,
       remedy: `Add ${addPolicy}. Use the handler ${script}.`,
       set,

@@ -91,12 +91,16 @@ function fencingText(configuration: Configuration): string {
 }
 
 function replicationTexts(configuration: Configuration): string[] {
-  const texts = (configuration.drbd?.resources ?? []).map(({ name, hosts, options }) => {
+  const { resources = [], lines = [], missing = [] } = configuration.drbd ?? {};
+  // If lab has not seen a common section, one in another file may override the defaults.
+  const doubt = lines.some(({ text }) => /(?:^|[;}])\s*common\b/.test(text)) ? '' : ' (assumed)';
+  const byDefault = (value: string): string => (missing.length > 0 ? unknown : value + doubt);
+  const texts = resources.map(({ name, hosts, options }) => {
     const quorum = quorumOf(options);
     return [
       `DRBD ${name} on ${hosts.map((host) => `${host.name || host.address}${host.volumes.every(({ disk }) => disk === 'none') ? ' (no disk)' : ''}`).join(', ')}`,
-      `protocol ${valueOf(options, 'protocol') ?? 'C'}`,
-      `fencing ${valueOf(options, 'fencing') ?? 'dont-care'}`,
+      `protocol ${valueOf(options, 'protocol') ?? byDefault('C')}`,
+      `fencing ${valueOf(options, 'fencing') ?? byDefault('dont-care')}`,
       ...(quorum === undefined ? [] : [`quorum ${quorum.value}`]),
     ].join('; ');
   });

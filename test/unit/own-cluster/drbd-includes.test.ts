@@ -21,6 +21,14 @@ describe('the includes of DRBD', () => {
         expect([files.size, missing]).to.deep.equal([2, []]);
       });
 
+  it('does not take a file in /etc/drbd.d for a missing one of the same name', () => {
+    const { missing } = joined({
+      'etc/drbd.conf': 'include "site/a.res"; include "drbd.d/a.res";',
+      'etc/drbd.d/a.res': '',
+    });
+    expect(missing.map(({ text }) => text)).to.deep.equal(['site/a.res']);
+  });
+
   it('reports a real loop', () => {
     expect(() => joined({ 'drbd.conf': 'include "a.res";', 'a.res': 'include "drbd.conf";' })).to.throw(
       'include loop',
