@@ -17,7 +17,7 @@ export interface ProgramOptions {
   graceMs?: number;
   /** True for a program that goes into the background and outlives this process. */
   detaches?: boolean;
-  /** Called with each line of stdout or stderr as it is printed. */
+  /** Called with each line of stdout or stderr as it is printed. If it throws, the program is stopped. */
   onLine?: (line: string) => void;
 }
 
@@ -69,7 +69,13 @@ export async function runProgram(
   const limit = setTimeout(stop, timeoutMs);
   signal?.addEventListener('abort', stop);
   const end = async (): Promise<Awaited<typeof running>> => {
-    if (onLine !== undefined) for await (const line of running.iterable({ from: 'all' })) onLine(line);
+    for await (const line of onLine === undefined ? [] : running.iterable({ from: 'all' }))
+      try {
+        onLine?.(line);
+      } catch (error) {
+        stop(); // Leaving the loop waits for the program to exit.
+        throw error;
+      }
     return await running;
   };
   const result = await hostWork(

@@ -56,6 +56,17 @@ describe('a program of this host', () => {
     expect(error.message).to.match(/^cannot run sh: .*folder/);
   });
 
+  for (const trap of ['', 'trap "" TERM;'])
+    it(`is stopped when onLine throws${trap && ', even if it ignores the signal'}`, async () => {
+      const beganMs = performance.now();
+      const onLine = (line: string): void => {
+        throw new Error(line);
+      };
+      const error = await failureOf(shell(`${trap} echo $$; exec sleep 30`, { onLine, graceMs: 50 }));
+      expect(performance.now() - beganMs).to.be.below(9000);
+      expect(() => process.kill(Number(error.message), 0)).to.throw('ESRCH');
+    });
+
   it('ends when it is interrupted, and does not start afterwards', async () => {
     const controller = new AbortController();
     const running = failureOf(
