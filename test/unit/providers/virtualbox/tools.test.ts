@@ -61,6 +61,13 @@ describe('the programs of VirtualBox', () => {
     expect(await tools.manage(['snapshot', odd])).to.equal(`snapshot|${odd}|C.UTF-8`);
   });
 
+  it('run one at a time, because VBoxSVC can keep one of several callers waiting', async () => {
+    write('VBoxManage', 'mkdir "$0.busy" && sleep 0.1 && rmdir "$0.busy" && echo "$2"');
+    const tools = installedTools({ PATH: folder });
+    const calls = ['a', 'b'].map((id) => tools.manage(['showvminfo', id]));
+    expect(await Promise.all(calls)).to.deep.equal(['a', 'b']);
+  });
+
   it('end in an error when they fail, take too long, or are not there', async () => {
     write('VBoxManage', 'echo "VBoxManage: error: Could not find a registered machine named x" >&2; exit 1');
     expect(await failureOf(runVBoxManage(program, ['showvminfo', 'x'], 5000)))
