@@ -1,11 +1,13 @@
 import { exitCode, messageOf } from '../../util/errors.ts';
 import { capacityOf, kvmDevice, neededMemoryMib } from '../../machines/host/capacity.ts';
 import { diagnose, type Diagnosis } from '../../machines/host/diagnose.ts';
-import { kernelOfCachedImage, imageIsBuilt, type Findings } from '../../machines/host/findings.ts';
+import { kernelOfCachedImage, type Findings } from '../../machines/host/findings.ts';
 import { cacheFolder } from '../../machines/host/folders.ts';
 import { ensureHostPackages } from '../../machines/host/install.ts';
 import { installCommandFor, findRequirements, thisHost } from '../../machines/host/programs.ts';
 import { compilerRequirements, requirements } from '../../machines/host/requirements.ts';
+import { imageIsBuilt } from '../../providers/qemu/image.ts';
+import { machineFolder } from '../../providers/virtualbox/diagnose.ts';
 import { namespaceRefusal } from '../../providers/qemu/namespaces.ts';
 import { lacksCompiler } from '../../providers/qemu/virtual-time/plugin.ts';
 import { labsHome } from '../../run/lab-folder.ts';
@@ -69,6 +71,7 @@ export async function inspectHost(
   const isInstalled = (name: string): boolean =>
     found.every((each) => each.requirement.name !== name || each.where !== undefined);
   const hasQemu = isInstalled('qemu-system-x86_64');
+  const hasVirtualbox = candidates.some(({ name, usable }) => name === 'virtualbox' && usable);
   const canTryNamespaces = isInstalled('unshare') && isInstalled('newuidmap');
   return {
     host,
@@ -76,8 +79,9 @@ export async function inspectHost(
     requirements: found,
     capacity: capacityOf(folders),
     folders,
+    machineFolder: hasVirtualbox ? await machineFolder(env) : undefined,
     neededMemoryMib: neededMemoryMib(nodes.map((node) => node.memoryMib)),
-    imageIsBuilt: imageIsBuilt(cache),
+    imageIsBuilt: stacks[0] !== undefined && (await imageIsBuilt(cache, stacks[0].platform('current'))),
     namespaces: canTryNamespaces ? ((await namespaceRefusal(host)) ?? 'allowed') : 'not tested',
     kvm,
     accelerator: hasQemu ? await testAccelerator(cache, progress) : { name: null, why: 'QEMU is missing' },

@@ -1,6 +1,6 @@
 import { combinedHostError, type Warning } from '../../machines/host/candidates.ts';
 import { capacityOf, neededMemoryMib, shortages } from '../../machines/host/capacity.ts';
-import { imageIsBuilt } from '../../machines/host/findings.ts';
+import { kernelOfCachedImage } from '../../machines/host/findings.ts';
 import { cacheFolder } from '../../machines/host/folders.ts';
 import { canInstall, ensureHostPackages, missingPackagesWarning } from '../../machines/host/install.ts';
 import {
@@ -10,6 +10,9 @@ import {
   type HostKind,
 } from '../../machines/host/programs.ts';
 import { namespaceRefusal } from '../../providers/qemu/namespaces.ts';
+import { imageIsBuilt } from '../../providers/qemu/image.ts';
+import { buildSettingsOf, platformOf } from '../../stack/application-settings.ts';
+import { sameSettings } from '../../results/night.ts';
 import { ensureQemuParts } from '../../machines/host/qemu-versions.ts';
 import { HostError } from '../../util/errors.ts';
 import { vagrantCandidates } from './candidates.ts';
@@ -70,9 +73,15 @@ async function readyForQemu(context: CliContext, spec: LabSpec, progress: Progre
   if (existingLab?.state === 'running' && missing.length === 0) return;
   const folders = { cache, labs: labsHome(context.cwd) };
   const nodes = spec.stack.topology(spec.edition).nodes;
+  // An unchanged lab is restored on the image that it was built from, which may be an older one.
+  const stored = existingLab?.description;
+  const isUnchanged =
+    stored?.stack === spec.stack.name && sameSettings(stored.settings, buildSettingsOf(spec.settings));
   const needed = {
     memoryMib: neededMemoryMib(nodes.map((node) => node.memoryMib)),
-    imageIsBuilt: imageIsBuilt(cache),
+    imageIsBuilt: isUnchanged
+      ? kernelOfCachedImage(cache) !== undefined
+      : await imageIsBuilt(cache, platformOf(spec.stack, spec.edition, spec.settings)),
   };
   // Versions are checked only for a new lab, because an existing lab has already worked with the installed programs.
   const outdated = existingLab === undefined ? await outdatedRequirements(host) : [];

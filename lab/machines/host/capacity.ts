@@ -90,7 +90,7 @@ export function availableMemoryMib(): number {
 }
 
 /** Returns the free space on the file system that would hold the folder. The folder need not exist yet. */
-function freeSpaceMib(folder: string): number {
+export function freeSpaceMib(folder: string): number {
   let existing = folder;
   while (!existsSync(existing) && dirname(existing) !== existing) existing = dirname(existing);
   const { bavail, bsize } = statfsSync(existing);

@@ -32,7 +32,15 @@ export interface Diagnosis {
 const isMissing = ({ verdict }: Diagnosed): boolean => verdict === 'missing';
 
 export function diagnose(findings: Findings, arch: string = process.arch): Diagnosis {
-  if (findings.host.platform !== 'linux' || arch !== 'x64') return diagnoseVagrantOnlyHost(findings, arch);
+  const canRunQemu = findings.host.platform === 'linux' && arch === 'x64';
+  const diagnosis = canRunQemu ? diagnoseQemuHost(findings, arch) : diagnoseVagrantOnlyHost(findings, arch);
+  if (findings.machineFolder === undefined) return diagnosis;
+  const disk = machineFolderRow(findings.machineFolder);
+  if (isMissing(disk) && diagnosis.provider.name !== 'virtualbox') disk.verdict = 'note';
+  return { ...diagnosis, rows: [...diagnosis.rows, disk], ready: diagnosis.ready && !isMissing(disk) };
+}
+
+function diagnoseQemuHost(findings: Findings, arch: string): Diagnosis {
   const capacity = capacityRows(findings);
   const rows = [
     row('Node.js', findings.nodeVersion, 'ok'),
@@ -125,13 +133,21 @@ function namespaceRow({ namespaces, imageIsBuilt }: Findings): Diagnosed {
   return row(what, 'refused', imageIsBuilt ? 'note' : 'missing', follows, namespaces.remedy);
 }
 
+function capacityRow(what: string, freeMib: number, neededMib: number, mend: string): Diagnosed {
+  const found = `${sizeInWords(freeMib * 2 ** 20)} free`;
+  return freeMib >= neededMib
+    ? row(what, found, 'ok')
+    : row(what, found, 'missing', `a cluster needs ${sizeInWords(neededMib * 2 ** 20)}`, mend);
+}
+
+function machineFolderRow(folder: NonNullable<Findings['machineFolder']>): Diagnosed {
+  if (folder === 'unknown')
+    return row('disk for VirtualBox', 'not checked', 'note', 'cannot read its default machine folder');
+  const mend = 'free some space, or use a larger disk: VBoxManage setproperty machinefolder FOLDER';
+  return capacityRow(`disk for VirtualBox (${folder.path})`, folder.freeMib, labSpaceMib, mend);
+}
+
 function capacityRows({ capacity, folders, neededMemoryMib, imageIsBuilt }: Findings): Diagnosed[] {
-  const capacityRow = (what: string, freeMib: number, neededMib: number, mend: string): Diagnosed => {
-    const found = `${sizeInWords(freeMib * 2 ** 20)} free`;
-    return freeMib >= neededMib
-      ? row(what, found, 'ok')
-      : row(what, found, 'missing', `a cluster needs ${sizeInWords(neededMib * 2 ** 20)}`, mend);
-  };
   const cores = String(capacity.cores);
   return [
     capacityRow(

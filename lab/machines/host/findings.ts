@@ -11,6 +11,8 @@ export interface Findings {
   requirements: FoundRequirement[];
   capacity: Capacity;
   folders: { cache: string; labs: string };
+  /** Where VirtualBox keeps the disks of machines; undefined if VirtualBox is not usable. */
+  machineFolder?: { path: string; freeMib: number } | 'unknown' | undefined;
   neededMemoryMib: number;
   imageIsBuilt: boolean;
   /** Whether this user may create the namespaces in which the system image is built, and if not, why. */
@@ -23,10 +25,6 @@ export interface Findings {
   virtualTimeRefusal: string | undefined;
   /** Providers that use Vagrant, the preferred one first. */
   candidates: Candidate[];
-}
-
-export function imageIsBuilt(cache: string): boolean {
-  return kernelOfCachedImage(cache) !== undefined;
 }
 
 /** Returns the kernel of a complete system image. An image is complete if it has an image.json. */

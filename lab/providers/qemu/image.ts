@@ -88,9 +88,13 @@ export async function ensureImage(
   );
 }
 
+export async function imageIsBuilt(cache: string, platform: Platform): Promise<boolean> {
+  return (await newestBuild(join(cache, 'images'), imageId(platform))) !== undefined;
+}
+
 /** Returns the newest build of an image; undefined if there is no build, or if one of its files is missing. */
 async function newestBuild(images: string, id: string): Promise<Image | undefined> {
-  const builds = (await readdir(images)).filter((entry) => entry.startsWith(`${id}-`)).sort();
+  const builds = (await readdir(images).catch(() => [])).filter((entry) => entry.startsWith(`${id}-`)).sort();
   const newest = builds.at(-1);
   if (newest === undefined) return undefined;
   const directory = join(images, newest);

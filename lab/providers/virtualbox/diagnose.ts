@@ -1,9 +1,11 @@
 import type { Warning } from '../../machines/host/candidates.ts';
+import { freeSpaceMib } from '../../machines/host/capacity.ts';
+import type { Findings } from '../../machines/host/findings.ts';
 import { isAtLeast } from '../../machines/host/programs.ts';
 import { LabError, messageOf } from '../../util/errors.ts';
 import { moduleHint, reconnecting } from './refusal.ts';
 import { versionConflict } from './releases.ts';
-import { findVBoxManage, findVBoxHeadless, runVBoxManage, parseVersion } from './tools.ts';
+import { findVBoxManage, findVBoxHeadless, installedTools, runVBoxManage, parseVersion } from './tools.ts';
 
 export interface VirtualBoxDiagnosis {
   /** Path of VBoxManage. */
@@ -51,6 +53,16 @@ export async function diagnoseVirtualbox(
   } catch (error) {
     const hint = (error instanceof LabError ? error.hint : undefined) ?? 'reinstall VirtualBox';
     return { found, version: undefined, usable: false, why: messageOf(error), hint };
+  }
+}
+
+export async function machineFolder(env: NodeJS.ProcessEnv): Promise<Findings['machineFolder']> {
+  try {
+    const properties = await installedTools(env).manage(['list', 'systemproperties']);
+    const path = /^Default machine folder: +(\S.*)$/m.exec(properties)?.[1];
+    return path === undefined ? 'unknown' : { path, freeMib: freeSpaceMib(path) };
+  } catch {
+    return 'unknown';
   }
 }
 

@@ -2,15 +2,14 @@ import { stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { HostError } from '../../../util/errors.ts';
-import { capacityOf, imageSpaceMib } from '../../../machines/host/capacity.ts';
-import { imageIsBuilt } from '../../../machines/host/findings.ts';
+import { freeSpaceMib, imageSpaceMib } from '../../../machines/host/capacity.ts';
 import { installCommandFor, missingRequirements, thisHost } from '../../../machines/host/programs.ts';
 import { boxRequirements } from '../../../machines/host/requirements.ts';
 import { cachedBuild } from '../../../util/cached-build.ts';
 import type { PackageSource } from '../../../machines/platforms/package-source.ts';
 import type { Platform } from '../../../machines/platforms/platform.ts';
 import type { Progress } from '../../../util/progress.ts';
-import { ensureImage, type Image } from '../../qemu/image.ts';
+import { ensureImage, imageIsBuilt, type Image } from '../../qemu/image.ts';
 import { cacheDirectory, makePrivateFolder } from '../../qemu/paths.ts';
 import { boxChanges } from './changes.ts';
 import { boxFormat, type BoxProvider } from './formats.ts';
@@ -43,12 +42,14 @@ export async function ensureBox(
   progress: Progress,
   signal: AbortSignal,
   packages?: PackageSource,
+  freeMibIn = freeSpaceMib,
 ): Promise<PackedBox> {
   requirePrograms();
   const cache = cacheDirectory();
-  if (!imageIsBuilt(cache)) requireDiskSpace(cache, imageSpaceMib);
+  if (!(await imageIsBuilt(cache, platform)))
+    requireDiskSpace(cache, boxSpaceMib + imageSpaceMib, freeMibIn(cache));
   const image = await ensureImage(platform, progress, signal, packages);
-  return await boxOfImage(image, platform, provider, join(cache, 'boxes'), progress, signal);
+  return await boxOfImage(image, platform, provider, join(cache, 'boxes'), progress, signal, freeMibIn);
 }
 
 /** Returns the name of a box. It has a hash of the image, the changes to the image, and the version of the packer. */
@@ -68,6 +69,7 @@ export async function boxOfImage(
   boxes: string,
   progress: Progress,
   signal: AbortSignal,
+  freeMibIn = freeSpaceMib,
 ): Promise<PackedBox> {
   const name = boxName(image, platform);
   const id = `${name.replace('lab/', '')}-${provider}-${formatHash(provider, platform.name)}`;
@@ -83,7 +85,7 @@ export async function boxOfImage(
       waitMs: 20 * 60_000,
       find: () => cachedBox(boxes, id, provider),
       build: async ({ work, out }, inner) => {
-        requireDiskSpace(boxes, 0);
+        requireDiskSpace(boxes, boxSpaceMib, freeMibIn(boxes));
         const target = join(out, fileOf(provider));
         const packing = { image: image.disk, provider, hostName: platform.name, work, target };
         const sha256 = await packBox(packing, inner, signal).catch((error: unknown) => {
@@ -128,10 +130,8 @@ function requirePrograms(): void {
   );
 }
 
-function requireDiskSpace(folder: string, moreMib: number): void {
-  const free = capacityOf({ cache: folder, labs: folder }).cacheMib;
-  const needed = boxSpaceMib + moreMib;
-  if (free < needed) throw diskSpaceError(folder, needed, free);
+function requireDiskSpace(folder: string, neededMib: number, freeMib: number): void {
+  if (freeMib < neededMib) throw diskSpaceError(folder, neededMib, freeMib);
 }
 
 function diskSpaceError(folder: string, neededMib: number, freeMib?: number, cause?: unknown): HostError {

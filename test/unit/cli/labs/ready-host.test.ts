@@ -1,6 +1,13 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
+import { debian12 } from '../../../../lab/machines/platforms/debian-12.ts';
+import { debian13 } from '../../../../lab/machines/platforms/debian-13.ts';
+import { labDirectory, labsHome, writeLabJson } from '../../../../lab/run/lab-folder.ts';
+import { buildSettingsOf } from '../../../../lab/stack/application-settings.ts';
+import { resolveSettings } from '../../../../lab/stack/settings.ts';
+import { heartbeatSarge } from '../../../../provisioners/heartbeat-sarge.ts';
+import { cacheImage } from '../../providers/qemu/cached-image.ts';
 import { inFolder, runLab } from '../run-lab.ts';
 
 describe('a host that is not ready', () => {
@@ -11,9 +18,14 @@ describe('a host that is not ready', () => {
   });
 
   /** Returns the refusal on a host that has only these scripts. */
-  const refusal = (line: string, scripts: Record<string, string> = {}): Promise<string> =>
+  const refusal = (
+    line: string,
+    scripts: Record<string, string> = {},
+    prepare?: (folder: string) => Promise<unknown>,
+  ): Promise<string> =>
     inFolder(async (folder) => {
       const path = join(folder, 'path');
+      await prepare?.(folder);
       await mkdir(path);
       for (const [name, body] of Object.entries(scripts))
         await writeFile(join(path, name), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
@@ -34,6 +46,35 @@ describe('a host that is not ready', () => {
     );
     expect(said).to.match(/\nhint: .*mmdebstrap.*\nhint: install a newer.*\nhint: sudo usermod/);
   });
+
+  for (const [what, cached, flags, hasLab, builds] of [
+    ['its image is cached', debian12, '', false, false],
+    ['only another image is cached', debian12, ' --set system=debian-13', false, true],
+    ['the lab has a snapshot on an older image', debian13, '', true, false],
+  ] as const)
+    it(`${builds ? 'must' : 'need not'} be able to build an image if ${what}`, async () => {
+      Object.assign(process, { getuid: () => 1000 });
+      const name = 'heartbeat-sarge';
+      const unshare =
+        '[ "$1" != --version ] || { echo 2.40; exit; }; echo no line in /etc/subuid >&2; exit 1';
+      const said = await refusal(`up ${name} --provider qemu${flags}`, { unshare }, async (folder) => {
+        await cacheImage(join(folder, 'cache', 'lab'), cached);
+        if (!hasLab) return;
+        const directory = labDirectory(labsHome(folder), name);
+        await mkdir(directory, { recursive: true });
+        await writeLabJson(directory, {
+          schema: 1,
+          name,
+          stack: name,
+          edition: 'current',
+          provider: 'qemu',
+          settings: buildSettingsOf(resolveSettings(heartbeatSarge, 'current', {})),
+          createdAt: new Date().toISOString(),
+          snapshot: 'healthy',
+        });
+      });
+      expect(said.includes('the system image cannot be built'), said).to.equal(builds);
+    });
 
   for (const [line, says] of [
     ['up heartbeat-sarge --edition period --provider qemu', 'has no image of its operating system'],

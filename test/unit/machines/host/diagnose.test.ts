@@ -6,6 +6,9 @@ import type { Findings } from '../../../../lab/machines/host/findings.ts';
 import { requirements } from '../../../../lab/machines/host/requirements.ts';
 import { debian, inFakeHost } from './fake-host.ts';
 import { inspectHost } from '../../../../lab/cli/commands/doctor.ts';
+import { debian12 } from '../../../../lab/machines/platforms/debian-12.ts';
+import { debian13 } from '../../../../lab/machines/platforms/debian-13.ts';
+import { cacheImage } from '../../providers/qemu/cached-image.ts';
 import { silent } from '../../../../lab/util/progress.ts';
 
 const healthy: Findings = {
@@ -167,7 +170,56 @@ describe('the diagnosis of a host', () => {
   });
 });
 
+describe('the machine folder of VirtualBox', () => {
+  for (const [platform, hasStarted, freeMib, verdict] of [
+    ['darwin', false, 9000, 'ok'],
+    ['darwin', false, 100, 'missing'],
+    ['linux', true, 100, 'missing'],
+    ['linux', false, 100, 'note'],
+  ] as const)
+    it(`is ${verdict} with ${freeMib} MiB on ${platform}, where VirtualBox is ${hasStarted ? 'in use' : 'new'}`, () => {
+      const findings: Findings = {
+        ...healthy,
+        host: { ...healthy.host, platform },
+        candidates: [{ name: 'virtualbox', usable: true, found: [], why: '', hint: '', hasStarted }],
+        machineFolder: { path: '/vms', freeMib },
+      };
+      expect(rowOf(findings, 'disk for VirtualBox (/vms)')).to.include({ verdict });
+      expect(diagnose(findings).ready).to.equal(verdict !== 'missing');
+    });
+});
+
 describe('the probing of a host', () => {
+  it('counts only the image of the default system as built', () =>
+    inFakeHost(async ({ path, folder }) => {
+      const context = { env: { PATH: path, XDG_CACHE_HOME: folder }, cwd: folder };
+      await cacheImage(`${folder}/lab`, debian13);
+      expect((await inspectHost(context, silent)).imageIsBuilt).to.equal(false);
+      await cacheImage(`${folder}/lab`, debian12);
+      expect((await inspectHost(context, silent)).imageIsBuilt).to.equal(true);
+    }));
+
+  it('asks VirtualBox for its machine folder', () =>
+    inFakeHost(async (host) => {
+      const context = {
+        env: { PATH: host.path, HOME: host.folder, XDG_CACHE_HOME: host.folder },
+        cwd: host.folder,
+      };
+      const path = `${host.folder}/VirtualBox VMs`;
+      await host.script('vagrant', 'echo Vagrant 2.4.9');
+      await host.script('VBoxHeadless', '');
+      const answer = (body: string) =>
+        host.script('VBoxManage', `[ "$2" = systemproperties ] || { echo 7.2.0; exit; }; ${body}`);
+      await answer(`printf 'API version: 7_2\\r\\nDefault machine folder:    ${path}\\r\\nVRDE: x'`);
+      const { machineFolder } = await inspectHost(context, silent);
+      expect(machineFolder).to.include({ path }).and.have.property('freeMib').above(0);
+      await answer('exit 1');
+      expect(rowOf(await inspectHost(context, silent), 'disk for VirtualBox')).to.include({
+        found: 'not checked',
+        verdict: 'note',
+      });
+    }));
+
   it('does not boot anything where QEMU is missing', () =>
     inFakeHost(async (host) => {
       const env = { PATH: host.path, XDG_CACHE_HOME: host.folder };

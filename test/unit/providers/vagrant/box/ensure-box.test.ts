@@ -5,9 +5,14 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { HostError, InterruptedError } from '../../../../../lab/util/errors.ts';
 import { debian12 } from '../../../../../lab/machines/platforms/debian-12.ts';
-import { boxName, boxOfImage } from '../../../../../lab/providers/vagrant/box/ensure-box.ts';
+import { boxName, boxOfImage, ensureBox } from '../../../../../lab/providers/vagrant/box/ensure-box.ts';
 import { isBox, boxProviders, type BoxProvider } from '../../../../../lab/providers/vagrant/box/formats.ts';
 import { silent, type Progress } from '../../../../../lab/util/progress.ts';
+import { debianSarge } from '../../../../../lab/machines/platforms/debian-sarge.ts';
+import { cacheDirectory } from '../../../../../lab/providers/qemu/paths.ts';
+import { cacheImage } from '../../qemu/cached-image.ts';
+import { withPrograms } from '../fake-programs.ts';
+import { boxRequirements } from '../../../../../lab/machines/host/requirements.ts';
 import { ask, bootSector, core, toolEnv, withTinyImage } from './tiny-image.ts';
 
 const never = new AbortController().signal;
@@ -116,6 +121,23 @@ describe('packing a box', () => {
         },
         { without: [file] },
       ));
+});
+
+describe('a box on a full disk', () => {
+  it('needs space only for what is not cached', () =>
+    withPrograms(async ({ script }) => {
+      const id = await cacheImage(cacheDirectory(), debian12);
+      const boxes = join(cacheDirectory(), 'boxes');
+      const box = await withTinyImage((_, disk) =>
+        boxOfImage({ id, disk }, debian12, 'libvirt', boxes, silent, never),
+      );
+      for (const { name } of boxRequirements) if (!name.includes('/')) await script(name, 'exit 1');
+      const ensure = (provider: BoxProvider, platform = debian12) =>
+        ensureBox(platform, provider, silent, never, {}, () => 0);
+      expect(await ensure('libvirt')).to.deep.equal(box);
+      expect(String(await failureOf(ensure('libvirt', debianSarge)))).to.include('needs 5632 MiB');
+      expect(String(await failureOf(ensure('virtualbox')))).to.include('needs 2560 MiB');
+    }));
 });
 
 describe('the name of a box', () => {
