@@ -21,8 +21,9 @@ const units: Partial<Record<ResourceKind, string>> = {
   target: 'tgt',
 };
 
-export function testDaemonUnit(service: number): string {
-  return `lab-records${service}`;
+/** Returns the unit of the daemon that stands in for the user's application. Its protocol is called 'records'. */
+export function testDaemonUnit(serviceNumber: number): string {
+  return `lab-records${serviceNumber}`;
 }
 
 /** Returns the systemd unit that implements a resource in the twin, if there is one. */
@@ -80,9 +81,9 @@ const imagePrograms =
 
 /** Matches the program in any command of a unit. */
 const unitProgramPattern =
-  /(?<=^\s*Exec(?:Start|Stop|Reload|Condition)\w*\s*=[-@+!:\s"']*)(?:(?<=["'][-@+!:]*)\/[^"']+|[\w./][\w./+-]*)/;
+  /(?=[\w./])(?<=^\s*Exec(?:Start|Stop|Reload|Condition)\w*\s*=[-@+!:\s"']*)(?:(?<=["'][-@+!:]*)\/[^"']+|[\w./][\w./+-]*)/;
 /** Matches the program that an init script names as its daemon. */
-const daemonPattern = /(?<=^\s*(?:DAEMON|daemon|exec|prog)=["']?|--exec\s+)\/[\w./+-]+/;
+const daemonPattern = /(?=\/)(?<=^\s*(?:DAEMON|daemon|exec|prog)=["']?|--exec\s+)\/[\w./+-]+/;
 /** Matches programs below /opt, /home and /usr/local, including scripts that are passed to an interpreter. */
 const userProgramPattern =
   /(?<![\w$}./-])\/(?:opt|home|usr\/local)\/(?:[\w./+-]*\.(?:sh|py|pl|jar)|(?:[\w./+-]+\/)?s?bin\/[\w.+-]+)(?![\w./])/g;
@@ -95,7 +96,10 @@ function missingProgramOf(
   // Assume that nothing is missing if the user adds packages, because they may contain any program.
   if ((options.debs ?? options.apt) !== undefined) return undefined;
   const patterns = [unitProgramPattern, daemonPattern, userProgramPattern];
+  // systemd ignores the failure of a command that begins with "-". The service still needs its main program.
+  const optionalCommand = /^\s*Exec(?!Start\b)\w+\s*=[\s"']*-/;
   return linesOf(script)
+    .filter(({ text }) => !optionalCommand.test(text))
     .flatMap(({ text }) => patterns.flatMap((pattern) => uncommented(text).match(pattern) ?? []))
     .find(
       (path) =>
