@@ -1,5 +1,5 @@
 import { clockJump } from '../lab/faults/clock-jump.ts';
-import { measureDuringFault } from './parts/recovery.ts';
+import { duringFault } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
 const jumpSeconds = 3600;
@@ -9,12 +9,9 @@ export const clockJumpScenario = usualScenario({
   title: 'The clock of the active server jumps an hour ahead, then back',
   question: 'Does a clock jump make the cluster declare a healthy server dead?',
 
-  async run(stage) {
-    const server = await stage.active();
-    await measureDuringFault(stage, server, {
-      fault: clockJump(jumpSeconds),
-      forMs: 2 * stage.detectionMs,
-      window: { name: 'jump', title: `the clock of ${server} is an hour ahead` },
-    });
-  },
+  run: duringFault((server, stage) => ({
+    fault: clockJump(jumpSeconds),
+    forMs: 2 * stage.detectionMs,
+    window: { name: 'jump', title: `the clock of ${server} is an hour ahead` },
+  })),
 });

@@ -1,5 +1,5 @@
 import { cpuLimit } from '../lab/faults/cpu-limit.ts';
-import { measureDuringFault } from './parts/recovery.ts';
+import { duringFault } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
 const [percent, forMs] = [5, 60_000];
@@ -9,12 +9,9 @@ export const cpuLimitScenario = usualScenario({
   title: `For a minute, the services of the active server get ${percent} % of a processor`,
   question: 'Does a server that is short of CPU time keep serving, or do its monitors time out?',
 
-  async run(stage) {
-    const server = await stage.active();
-    await measureDuringFault(stage, server, {
-      fault: cpuLimit(percent),
-      forMs,
-      window: { name: 'limit', title: `${server} gets too little CPU time` },
-    });
-  },
+  run: duringFault((server) => ({
+    fault: cpuLimit(percent),
+    forMs,
+    window: { name: 'limit', title: `${server} gets too little CPU time` },
+  })),
 });

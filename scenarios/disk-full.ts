@@ -1,6 +1,6 @@
 import { diskFull } from '../lab/faults/disk-full.ts';
 import { skippedWhere } from './parts/skip-reasons.ts';
-import { measureDuringFault } from './parts/recovery.ts';
+import { duringFault } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
 const outageMs = 15_000;
@@ -17,14 +17,13 @@ export const diskFullScenario = usualScenario({
       : undefined;
   }),
 
-  async run(stage) {
-    const server = await stage.active();
+  run: duringFault((server, stage) => {
     const { mountPoint } = stage.faultTargets().replication;
-    await measureDuringFault(stage, server, {
+    return {
       fault: diskFull(mountPoint),
       forMs: outageMs,
       // `minOutageMs` is 0, because clients that overwrite allocated blocks are not affected.
       window: { name: 'full', title: `${mountPoint} of ${server} is full`, outageMs, minOutageMs: 0 },
-    });
-  },
+    };
+  }),
 });

@@ -1,6 +1,6 @@
 import { diskStall } from '../lab/faults/disk-stall.ts';
 import { skipIfNoReplicatedWrites } from './parts/skip-reasons.ts';
-import { measureDuringFault } from './parts/recovery.ts';
+import { duringFault } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
 export const diskStallScenario = usualScenario({
@@ -9,13 +9,12 @@ export const diskStallScenario = usualScenario({
   question: 'Does the cluster notice a server whose disk hangs, or do the clients hang, too?',
   unsuited: skipIfNoReplicatedWrites,
 
-  async run(stage) {
-    const server = await stage.active();
+  run: duringFault((server, stage) => {
     const outageMs = 2 * stage.detectionMs;
-    await measureDuringFault(stage, server, {
+    return {
       fault: diskStall(stage.faultTargets().replication.backingDisk),
       forMs: outageMs,
       window: { name: 'stall', title: `the disk of ${server} hangs`, outageMs },
-    });
-  },
+    };
+  }),
 });

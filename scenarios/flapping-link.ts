@@ -1,6 +1,6 @@
 import { flap } from '../lab/faults/flap.ts';
 import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
-import { measureDuringFault } from './parts/recovery.ts';
+import { duringFault } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
 export const flappingLink = usualScenario({
@@ -11,12 +11,11 @@ export const flappingLink = usualScenario({
   needs: ['link'],
   unsuited: skipIfNoFaultTargets,
 
-  async run(stage) {
+  run: duringFault((server, stage) => {
     const minOutageMs = stage.detectionMs / 4;
     const outageMs = 2 * stage.detectionMs;
-    const server = await stage.active();
     const [nic = ''] = stage.nicsOf(server, stage.faultTargets().networks.service);
-    await measureDuringFault(stage, server, {
+    return {
       fault: flap(nic, { outMs: minOutageMs, inMs: minOutageMs }),
       forMs: outageMs,
       window: {
@@ -25,6 +24,6 @@ export const flappingLink = usualScenario({
         outageMs,
         minOutageMs,
       },
-    });
-  },
+    };
+  }),
 });

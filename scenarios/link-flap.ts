@@ -1,5 +1,5 @@
 import { linkCut } from '../lab/faults/link-cut.ts';
-import { measureDuringFault } from './parts/recovery.ts';
+import { duringFault } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
 export const linkFlap = usualScenario({
@@ -8,14 +8,13 @@ export const linkFlap = usualScenario({
   question: 'Does a short loss of link pass without a failover, and how long do clients wait?',
   needs: ['link'],
 
-  async run(stage) {
-    const victim = await stage.active();
+  run: duringFault((victim, stage) => {
     const { nics = [] } = stage.topology.nodes.find(({ name }) => name === victim) ?? {};
     const outageMs = stage.detectionMs / 2;
-    await measureDuringFault(stage, victim, {
+    return {
       fault: linkCut(nics.find(({ name }) => name === 'eth1')?.guestName ?? 'eth1'),
       forMs: outageMs,
       window: { name: 'outage', title: `${victim} has no link`, outageMs },
-    });
-  },
+    };
+  }),
 });

@@ -1,6 +1,6 @@
 import { lossy } from '../lab/faults/slow-link.ts';
 import { skipIfNoReplicas } from './parts/skip-reasons.ts';
-import { measureDuringFault } from './parts/recovery.ts';
+import { duringFault } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
 const lostShare = 0.1;
@@ -12,13 +12,12 @@ export const lossyReplication = usualScenario({
   needs: ['network-rules'],
   unsuited: skipIfNoReplicas,
 
-  async run(stage) {
-    const server = await stage.active();
+  run: duringFault((server, stage) => {
     const networks = [stage.faultTargets().networks.replication];
-    await measureDuringFault(stage, server, {
+    return {
       fault: lossy({ networks, peer: stage.peerOf(server) }, lostShare),
       forMs: 15_000,
       window: { name: 'lossy', title: 'the link between the servers loses one frame in ten' },
-    });
-  },
+    };
+  }),
 });

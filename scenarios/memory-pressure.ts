@@ -1,5 +1,5 @@
 import { memoryPressure } from '../lab/faults/memory-pressure.ts';
-import { measureDuringFault } from './parts/recovery.ts';
+import { duringFault } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
 const leftMib = 32;
@@ -9,12 +9,9 @@ export const memoryPressureScenario = usualScenario({
   title: `The active server has only ${leftMib} MiB of memory available for twice the detection time`,
   question: 'Does a server that is short of memory keep serving, or is it declared dead?',
 
-  async run(stage) {
-    const server = await stage.active();
-    await measureDuringFault(stage, server, {
-      fault: memoryPressure(leftMib),
-      forMs: 2 * stage.detectionMs,
-      window: { name: 'pressure', title: `${server} has only ${leftMib} MiB of memory` },
-    });
-  },
+  run: duringFault((server, stage) => ({
+    fault: memoryPressure(leftMib),
+    forMs: 2 * stage.detectionMs,
+    window: { name: 'pressure', title: `${server} has only ${leftMib} MiB of memory` },
+  })),
 });

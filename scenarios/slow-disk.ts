@@ -1,6 +1,6 @@
 import { slowDisk } from '../lab/faults/slow-disk.ts';
 import { skipIfNoReplicatedWrites } from './parts/skip-reasons.ts';
-import { measureDuringFault } from './parts/recovery.ts';
+import { duringFault } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
 const [latencyMs, forMs] = [1000, 40_000];
@@ -11,18 +11,15 @@ export const slowDiskScenario = usualScenario({
   question: 'Does a slow disk only delay writes, or do monitors time out and move the service?',
   unsuited: skipIfNoReplicatedWrites,
 
-  async run(stage) {
-    const server = await stage.active();
-    await measureDuringFault(stage, server, {
-      fault: slowDisk(stage.faultTargets().replication.backingDisk, latencyMs),
-      forMs,
-      // Expect a stall between `minOutageMs` and `outageMs`. One write needs many disk requests: data, journal, metadata and flushes.
-      window: {
-        name: 'slow',
-        title: `the disk of ${server} is slow`,
-        outageMs: 15 * latencyMs,
-        minOutageMs: 0,
-      },
-    });
-  },
+  run: duringFault((server, stage) => ({
+    fault: slowDisk(stage.faultTargets().replication.backingDisk, latencyMs),
+    forMs,
+    // Expect a stall between `minOutageMs` and `outageMs`. One write needs many disk requests: data, journal, metadata and flushes.
+    window: {
+      name: 'slow',
+      title: `the disk of ${server} is slow`,
+      outageMs: 15 * latencyMs,
+      minOutageMs: 0,
+    },
+  })),
 });

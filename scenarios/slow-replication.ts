@@ -1,6 +1,6 @@
 import { delayed } from '../lab/faults/slow-link.ts';
 import { skipIfNoReplicas } from './parts/skip-reasons.ts';
-import { measureDuringFault } from './parts/recovery.ts';
+import { duringFault } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
 const delayMs = 100;
@@ -12,13 +12,12 @@ export const slowReplication = usualScenario({
   needs: ['network-rules'],
   unsuited: skipIfNoReplicas,
 
-  async run(stage) {
-    const server = await stage.active();
+  run: duringFault((server, stage) => {
     const networks = [stage.faultTargets().networks.replication];
-    await measureDuringFault(stage, server, {
+    return {
       fault: delayed({ networks, peer: stage.peerOf(server) }, { delayMs }),
       forMs: 15_000,
       window: { name: 'slow', title: 'the link between the servers is slow' },
-    });
-  },
+    };
+  }),
 });

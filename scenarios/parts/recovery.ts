@@ -1,5 +1,5 @@
 import type { Fault } from '../../lab/fault.ts';
-import type { ServiceStays, Stage } from '../../lab/scenario.ts';
+import type { Scenario, ServiceStays, Stage } from '../../lab/scenario.ts';
 import { hasReplicas, type OperatorCommand } from '../../lab/stack/fault-targets.ts';
 import { lacksDisk } from '../../lab/results/state/cluster-state.ts';
 
@@ -170,6 +170,14 @@ export async function measureDuringFault(
   });
   await stage.redundant();
   await stage.serviceOn(server);
+}
+
+/** Returns the `run` of a scenario that consists of `measureDuringFault` on the active server. */
+export function duringFault(faultOf: (server: string, stage: Stage) => TemporaryFault): Scenario['run'] {
+  return async (stage) => {
+    const server = await stage.active();
+    await measureDuringFault(stage, server, faultOf(server, stage));
+  };
 }
 
 /** Blocks writes to a standby that still answers heartbeats. Clients should wait no longer than for a dead standby. */

@@ -82,11 +82,8 @@ export function canBeNextStep(
     return targets.every((role) => servers.diskless.includes(role)) && unhealed.length === 0;
   // Do not stop, kill or send commands to a cluster manager that an earlier step has already taken down.
   const managerFaults = ['stop-service', 'kill-daemon', 'slow-start'];
-  if (
-    [...managerFaults, 'move'].includes(action.do) &&
-    unhealed.some((each) => managerFaults.includes(each.do))
-  )
-    return false;
+  const isManagerDown = unhealed.some((each) => managerFaults.includes(each.do));
+  if (isManagerDown && [...managerFaults, 'move'].includes(action.do)) return false;
   // These actions need the file system mounted on the `active` server, so require a healthy cluster (the situation `whole`).
   if (/^(?:move|busy-)/.test(action.do) && !servers.situations.includes('whole')) return false;
   return targets.every((role) => !down.includes(role)) && !unhealed.some((each) => each.do === action.do);

@@ -9,6 +9,10 @@ export const faultsWindow = 'faults';
 /** Clients count as blocked after this long without an acknowledgement. */
 const blockedMs = 10_000;
 
+const pass = (message: string) => ({ verdict: 'pass', message }) as const;
+const fail = (message: string) => ({ verdict: 'fail', message }) as const;
+const unknown = (message: string) => ({ verdict: 'unknown', message }) as const;
+
 const isFenceFault = (name: string | undefined): boolean => name === 'fence-device';
 
 /** Returns when the steps ended, which is marked by an event with the label (`shows`) `rest`; undefined if there is none. */
@@ -23,15 +27,12 @@ export function skippedStep(record: RunRecord): boolean {
 
 export const stepsTaken: Check = {
   name: 'steps-taken',
-  judge: (record) =>
-    stepsEndedMs(record) === undefined
-      ? {
-          verdict: 'unknown',
-          message: `a step was not taken: ${record.events.find(({ kind }) => kind === 'not-recovered')?.text ?? 'the run ended early'}`,
-        }
-      : skippedStep(record)
-        ? { verdict: 'unknown', message: 'a step was not taken: its server went down first' }
-        : { verdict: 'pass', message: 'every step was taken' },
+  judge(record) {
+    if (skippedStep(record)) return unknown('a step was not taken: its server went down first');
+    if (stepsEndedMs(record) !== undefined) return pass('every step was taken');
+    const why = record.events.find(({ kind }) => kind === 'not-recovered')?.text ?? 'the run ended early';
+    return unknown(`a step was not taken: ${why}`);
+  },
 };
 
 /**
@@ -43,20 +44,16 @@ export const servedWhenOwed: Check = {
   judge(record) {
     const window = record.windows.find(({ name }) => name === faultsWindow);
     if (window === undefined || stepsEndedMs(record) === undefined)
-      return { verdict: 'unknown', message: 'not all steps were taken' };
+      return unknown('not all steps were taken');
     const lastAckMs = record.clients.map(
       ({ samples: { endMs, error } }) =>
         endMs.findLast((ms, n) => ms <= window.endMs && error[n] === null) ?? 0,
     );
     const sinceMs = Math.min(...lastAckMs);
-    if (window.endMs - sinceMs < blockedMs)
-      return { verdict: 'pass', message: 'the clients could write despite the faults' };
+    if (window.endMs - sinceMs < blockedMs) return pass('the clients could write despite the faults');
     const state = periodsOf(historyOf(record), window.startMs, window.endMs).at(-1)?.state;
     if (state === undefined)
-      return {
-        verdict: 'unknown',
-        message: 'the clients were blocked, and the states of the servers were not recorded',
-      };
+      return unknown('the clients were blocked, and the states of the servers were not recorded');
     // A fence device that is only slow does not justify an outage. `heal` ends all faults of a server, so those that remain are the newest.
     const fenceFaults = record.events.filter(
       (each) => each.kind === 'fault-injected' && isFenceFault(each.subject),
@@ -78,14 +75,9 @@ export const servedWhenOwed: Check = {
       ? 'the clients were'
       : `${record.clients[lastAckMs.indexOf(sinceMs)]?.name ?? ''} was`;
     const blocked = `${who} blocked for ${Math.round((window.endMs - sinceMs) / 1000)} s`;
+    const servers = serversInWords(state);
     return healthyServer === undefined
-      ? {
-          verdict: 'pass',
-          message: `${blocked}, but no server could have served safely (${serversInWords(state)})`,
-        }
-      : {
-          verdict: 'fail',
-          message: `${blocked} or more, although ${healthyServer} had current data and no fault (${serversInWords(state)})`,
-        };
+      ? pass(`${blocked}, but no server could have served safely (${servers})`)
+      : fail(`${blocked} or more, although ${healthyServer} had current data and no fault (${servers})`);
   },
 };

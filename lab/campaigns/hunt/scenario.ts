@@ -189,13 +189,9 @@ async function runStepsAndRepair(stage: Stage, steps: readonly Step[]): Promise<
       if (step.after !== undefined) await stage.until({ event: step.after as EventKind }, { afterMs });
       else if (afterMs > 0) await stage.observe(afterMs);
       const nodes = targetsOf(step, servers);
-      await (step.do === 'heal'
-        ? heal(nodes)
-        : Promise.all(
-            nodes.map((node) =>
-              runStep(step, node).catch((error: unknown) => rethrowUnlessServerDown(stage, node, error)),
-            ),
-          ));
+      const runOn = (node: string): Promise<void> =>
+        runStep(step, node).catch((error: unknown) => rethrowUnlessServerDown(stage, node, error));
+      await (step.do === 'heal' ? heal(nodes) : Promise.all(nodes.map(runOn)));
     }
     // Wait until the cluster is at rest before the repair. Healing at once would hide a cluster that cannot recover without help.
     await stage.rest();

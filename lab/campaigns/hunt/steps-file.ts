@@ -47,10 +47,7 @@ function nameOf(file: string, builtIn: readonly Scenario[]): string {
 
 /** Returns the YAML text of a steps file, with one line for each step. */
 export function stepsFileText(steps: readonly Step[], title?: string): string {
-  const document = new Document(
-    { ...(title !== undefined && { title }), steps },
-    { aliasDuplicateObjects: false },
-  );
+  const document = new Document({ title, steps }, { aliasDuplicateObjects: false });
   const list = document.get('steps');
   for (const [n, step] of steps.entries())
     if (isSeq<YAMLMap>(list))

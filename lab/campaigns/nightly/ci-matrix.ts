@@ -2,11 +2,12 @@ import { stringify } from 'yaml';
 import type { NightCell } from '../../results/night.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { variantNameOf } from './lab-name.ts';
-import { shardSeconds, splitCells, type Shard } from './shard.ts';
+import { shardSeconds, splitCells } from './shard.ts';
 
 /** The CI job that runs one shard (part) of a night. */
 interface CiJob {
-  shard: Shard;
+  /** For example `1of3`. */
+  shard: string;
   name: string;
   /** Arguments of `lab nightly`, quoted for a shell. */
   args: string;
@@ -18,10 +19,9 @@ interface CiJob {
 export function ciJobs(cells: readonly NightCell[], shards: number, moreArgs: readonly string[]): CiJob[] {
   return splitCells(cells, shards).flatMap((shardCells, i) => {
     if (shardCells.length === 0) return [];
-    const shard = { index: i + 1, of: shards };
-    const shardText = `${shard.index}/${shards}`;
+    const shardText = `${i + 1}/${shards}`;
     return {
-      shard,
+      shard: `${i + 1}of${shards}`,
       name: `${shardText} ${[...new Set(shardCells.map(variantNameOf))].join(' ')}`,
       args: ['--shard', shardText, ...moreArgs].map(shellQuote).join(' '),
       minutes: Math.ceil(shardSeconds(shardCells, ({ estimate }) => estimate) / 60),
@@ -32,14 +32,7 @@ export function ciJobs(cells: readonly NightCell[], shards: number, moreArgs: re
 
 /** One line of JSON for `strategy.matrix` of GitHub Actions (through $GITHUB_OUTPUT and `fromJSON`). */
 export function githubMatrix(jobs: readonly CiJob[]): string {
-  return JSON.stringify({
-    include: jobs.map(({ shard, name, args, minutes }) => ({
-      shard: `${shard.index}of${shard.of}`,
-      name,
-      args,
-      minutes,
-    })),
-  });
+  return JSON.stringify({ include: jobs.map(({ cells: _cells, ...job }) => job) });
 }
 
 interface PipelineOptions {
@@ -73,7 +66,7 @@ export function gitlabPipeline(
         script: [`${command} nightly ${args} || test $? -le 2`],
         timeout: `${scriptMinutes + overheadMinutes} minutes`,
         variables: {
-          LAB_SHARD: `${shard.index}of${shard.of}`, // For the user's own steps in the job; lab does not read it.
+          LAB_SHARD: shard, // For the user's own steps in the job; lab does not read it.
           // A job that reaches its timeout uploads no artifacts. So the script gets a shorter timeout, after which the upload still runs.
           RUNNER_SCRIPT_TIMEOUT: `${scriptMinutes}m`,
         },

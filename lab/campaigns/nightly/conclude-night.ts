@@ -157,22 +157,20 @@ export async function mergeNights(
 
 /** Finds the rules with which the shards of a night were judged. @throws UsageError if they differ */
 async function rulesOfShards(folders: readonly string[]): Promise<(night: Night) => Rules | undefined> {
-  const shards: { rules: Rules; runs: ReadonlySet<string>; night: Night }[] = [];
+  const rulesOf = new Map<Night, Rules>();
   for (const folder of folders)
     for (const night of (await readNights(folder)).nights) {
       const judged = night.shard === null ? undefined : await readJudgement(folder, night.id);
-      if (judged === undefined) continue;
-      shards.push({ rules: judged.rules, runs: new Set(night.attempts.map(({ run }) => run)), night });
+      if (judged !== undefined) rulesOf.set(night, judged.rules);
     }
-  for (const group of nightsOfShards(shards.map(({ night }) => night))) {
-    const rules = shards
-      .filter(({ night }) => group.includes(night))
-      .map((each) => JSON.stringify(each.rules));
-    if (new Set(rules).size > 1)
+  for (const group of nightsOfShards([...rulesOf.keys()]))
+    if (new Set(group.map((shard) => JSON.stringify(rulesOf.get(shard)))).size > 1)
       throw new UsageError(
         `${group.map(({ id }) => id).join(' and ')} were judged with different rules`,
         'run all shards with the same nightly.yaml, or name the file whose rules apply with --config',
       );
-  }
-  return ({ attempts }) => shards.find(({ runs }) => attempts.some(({ run }) => runs.has(run)))?.rules;
+  return ({ attempts }) => {
+    const runs = new Set(attempts.map(({ run }) => run));
+    return [...rulesOf].find(([shard]) => shard.attempts.some(({ run }) => runs.has(run)))?.[1];
+  };
 }

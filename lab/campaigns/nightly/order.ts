@@ -53,9 +53,7 @@ export function tasksInOrder(cells: readonly NightCell[], pastOf: (cell: NightCe
   const tasks: Task[] = [];
   for (const pass of passes) {
     const sorted = [...pass.cells].sort((a, b) => a.rank - b.rank || a.lastRun - b.lastRun);
-    const lastLab = tasks.at(-1)?.lab;
-    const labs = [...new Set(sorted.map(({ lab }) => lab))];
-    const labOrder = [...labs.filter((lab) => lab === lastLab), ...labs.filter((lab) => lab !== lastLab)];
+    const labOrder = new Set([...tasks.slice(-1), ...sorted].map(({ lab }) => lab));
     for (const lab of labOrder)
       for (const { cell } of sorted.filter((each) => each.lab === lab))
         tasks.push({ cell, repeat: pass.repeat, lab });

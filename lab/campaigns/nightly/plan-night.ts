@@ -62,7 +62,7 @@ export async function planNight(
   runs: readonly RunSummary[],
 ): Promise<NightPlan> {
   const expected = (await provider.expectedHost?.()) ?? {
-    accelerator: expectedAccelerator(cache, provider, runs),
+    accelerator: expectedAccelerator(cache, provider.name, runs),
     host: cpuFacts(),
   };
   const hostClass = hostClassOf(expected);
@@ -116,17 +116,12 @@ const TestedAccelerator = z.looseObject({ name: z.string() });
  * Guesses which accelerator (e.g. KVM) the night will use: that of the newest run on this CPU model, else the cached result of
  * this host's accelerator test, else emulation (`tcg`), the slowest. The night's first run replaces the guess.
  */
-function expectedAccelerator(
-  cache: string,
-  provider: Pick<Provider, 'name'>,
-  runs: readonly RunSummary[],
-): string {
+function expectedAccelerator(cache: string, provider: string, runs: readonly RunSummary[]): string {
   const [, ...rest] = hostClassOf({ accelerator: '', host: cpuFacts() }).split(' / ');
   const suffix = ` / ${rest.join(' / ')}`;
   // A host class that starts with `none` belongs to a run whose machines never started.
   const known = runs.findLast(
-    (run) =>
-      run.provider === provider.name && run.hostClass.endsWith(suffix) && !run.hostClass.startsWith('none'),
+    (run) => run.provider === provider && run.hostClass.endsWith(suffix) && !run.hostClass.startsWith('none'),
   );
   if (known !== undefined) return known.hostClass.slice(0, -suffix.length);
   return validJson(TestedAccelerator, readOrEmpty(join(cache, 'accelerator.json')))?.name ?? 'tcg';

@@ -72,21 +72,20 @@ function sendFailure(error: unknown): Promise<unknown> {
   });
 }
 
-function progressSentToParent(nextId: () => number): Progress {
-  const progressOf = (inside: number): Progress => ({
+function progressSentToParent(nextId: () => number, inside = 0): Progress {
+  return {
     note: (text) => void send({ kind: 'note', inside, text }),
     step: async (title, inner, stepId) => {
       const id = nextId();
       let failed = true;
       void send({ kind: 'step', id, inside, title, stepId });
       try {
-        const value = await inner(progressOf(id));
+        const value = await inner(progressSentToParent(nextId, id));
         failed = false;
         return value;
       } finally {
         void send({ kind: 'step-ended', id, failed });
       }
     },
-  });
-  return progressOf(0);
+  };
 }

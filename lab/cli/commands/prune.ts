@@ -73,10 +73,10 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       }
       if (space.frozen) print(context, describeSpace('frozen cluster', found.frozen, clusterLines, remove));
       if (space.images) print(context, describeSpace('image', found.images, imageLines, remove));
-      const others = deletable({
-        frozen: space.frozen ? [] : found.frozen,
-        images: space.images ? [] : found.images,
-      });
+      const others = [
+        ...(space.frozen ? [] : deletable(found.frozen, 'frozen cluster', '--frozen')),
+        ...(space.images ? [] : deletable(found.images, 'unused image', '--images')),
+      ];
       if (others.length > 0 && options.quiet !== true)
         tell(context, `also on this disk: ${others.join('; ')}`);
     });
@@ -144,14 +144,10 @@ function parseDays(text: string): number {
   );
 }
 
-/** Summarises the unused clusters and the unused images, e.g. `2 frozen clusters, 3.1 GiB (--frozen)`. */
-function deletable({ frozen, images }: Space): string[] {
-  const unused = (all: readonly (SavedCluster | CachedImage)[]): typeof all =>
-    all.filter(({ inUse }) => inUse === null);
-  return [
-    ...(unused(frozen).length === 0 ? [] : [`${total(unused(frozen), 'frozen cluster')} (--frozen)`]),
-    ...(unused(images).length === 0 ? [] : [`${total(unused(images), 'unused image')} (--images)`]),
-  ];
+/** Summarises the unused clusters or images, e.g. `2 frozen clusters, 3.1 GiB (--frozen)`. */
+function deletable(all: readonly (SavedCluster | CachedImage)[], noun: string, flag: string): string[] {
+  const unused = all.filter(({ inUse }) => inUse === null);
+  return unused.length === 0 ? [] : [`${total(unused, noun)} (${flag})`];
 }
 
 function total(all: readonly { bytes: number }[], noun: string): string {

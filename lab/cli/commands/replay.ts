@@ -68,12 +68,13 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           context,
           `note: the cluster of ${record.id} is gone; the run will only be the same if this host still has the same build of the system image`,
         );
-      if (untilMs === undefined) await replayAll(context, options, record, replay);
-      else await replayUntil(context, options, record, replay, untilMs);
+      if (untilMs === undefined) await replayAll(context, options, replay);
+      else await replayUntil(context, options, replay, untilMs);
     });
 }
 
 interface Replay extends RequestedLab {
+  recorded: RunRecord;
   scenario: Scenario;
   /** Determines the random delay of the first fault; undefined if there is no delay. */
   repeat: Repeat | undefined;
@@ -152,7 +153,7 @@ async function replayOf(
       );
   }
   const provider = { ...request.provider, why: `as in ${id}` };
-  return { spec, provider, scenario, repeat: timingOf(faultDelay), isSameLab };
+  return { spec, provider, recorded: record, scenario, repeat: timingOf(faultDelay), isSameLab };
 }
 
 /** Returns the emulated hardware of a run. Older records lack these values, and get the defaults that applied at the time. */
@@ -164,13 +165,9 @@ function hardwareOf({ host: { mips, flushMs } }: RunRecord): VirtualHardware {
 
 type ReplayOptions = GlobalOptions & { out: string; keep?: true; pcap?: true };
 
-async function replayAll(
-  context: CliContext,
-  options: ReplayOptions,
-  recorded: RunRecord,
-  { scenario, repeat, ...request }: Replay,
-): Promise<void> {
-  const batch = { ...request, runs: [{ scenario, repeats: [repeat] }] };
+async function replayAll(context: CliContext, options: ReplayOptions, replay: Replay): Promise<void> {
+  const { spec, provider, recorded, scenario, repeat } = replay;
+  const batch = { spec, provider, runs: [{ scenario, repeats: [repeat] }] };
   const records: RunRecord[] = [];
   const batchOptions = { ...options, keep: options.keep === true, isSingleRun: true };
   await withProgress(context, options, (progress) =>
@@ -189,8 +186,7 @@ async function replayAll(
 async function replayUntil(
   context: CliContext,
   options: ReplayOptions,
-  { faults }: RunRecord,
-  { spec, scenario, repeat }: Replay,
+  { spec, recorded, scenario, repeat }: Replay,
   untilMs: number,
 ): Promise<void> {
   const hasStopped = await withProgress(context, options, async (progress) => {
@@ -207,7 +203,7 @@ async function replayUntil(
   const state = hasStopped
     ? `is paused at ${moment(untilMs)}. Its clock only runs while a command uses it, and at the pace of the host during 'lab ssh'`
     : `is still running; the run ended before ${moment(untilMs)}`;
-  const faultedNodes = faults.map(({ node }) => node);
+  const faultedNodes = recorded.faults.map(({ node }) => node);
   const data = { lab: spec.name, atMs: hasStopped ? untilMs : null };
   printResult(context, options, data, keptClusterHelp(spec, state, faultedNodes));
 }

@@ -1,4 +1,4 @@
-import type { CommandModel, CompletionModel, OptionModel, Values } from './model.ts';
+import type { CommandModel, CompletionModel, Values } from './model.ts';
 
 /**
  * Returns the completion script for bash (see Programmable Completion in bash(1)). It also works with bash 3.2, which macOS ships. Folder
@@ -6,7 +6,6 @@ import type { CommandModel, CompletionModel, OptionModel, Values } from './model
  * special characters, because the shell would evaluate them when the user presses Enter. If nothing matches, bash offers files.
  */
 export function renderBash(model: CompletionModel): string {
-  const withValue = optionsWithValue(model);
   return `# Completion of lab for bash:  source <(lab completion bash)
 _lab_words() {
   COMPREPLY=($(compgen -W "$1" -- "$cur"))
@@ -49,7 +48,7 @@ _lab() {
     esac
   done
   case $prev in
-${withValue.map(({ flags, values }) => `    ${flags.join('|')}) ${bashCommand(values)}; return ;;`).join('\n')}
+${valueCases(model, bashCommand)}
   esac
   if [ -z "$subcommand" ]; then
     case $cur in
@@ -104,9 +103,7 @@ _lab() {
   done
   if [[ $PREFIX == */* ]]; then _files; return; fi
   case $words[CURRENT-1] in
-${optionsWithValue(model)
-  .map(({ flags, values }) => `    ${flags.join('|')}) ${zshCommand(values)}; return ;;`)
-  .join('\n')}
+${valueCases(model, zshCommand)}
   esac
   if [[ -z $subcommand ]]; then
     if [[ $PREFIX == -* ]]; then
@@ -153,12 +150,12 @@ function compadd(words: readonly string[]): string {
   return `compadd ${suffix}-- ${words.map((word) => quotedWords([word])).join(' ')}`;
 }
 
-/** Returns every option that takes a value. Each flag is listed once, because it has the same completions in every command. */
-function optionsWithValue(model: CompletionModel): OptionModel[] {
-  const seen = new Map<string, OptionModel>();
-  for (const option of [...model.globals, ...model.commands.flatMap((command) => command.options)])
-    if (option.values !== null) seen.set(option.flags.join(), option);
-  return [...seen.values()];
+/** Returns a `case` branch for each option with a value. A flag is listed once, because it has the same completions in every command. */
+function valueCases(model: CompletionModel, commandOf: (values: Values) => string): string {
+  const cases = new Map<string, string>();
+  for (const { flags, values } of [...model.globals, ...model.commands.flatMap(({ options }) => options)])
+    if (values !== null) cases.set(flags.join('|'), commandOf(values));
+  return [...cases].map(([flags, command]) => `    ${flags}) ${command}; return ;;`).join('\n');
 }
 
 /** Returns a `case` pattern for the global options that take a value, so that the value is not taken for a command. */

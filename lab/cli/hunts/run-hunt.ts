@@ -10,6 +10,7 @@ import {
   tryName,
   type Violation,
   type Hunt,
+  type HuntFinding,
   type Outcome,
   type Try,
 } from '../../results/hunt.ts';
@@ -77,14 +78,9 @@ export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
     hunt.tries = [...new Map(oldAndNew.map((each) => [keyOf('', each.steps), each])).values()];
     hunt.findings = findingsIn(hunt.tries);
   }
-  if (rig.shrinks)
-    hunt.findings = mergeByCause(
-      await awaitAll(
-        hunt.findings.map((each, n) =>
-          minimiseFinding(each, (steps) => run(`shrink finding ${n + 1}`, steps)),
-        ),
-      ),
-    );
+  const shrink = (finding: HuntFinding, n: number): Promise<HuntFinding> =>
+    minimiseFinding(finding, (steps) => run(`shrink finding ${n + 1}`, steps));
+  if (rig.shrinks) hunt.findings = mergeByCause(await awaitAll(hunt.findings.map(shrink)));
   await writeFindings(rig.folder, hunt);
   const remedy = await rig.advise(hunt.findings.map(({ harm }) => harm));
   await awaitAll(
@@ -121,11 +117,7 @@ function keyOf(variant: string, steps: readonly Step[]): string {
  * Returns a function that runs a sequence of steps, or returns the stored outcome if the sequence has run before.
  * `variant` tells runs of the same steps apart, e.g. `finding-1` for the replay of a finding. It is '' for an ordinary try.
  */
-function stepsRunner(
-  hunt: Hunt,
-  { folder, cluster, progress, signal }: HuntRig,
-  slots: Slots,
-): (title: string, steps: Step[], variant?: string, on?: HuntedCluster) => Promise<Outcome> {
+function stepsRunner(hunt: Hunt, { folder, cluster, progress, signal }: HuntRig, slots: Slots) {
   const started = new Map<string, Promise<Outcome>>();
   let saving = Promise.resolve();
   const measure = async (
@@ -160,7 +152,7 @@ function stepsRunner(
     await (saving = saving.then(() => saveHunt(folder, hunt)));
     return outcome;
   };
-  return (title, steps, variant = '', on = cluster) => {
+  return (title: string, steps: Step[], variant = '', on = cluster): Promise<Outcome> => {
     const key = keyOf(variant, steps);
     const stored = hunt.runs[key];
     // An inconclusive run is repeated, because its cause, such as a full disk, may be gone when the hunt resumes.

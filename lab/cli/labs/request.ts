@@ -82,7 +82,7 @@ export async function labRequest(
   const { stack } = chosen;
   const name = checkedName(options.name ?? fallbackLab?.description.name ?? stack.name);
   const resolved = resolveRequest(chosen, asked, config);
-  const choice = await chooseProvider(context, options, config, home, name);
+  const choice = await chooseProvider(context, name, askedProvider(options, context.env, config));
   const provider = await openProvider(choice.name, { home, time: options.time, ...providerSettings(config) });
   const existing = running.find((lab) => lab.description.name === name);
   // `ownStack.plan` is a hash. It differs if the user's stack files now describe a different cluster.
@@ -106,15 +106,12 @@ export async function labRequest(
  * @throws UsageError if the user asks for another provider, which could not reach the machines of the existing lab
  */
 async function chooseProvider(
-  context: CliContext,
-  options: GlobalOptions,
-  config: LabConfig,
-  home: string,
+  { cwd, env }: CliContext,
   name: string,
+  asked: ProviderChoice | undefined,
 ): Promise<ProviderChoice> {
-  const asked = askedProvider(options, context.env, config);
-  const existingProvider = await providerOfLab(home, name);
-  if (existingProvider === undefined) return asked ?? bestProvider(await vagrantCandidates(context.env));
+  const existingProvider = await providerOfLab(labsHome(cwd), name);
+  if (existingProvider === undefined) return asked ?? bestProvider(await vagrantCandidates(env));
   if (asked === undefined || asked.name === existingProvider)
     return asked ?? { name: existingProvider, why: 'the existing lab uses it' };
   throw new UsageError(

@@ -12,21 +12,20 @@ export function isPath(text: string): boolean {
   return /[/\\]/.test(text) || /^\.\.?$|\.(?:[cm]?[jt]s|tar(?:\.\w+)?|t[gbx]z2?|ya?ml)$/i.test(text);
 }
 
+export type OwnExports = Readonly<Record<string, unknown>>;
+
 /** Returns the exports of a user's file. @throws UsageError if there is no such file, or it cannot be loaded */
-export async function ownExports(file: string): Promise<Record<string, unknown>> {
+export async function ownExports(file: string): Promise<OwnExports> {
   if (!existsSync(file))
     throw new UsageError(`there is no file ${file}`, "'lab list' shows the built-in stacks and scenarios");
   if (/\.ya?ml$/i.test(file)) {
     const { readStepsFile } = await import('../../campaigns/hunt/steps-file.ts');
     return { scenario: await readStepsFile(file, scenarios) };
   }
-  let module: Record<string, unknown>;
-  try {
-    module = await importOwnModule(file);
-  } catch (error) {
+  const module = await importOwnModule(file).catch((error: unknown) => {
     if (!(error instanceof UsageError)) throw error;
     throw new UsageError(`cannot load ${error.message}`, error.hint ?? exampleHint);
-  }
+  });
   // A CommonJS file has its exports under `default`, so merge them in.
   const { default: commonJsExports } = module;
   return typeof commonJsExports === 'object' && commonJsExports !== null
@@ -41,7 +40,7 @@ export async function ownExports(file: string): Promise<Record<string, unknown>>
 export function checkedExport(
   file: string,
   kind: 'scenario' | 'stack',
-  exported: Readonly<Record<string, unknown>>,
+  exported: OwnExports,
   schema: z.ZodType<{ name: string }>,
 ): unknown {
   const value = exported[kind];

@@ -7,7 +7,6 @@ import type { BuildFailure, Loader, OutputFile, Plugin } from 'esbuild';
 import { UsageError, messageOf } from '../../util/errors.ts';
 import { project, runningFile, isLabCode } from '../scenarios/running-file.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
-import type * as Compiler from 'esbuild';
 
 /** Matches imports such as `failover-lab` and `failover-lab/lab/scenario.ts`, and the same with `lab`, the package's former name. */
 const packagePath = /^(?:failover-)?lab(?:\/(.+))?$/;
@@ -19,28 +18,26 @@ const packagePath = /^(?:failover-)?lab(?:\/(.+))?$/;
  */
 export async function importOwnModule(file: string): Promise<Record<string, unknown>> {
   // Load esbuild only here, so that other commands start faster.
-  const compiler = await import('esbuild');
-  const { outputFiles } = await compiler
-    .build({
-      entryPoints: [file],
-      bundle: true,
-      write: false,
-      format: 'esm',
-      platform: 'node',
-      target: 'node20',
-      outfile: `${file}.js`,
-      sourcemap: 'external',
-      logLevel: 'silent',
-      // Define `require`, which bundled CommonJS modules need.
-      banner: {
-        js: `import { createRequire as requireOfLab } from 'node:module';
+  const { build } = await import('esbuild');
+  const { outputFiles } = await build({
+    entryPoints: [file],
+    bundle: true,
+    write: false,
+    format: 'esm',
+    platform: 'node',
+    target: 'node20',
+    outfile: `${file}.js`,
+    sourcemap: 'external',
+    logLevel: 'silent',
+    // Define `require`, which bundled CommonJS modules need.
+    banner: {
+      js: `import { createRequire as requireOfLab } from 'node:module';
 const require = requireOfLab(${JSON.stringify(pathToFileURL(file).href)});`,
-      },
-      plugins: [userModulesPlugin(compiler)],
-    })
-    .catch((error: unknown) => {
-      throw new UsageError(describeBuildError(error as BuildFailure, file));
-    });
+    },
+    plugins: [userModulesPlugin],
+  }).catch((error: unknown) => {
+    throw new UsageError(describeBuildError(error as BuildFailure, file));
+  });
   // Source maps make stack traces show the user's own lines. Node applies them only to files, so the bundle is written to disk.
   process.setSourceMapsEnabled(true);
   const folder = await mkdtemp(join(tmpdir(), 'lab-own-'));
@@ -72,7 +69,7 @@ function describeBuildError({ errors, message }: BuildFailure, file: string): st
 }
 
 /** Keeps lab and node_modules out of the bundle, and makes `import.meta` refer to the user's original file. */
-const userModulesPlugin = ({ transform }: Pick<typeof Compiler, 'transform'>): Plugin => ({
+const userModulesPlugin: Plugin = {
   name: 'own modules',
   setup(bundler) {
     bundler.onResolve({ filter: /.*/ }, async ({ path, pluginData, ...request }) => {
@@ -98,12 +95,12 @@ const userModulesPlugin = ({ transform }: Pick<typeof Compiler, 'transform'>): P
       };
       const text = readFileSync(path, 'utf8');
       if (!text.includes('import.meta')) return { contents: text, loader };
-      return {
-        contents: (await transform(text, { loader, define, sourcemap: 'inline', sourcefile: path })).code,
-      };
+      const { transform } = bundler.esbuild;
+      const { code } = await transform(text, { loader, define, sourcemap: 'inline', sourcefile: path });
+      return { contents: code };
     });
   },
-});
+};
 
 /** Marks the plugin's own calls to `bundler.resolve`, so that `onResolve` does not recurse. */
 const ownRequest = Symbol('asked');

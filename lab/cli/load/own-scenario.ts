@@ -6,7 +6,7 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 import { capabilities } from '../../provider.ts';
 import { scenarioFiles, type Scenario } from '../../scenario.ts';
 import type { ScenarioSource } from '../../campaigns/workers/job.ts';
-import { checkedExport, isPath, ownExports } from './own-file.ts';
+import { checkedExport, isPath, ownExports, type OwnExports } from './own-file.ts';
 import { oneOf, strictShape } from '../../util/strict-schema.ts';
 import { scenarioNamed, scenarios, stacks } from '../registry.ts';
 import type { LabSpec } from '../../run/spec.ts';
@@ -79,10 +79,7 @@ export async function askedScenarios(words: readonly string[], cwd: string): Pro
  * Loads the `scenario` that a file exports.
  * @throws UsageError if there is no such file, it cannot be loaded, or the scenario is invalid
  */
-export async function loadScenario(
-  file: string,
-  exported?: Readonly<Record<string, unknown>>,
-): Promise<Scenario> {
+export async function loadScenario(file: string, exported?: OwnExports): Promise<Scenario> {
   exported ??= await ownExports(file);
   const scenario = checkedExport(file, 'scenario', exported, OwnScenario) as Scenario;
   scenarioFiles.set(scenario, { path: file, changedMs: statSync(file).mtimeMs });

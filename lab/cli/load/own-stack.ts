@@ -10,7 +10,7 @@ import { rememberStackFile, resolveSettings } from '../../stack/settings.ts';
 import { LabError, messageOf } from '../../util/errors.ts';
 import { schemaProblems, oneOf, strictShape } from '../../util/strict-schema.ts';
 import { stackNamed, stacks } from '../registry.ts';
-import { checkedExport, isPath, ownExports, invalidFile } from './own-file.ts';
+import { checkedExport, isPath, ownExports, invalidFile, type OwnExports } from './own-file.ts';
 import { placeOf } from './own-module.ts';
 import { ensureTrusted } from './trusted-file.ts';
 import type { CliContext } from '../program.ts';
@@ -114,7 +114,7 @@ export async function stackAt(path: string, context: CliContext): Promise<Stack>
  * Loads the `stack` that a file exports, and tests it by generating the plan of each edition with the default settings.
  * @throws UsageError if there is no such file, it cannot be loaded, or the stack is incomplete or contradicts itself
  */
-export async function loadStack(file: string, exported?: Readonly<Record<string, unknown>>): Promise<Stack> {
+export async function loadStack(file: string, exported?: OwnExports): Promise<Stack> {
   const stack = checkedExport(file, 'stack', exported ?? (await ownExports(file)), StackShape) as Stack;
   rememberStackFile(stack.name, file);
   for (const each of stack.editions) {

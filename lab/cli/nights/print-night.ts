@@ -26,7 +26,6 @@ import { renderNightText } from '../../../reports/night/text.ts';
 import { nightsInOrder, readJudgement } from '../../campaigns/nightly/regressions/read-nights.ts';
 import { readNightConfig } from '../../campaigns/nightly/config.ts';
 import { Rules } from '../../results/judgement.ts';
-import type { Merged } from '../../results/store/merge-folders.ts';
 import { openStore } from '../../results/store/open-store.ts';
 import { counted } from '../../util/counted.ts';
 import { missingShards } from '../../campaigns/nightly/regressions/gather-night.ts';
@@ -57,7 +56,8 @@ export async function finishNight(
   parts = nightParts,
 ): Promise<FinishedNight> {
   const finished = await concludeNight(asked, outputsOf(context, parts));
-  printNight(context, options, asked.out, finished.report, parts);
+  if (options.json === true) printJson(context, jsonOf(context, finished.report, parts));
+  else printNight(context, options, asked.out, finished.report, parts);
   return finished;
 }
 
@@ -72,10 +72,6 @@ function printNight(
   report: NightReport,
   parts = nightParts,
 ): void {
-  if (options.json === true) {
-    printJson(context, jsonOf(context, report, parts));
-    return;
-  }
   const { judgement } = report;
   try {
     printColoured(context, parts.renderText(report, layoutOf(context, options)));
@@ -140,7 +136,11 @@ export async function mergeAndPrint(
 ): Promise<number> {
   const { merged, nights } = await mergeNights(asked, outputsOf(context));
   const { copied, present } = merged;
-  printMergeProblems(context, merged);
+  for (const { folder, run, problem } of merged.setAside)
+    tell(context, `note: ${displayPath(context, join(folder, run))} was skipped: ${problem}`);
+  for (const night of merged.joined)
+    for (const { run, problem } of missingShards(night))
+      tell(context, `note: ${night.id} is incomplete: ${run} is missing: ${problem}`);
   if (options.json === true)
     printJson(context, { copied, present, nights: nights.map(({ report }) => jsonOf(context, report)) });
   else {
@@ -153,12 +153,4 @@ export async function mergeAndPrint(
   if (nights.length === 0 && merged.setAside.length > 0) return exitCode.unknown;
   const codes = nights.map((night) => night.exitCode);
   return [exitCode.fail, exitCode.unknown].find((code) => codes.includes(code)) ?? exitCode.pass;
-}
-
-function printMergeProblems(context: CliContext, { joined, setAside: skipped }: Merged): void {
-  for (const { folder, run, problem } of skipped)
-    tell(context, `note: ${displayPath(context, join(folder, run))} was skipped: ${problem}`);
-  for (const night of joined)
-    for (const { run, problem } of missingShards(night))
-      tell(context, `note: ${night.id} is incomplete: ${run} is missing: ${problem}`);
 }

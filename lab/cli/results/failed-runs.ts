@@ -136,12 +136,8 @@ export function timingOf(faultDelay: RunRecord['blow']): Repeat | undefined {
   return faultDelay === null ? undefined : { seed: faultDelay.seed, run: faultDelay.run, of: faultDelay.of };
 }
 
-function sameLab(one: Pick<Series, 'stack' | 'edition' | 'settings'>, other: typeof one): boolean {
-  return (
-    one.stack === other.stack &&
-    one.edition === other.edition &&
-    isDeepStrictEqual(one.settings, other.settings)
-  );
+function sameLab(a: Series, b: Series): boolean {
+  return a.stack === b.stack && a.edition === b.edition && isDeepStrictEqual(a.settings, b.settings);
 }
 
 /** Returns the lab for repeating a recorded run. If `stack` is undefined, the existing lab's stack is used. */
@@ -154,16 +150,10 @@ export async function labOf(
   return await labRequest(context, options, { stack, edition, set, recorded: withImplied(settings) });
 }
 
+type RepeatFlags = { out: string } & Partial<Record<'name' | 'stack' | 'maxStall', string | undefined>>;
+
 /** Returns the command that repeats the failed runs. It names the user's own scenarios and stack, which --failed cannot find alone. */
-export function repeatCommand(
-  names: readonly string[],
-  {
-    out,
-    name,
-    stack,
-    maxStall,
-  }: { out: string } & Partial<Record<'name' | 'stack' | 'maxStall', string | undefined>>,
-): string {
+export function repeatCommand(names: readonly string[], { out, name, stack, maxStall }: RepeatFlags): string {
   const flags = {
     stack: stack !== undefined && isPath(stack) ? stack : undefined,
     name,

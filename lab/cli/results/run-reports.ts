@@ -16,8 +16,10 @@ import type { FinishedRun } from '../../run/run-once.ts';
 /** File name of the HTML overview of several runs, in the results folder. */
 const runsPage = 'runs.html';
 /** Recognises a report that lab wrote, in any of the formats. */
-const labReportPattern =
-  /Runs of one command|<testsuites name="lab scenario"|^run,stack,|^\| Scenario \| Stack \| Verdict /m;
+const isLabReport = (text: string): boolean =>
+  /Runs of one command|<testsuites name="lab scenario"|^run,stack,|^\| Scenario \| Stack \| Verdict /m.test(
+    text,
+  );
 
 const allFormats: readonly { file: string; render: typeof renderRunsHtml }[] = [
   { file: runsPage, render: renderRunsHtml },
@@ -45,9 +47,7 @@ export async function writeReports(
     try {
       await makeFolder(folder);
       for (const { file, render } of formats)
-        await replaceOwnFile(join(folder, file), render(listed, missing), (text) =>
-          labReportPattern.test(text),
-        );
+        await replaceOwnFile(join(folder, file), render(listed, missing), isLabReport);
       return true;
     } catch (error) {
       tell(context, `note: the reports could not be written to ${folder}: ${messageOf(error)}`);

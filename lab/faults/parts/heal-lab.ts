@@ -22,14 +22,8 @@ export async function healLab(lab: Lab, signal: AbortSignal): Promise<string[]> 
     return rules.map((rule) => `removed ${ruleInWords(rule)}`);
   };
   const removed = await removeRules();
-  const nodes = await together(
-    lab.topology.nodes.map(
-      ({ name }) =>
-        (inner) =>
-          healNode(lab, name, inner),
-    ),
-    signal,
-  );
+  const tasks = lab.topology.nodes.map((node) => (inner: AbortSignal) => healNode(lab, node.name, inner));
+  const nodes = await together(tasks, signal);
   // With Vagrant, the rules live in the guests, and a node that was down comes back with its rules. So remove the rules a second time.
   return [...removed, ...nodes.flat(), ...(await removeRules()).filter((each) => !removed.includes(each))];
 }

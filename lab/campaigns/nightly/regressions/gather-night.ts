@@ -62,7 +62,7 @@ export function gatherNight(id: string, sources: NightSources, rules: Rules): Ga
     anchors: historyOf(accepted, 'anchor'),
     trend,
     pages: pagesOf([...runs, ...[...history.values()].flat()], sources.runsWithReport),
-    setAside: [...sources.setAside, ...missingShards(night), ...missingRuns(night, byId, sources.setAside)],
+    setAside: [...sources.setAside, ...missingShards(night), ...missingRuns(night, sources)],
   };
 }
 
@@ -120,13 +120,9 @@ export function missingShards({ cells, leftOut }: Night): SetAside[] {
   return leftOut.flatMap(({ cell, why }) => (known.has(cell) ? [] : [{ run: cell, problem: why }]));
 }
 
-function missingRuns(
-  night: Night,
-  byId: ReadonlyMap<string, RunSummary>,
-  setAside: readonly SetAside[],
-): SetAside[] {
-  const alreadyReported = new Set(setAside.map(({ run }) => run));
+function missingRuns(night: Night, { runs, setAside }: NightSources): SetAside[] {
+  const known = new Set([...runs.map(({ id }) => id), ...setAside.map(({ run }) => run)]);
   return night.attempts.flatMap(({ run }) =>
-    byId.has(run) || alreadyReported.has(run) ? [] : [{ run, problem: 'the record is missing' }],
+    known.has(run) ? [] : { run, problem: 'the record is missing' },
   );
 }

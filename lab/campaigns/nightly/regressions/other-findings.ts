@@ -9,6 +9,8 @@ import { counted, listed } from '../../../util/counted.ts';
 import { secondsText } from './words.ts';
 import { harmfulErrors } from '../../../results/client-errors.ts';
 
+type Weight = NightFinding['weight'];
+
 const lossCheck = 'no-acknowledged-write-lost';
 const lockCheck = 'locks-kept';
 const errorCheck = 'no-failed-operation';
@@ -36,11 +38,7 @@ export function lostWrites({ runs, unknown, broken, history }: CellFigures, rule
   return [lossFinding(withLoss, 'regression', `; none in ${counted(history.length, 'accepted run')}`)];
 }
 
-function lossFinding(
-  runs: readonly RunSummary[],
-  weight: NightFinding['weight'],
-  suffix: string,
-): NightFinding {
+function lossFinding(runs: readonly RunSummary[], weight: Weight, suffix: string): NightFinding {
   const writes = (['lost', 'damaged'] as const).flatMap((how) => {
     const total = runs.reduce((sum, run) => sum + (run[how] ?? 0), 0);
     return total > 0 ? `${counted(total, 'acknowledged write')} ${how}` : [];
@@ -64,7 +62,7 @@ export function lostLocks({ runs, history }: CellFigures, rules: Rules): NightFi
   if (withLoss.length === 0 || history.some(({ lock }) => lock === 'lost')) return [];
   const kept = history.filter(({ lock }) => lock === 'kept').length;
   const message = `a client lost its NFS lock in ${withLoss.length} of ${counted(runs.length, 'run')}`;
-  const finding = (weight: NightFinding['weight'], suffix: string): NightFinding[] => [
+  const finding = (weight: Weight, suffix: string): NightFinding[] => [
     { kind: 'lost-lock', weight, message: `${message}${suffix}`, runs: idsOf(withLoss) },
   ];
   if (kept >= rules.leastHistory) return finding('regression', `; none in ${counted(kept, 'accepted run')}`);
