@@ -13,6 +13,7 @@ import { shellQuote } from '../util/shell-quote.ts';
 import { startClockAgent, type ClockAgent } from './clock-agent.ts';
 import { lineSplitter } from '../util/line-splitter.ts';
 import { WallClock } from './wall-clock.ts';
+import { withResolvers } from '../util/concurrent.ts';
 
 /** The input and output of a running command. It emits `exit` with the status, and then `close`. */
 export interface CommandChannel extends Duplex {
@@ -122,10 +123,7 @@ export class RemoteMachine implements Machine {
   }
 
   async stream(command: string, onLine: (line: string, hostMs: number) => void): Promise<RunningCommand> {
-    let finish: (status: number | null) => void = () => undefined;
-    const ended = new Promise<number | null>((resolve) => {
-      finish = resolve;
-    });
+    const { promise: ended, resolve: finish } = withResolvers<number | null>();
     const channel = await new Promise<CommandChannel>((resolve, reject) => {
       let isSettled = false;
       const cancelTimeout = labClock.after(streamOpensWithinMs, () => {

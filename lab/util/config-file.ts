@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { UsageError, messageOf } from './errors.ts';
+import { UsageError, messageOf, unlessThrows } from './errors.ts';
 import { ifExists } from './files.ts';
 
 const maxBytes = 1024 * 1024;
@@ -25,12 +25,8 @@ export async function readConfigFile(file: string, name: string): Promise<string
 
 function decoded(bytes: Buffer, name: string): string {
   const encoding = encodingOf(bytes);
-  try {
-    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
-    if (!text.includes('\0')) return text;
-  } catch {
-    // Reported below.
-  }
+  const text = unlessThrows(() => new TextDecoder(encoding, { fatal: true }).decode(bytes));
+  if (text !== undefined && !text.includes('\0')) return text;
   const before = new TextDecoder(encoding).decode(bytes).split(/[\0\ufffd]/)[0] ?? '';
   const line = before.split(/\r\n?|\n/).length;
   throw new UsageError(`${name}, line ${line}: not encoded as ${encoding.toUpperCase()}`, 'save it as UTF-8');

@@ -112,6 +112,15 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
+/** Returns the result of synchronous work, or undefined if it throws. */
+export function unlessThrows<T>(work: () => T): T | undefined {
+  try {
+    return work();
+  } catch {
+    return undefined;
+  }
+}
+
 /** Returns a handler for `catch` that turns errors of one class into null, and rethrows all others. */
 export function ignoring(Expected: new (...args: never[]) => Error): (error: unknown) => null {
   return (error) => {

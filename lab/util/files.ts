@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { dirname, join } from 'node:path';
 import { makeFolder } from './make-folder.ts';
+import { unlessThrows } from './errors.ts';
 
 /** Returns the result of a file operation, or undefined if there is no such file. */
 export function ifExists<T>(operation: Promise<T>): Promise<T | undefined> {
@@ -24,11 +25,7 @@ export async function foldersIn(folder: string): Promise<string[]> {
 
 /** Returns the text of a file, or an empty text if it cannot be read for any reason. */
 export function readOrEmpty(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    return '';
-  }
+  return unlessThrows(() => readFileSync(file, 'utf8')) ?? '';
 }
 
 /** Replaces a file atomically: others see the old text or the new one. By default, waits until it is on disk. */

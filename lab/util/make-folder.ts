@@ -1,5 +1,6 @@
 import { mkdirSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { unlessThrows } from './errors.ts';
 
 /**
  * Creates a folder and its parents, unless it exists. Node's `recursive` option is not used, because it hangs on file systems that reject
@@ -24,9 +25,5 @@ export function makeFolderSync(path: string, mode = 0o777): void {
 }
 
 function isFolder(path: string): boolean {
-  try {
-    return statSync(path).isDirectory();
-  } catch {
-    return false;
-  }
+  return unlessThrows(() => statSync(path).isDirectory()) ?? false;
 }

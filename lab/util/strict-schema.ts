@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { z } from 'zod';
 import { didYouMean } from './did-you-mean.ts';
-import { inQuotes, messageOf } from './errors.ts';
+import { inQuotes, messageOf, unlessThrows } from './errors.ts';
 
 /** `maxStall` of lab.yaml and nightly.yaml, in seconds. */
 export const MaxStall = z.number().positive().max(86_400).optional();
@@ -63,11 +63,7 @@ export function plainMessage(issue: z.core.$ZodIssue): string {
 
 /** Parses JSON. @returns undefined if the text is not JSON or does not match the schema */
 export function validJson<T>(schema: z.ZodType<T>, text: string): T | undefined {
-  try {
-    return schema.safeParse(JSON.parse(text)).data;
-  } catch {
-    return undefined;
-  }
+  return unlessThrows(() => schema.safeParse(JSON.parse(text)).data);
 }
 
 /** Returns undefined if the file cannot be read, is not JSON or does not match the schema. */

@@ -8,7 +8,7 @@ import { knownCommands } from '../../lab/cli/load-commands.ts';
 import { configFile, logFile, pidFile } from '../../lab/machines/fabric/config.ts';
 import { logFileIn } from '../../lab/machines/host/install.ts';
 import { nightlyJsonSchema } from '../../lab/campaigns/nightly/config.ts';
-import { fenceSocket, machineSockets, nicSocket, nodeFiles } from '../../lab/providers/qemu/paths.ts';
+import { fabricSockets, machineSockets, nicSocket, nodeFiles } from '../../lab/providers/qemu/paths.ts';
 import { messageOf } from '../../lab/util/errors.ts';
 import { accepted } from './cli/accepted.ts';
 
@@ -91,7 +91,7 @@ const writtenFiles = [
   ...Object.values(nodeFiles('/state', '<node>')).slice(1),
   ...Object.values(machineSockets('/runtime', '<node>')),
   nicSocket('/runtime', '<node>', '<nic>'),
-  fenceSocket('/runtime', '<node>'),
+  fabricSockets('/runtime', '<node>').fence,
   ...[configFile, logFile, pidFile, logFileIn('/cache')],
 ].map((path) => basename(path));
 

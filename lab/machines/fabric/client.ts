@@ -19,6 +19,7 @@ import {
 } from './protocol.ts';
 import { takePart } from './time/take-part.ts';
 import { validJson } from '../../util/strict-schema.ts';
+import { withResolvers } from '../../util/concurrent.ts';
 
 /** A control connection to a running fabric. */
 export interface FabricConnection extends Fabric {
@@ -51,10 +52,7 @@ export async function connectFabric(
   let closing = false;
   let clock: ReturnType<typeof takePart> | undefined;
   let cause = 'the other end closed it';
-  let reportLost: (error: InfrastructureError) => void;
-  const lost = new Promise<InfrastructureError>((settle) => {
-    reportLost = settle;
-  });
+  const { promise: lost, resolve: reportLost } = withResolvers<InfrastructureError>();
 
   const onLine = (line: string): void => {
     const message = validJson(messageSchema, line);

@@ -65,19 +65,18 @@ async function installPackages(missing: readonly Requirement[], options: Install
   const packages = packagesOf(missing, 'debian');
   await options.progress.step(`install host packages: ${packages.join(' ')}`, async (progress) => {
     for (const each of missing) progress.note(`${each.name} is missing: it ${each.why}`);
-    const apt = aptGet({ ...options, progress });
-    const updateLists = (): Promise<void> =>
-      progress.step('apt-get update', () => update(apt, options.signal));
+    const aptOptions = { ...options, progress };
+    const updateLists = (): Promise<void> => progress.step('apt-get update', () => update(aptOptions));
     const areFresh = await hasFreshLists(options.aptLists ?? '/var/lib/apt/lists');
     if (!areFresh) await updateLists();
     const flags = ['-y', '--no-install-recommends', '-o', 'DPkg::Lock::Timeout=300'];
     const install = ['install', ...flags, ...packages];
     try {
-      await apt(install);
+      await aptGet(install, aptOptions);
     } catch (error) {
       if (!areFresh || !(error instanceof HostError)) throw error;
       await updateLists();
-      await apt(install);
+      await aptGet(install, aptOptions);
     }
   });
   const stillMissing = missingRequirements(options.host, options.wanted);
@@ -89,11 +88,11 @@ async function installPackages(missing: readonly Requirement[], options: Install
 }
 
 /** Runs `apt-get update` up to three times, because failures are often brief, e.g. a DNS error or a mirror that is syncing. */
-async function update(apt: ReturnType<typeof aptGet>, signal: AbortSignal): Promise<void> {
-  await pRetry(() => apt(['update']), {
+async function update(options: InstallOptions): Promise<void> {
+  await pRetry(() => aptGet(['update'], options), {
     retries: 2,
     minTimeout: 300,
-    shouldRetry: ({ error }) => error instanceof HostError && !signal.aborted,
+    shouldRetry: ({ error }) => error instanceof HostError && !options.signal.aborted,
   });
 }
 
@@ -101,38 +100,34 @@ async function update(apt: ReturnType<typeof aptGet>, signal: AbortSignal): Prom
  * Runs apt-get with a time limit and logs its output. apt waits for the lock of dpkg (DPkg::Lock::Timeout), but not for the lock of the
  * package lists, so this function waits for the lists lock itself.
  */
-function aptGet(options: InstallOptions): (parameters: readonly string[]) => Promise<void> {
+async function aptGet(parameters: readonly string[], options: InstallOptions): Promise<void> {
   const logFile = logFileIn(options.folder);
-  return async (parameters) => {
-    const deadline = performance.now() + busyTimeoutMs;
-    for (;;) {
-      const result = await runProgram('apt-get', parameters, {
-        env: {
-          ...options.env,
-          PATH: options.host.path,
-          DEBIAN_FRONTEND: 'noninteractive',
-          LC_ALL: 'C.UTF-8',
-        },
-        timeoutMs: installTimeoutMs,
-        graceMs: 10_000,
-        signal: options.signal,
-        onLine: (line) => {
-          if (/^(Need to get|Fetched) /.test(line)) options.progress.note(line);
-        },
-      });
-      await appendFile(logFile, `$ apt-get ${parameters.join(' ')}\n${result.output}\n`);
-      if (result.succeeded) return;
-      const busy = /Could not get lock|Unable to lock/.test(result.output);
-      if (busy && performance.now() < deadline) {
-        await pause(2000, options.signal);
-        continue;
-      }
+  const deadline = performance.now() + busyTimeoutMs;
+  for (;;) {
+    const result = await runProgram('apt-get', parameters, {
+      env: {
+        ...options.env,
+        PATH: options.host.path,
+        DEBIAN_FRONTEND: 'noninteractive',
+        LC_ALL: 'C.UTF-8',
+      },
+      timeoutMs: installTimeoutMs,
+      graceMs: 10_000,
+      signal: options.signal,
+      onLine: (line) => {
+        if (/^(Need to get|Fetched) /.test(line)) options.progress.note(line);
+      },
+    });
+    await appendFile(logFile, `$ apt-get ${parameters.join(' ')}\n${result.output}\n`);
+    if (result.succeeded) return;
+    const busy = /Could not get lock|Unable to lock/.test(result.output);
+    if (!busy || performance.now() >= deadline)
       throw new HostError(
         `apt-get ${parameters.join(' ')} ${result.how}:\n${lastLines(result.output, 12)}`,
         `the full output is in ${logFile}; 'dpkg --configure -a' repairs an interrupted installation`,
       );
-    }
-  };
+    await pause(2000, options.signal);
+  }
 }
 
 export function logFileIn(folder: string): string {

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import { strictShape } from '../../util/strict-schema.ts';
+import { unlessThrows } from '../../util/errors.ts';
 
 /** An HTTP(S) URL with an optional login, port and path. Characters that would need quoting in apt's files are not allowed. */
 const address = String.raw`https?://([\w.~%!$&*+=:-]+@)?[A-Za-z0-9.-]+(:\d+)?(/[\w.~%+=:/-]*)?`;
@@ -15,11 +16,8 @@ function matching(pattern: string, rule: string) {
 /** Rejects a login with spaces or control characters, because apt's files cannot represent them. */
 function hasPlainLogin(url: string): boolean {
   const { username, password } = new URL(url);
-  try {
-    return !/[\s\p{Cc}]/u.test(decodeURIComponent(username + password));
-  } catch {
-    return false;
-  }
+  const login = unlessThrows(() => decodeURIComponent(username + password));
+  return login !== undefined && !/[\s\p{Cc}]/u.test(login);
 }
 
 /** Where the packages of the system image come from. Omitted values are taken from this host's apt settings. */

@@ -1,4 +1,5 @@
 import { LineCounter, isMap, isScalar, isSeq, parse, parseDocument, visit } from 'yaml';
+import { unlessThrows } from '../../util/errors.ts';
 
 /** The scalar values of an Ansible role's variables. */
 export type Variables = ReadonlyMap<string, string>;
@@ -14,11 +15,7 @@ export function variablesOf(texts: ReadonlyMap<string, string | undefined>): Var
 }
 
 function parseOrUndefined(text: string): unknown {
-  try {
-    return parse(text, { logLevel: 'error' });
-  } catch {
-    return undefined;
-  }
+  return unlessThrows<unknown>(() => parse(text, { logLevel: 'error' }));
 }
 
 function flattenScalars(value: unknown, name: string): [string, string][] {

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -8,6 +7,7 @@ import { cacheDirectory, makePrivateFolder } from '../../providers/qemu/paths.ts
 import { cachedBuild } from '../../util/cached-build.ts';
 import type { Progress } from '../../util/progress.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
+import { shortHash } from '../../util/short-hash.ts';
 
 const suite = 'bookworm';
 
@@ -30,10 +30,7 @@ export async function ensureTools(
   source: PackageSource = {},
 ): Promise<string> {
   const folder = join(cacheDirectory(), 'tools');
-  const id = createHash('sha256')
-    .update(JSON.stringify([suite, options, tarSelection]))
-    .digest('hex')
-    .slice(0, 16);
+  const id = shortHash(JSON.stringify([suite, options, tarSelection]), 16);
   const root = join(folder, id);
   await makePrivateFolder(folder);
   return await cachedBuild(

@@ -13,14 +13,7 @@ import { gateOf, guestBootDate, timeKindOf } from './arguments.ts';
 import type { Accelerator, Hardware, MachineSpec } from './arguments.ts';
 import type { Image } from './image.ts';
 import { createOverlay, quitMachine, saveState, startMachine } from './machine.ts';
-import {
-  cacheDirectory,
-  commandSockets,
-  gateSocket,
-  machineSockets,
-  makePrivateFolder,
-  runtimeRoot,
-} from './paths.ts';
+import { cacheDirectory, fabricSockets, machineSockets, makePrivateFolder, runtimeRoot } from './paths.ts';
 import { endMachine } from './process.ts';
 import { qemuVersion, savedStateVersion } from '../../machines/host/qemu-versions.ts';
 import { untilTakesCommands } from '../../machines/wake.ts';
@@ -94,8 +87,8 @@ async function bootAndFreeze(
       },
       nicMacs: Array.from({ length: hardware.nics }, (_, index) => `52:54:00:00:01:0${index}`),
       nicSockets: [],
-      commandSocket: commandSockets(runtime, 'base').guest,
-      ...(timeKindOf(accelerator) === 'virtual' ? { gateSocket: gateSocket(runtime, 'base') } : {}),
+      commandSocket: fabricSockets(runtime, 'base').commands.guest,
+      ...(timeKindOf(accelerator) === 'virtual' ? { gateSocket: fabricSockets(runtime, 'base').gate } : {}),
     };
     const endFabric = await startBaseFabric(runtime, spec);
     try {
@@ -118,7 +111,7 @@ async function bootAndFreeze(
 
 /** Starts a fabric for the base machine alone, and joins its virtual clock, if it has one. @returns a function that ends the fabric */
 async function startBaseFabric(runtime: string, spec: MachineSpec): Promise<() => Promise<void>> {
-  const sockets = commandSockets('', 'base'); // Without a folder, because the fabric takes bare file names.
+  const sockets = fabricSockets('', 'base').commands; // Without a folder, because the fabric takes bare file names.
   await startFabric({
     directory: runtime,
     networks: ['unused'], // A fabric needs at least one network, but the base machine is on none.
@@ -138,7 +131,7 @@ async function startBaseFabric(runtime: string, spec: MachineSpec): Promise<() =
 
 /** Waits until the boot is complete, and loads the programs that provisioning uses into the page cache, which the clones inherit. */
 async function finishBoot(runtime: string, spec: MachineSpec, signal: AbortSignal): Promise<void> {
-  const machine = commandMachine('base', commandSockets(runtime, 'base').clients);
+  const machine = commandMachine('base', fabricSockets(runtime, 'base').commands.clients);
   try {
     await untilTakesCommands(machine, 'the base machine', { timeoutMs: 240_000, everyMs: 500, signal });
     await machine.exec('systemctl is-system-running --wait', {

@@ -5,7 +5,7 @@ import { hexToken } from '../../util/lab-token.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { macAddress } from './arguments.ts';
 import { interfacesFile } from './image-content.ts';
-import { commandSockets } from './paths.ts';
+import { fabricSockets } from './paths.ts';
 import type { LabPlace } from './place.ts';
 
 /** Turns a new clone of the base machine into a node. @param hostKey the private key of the node's sshd */
@@ -15,7 +15,7 @@ export async function giveIdentity(
   hostKey: string,
   signal: AbortSignal,
 ): Promise<void> {
-  const machine = commandMachine(node.name, commandSockets(place.runtime, node.name).clients);
+  const machine = commandMachine(node.name, fabricSockets(place.runtime, node.name).commands.clients);
   try {
     await untilTakesCommands(machine, `the clone for ${node.name}`, { timeoutMs: 90_000, signal });
     await machine.exec('sh -s', { timeoutMs: 60_000, signal, input: identityScript(place, node, hostKey) });

@@ -10,11 +10,11 @@ import type { RemoteMachine } from '../../machines/remote-machine.ts';
 import { SshMachine } from '../../machines/ssh.ts';
 import { seedCommand, wake } from '../../machines/wake.ts';
 import type { Lab, ShellAccess } from '../../provider.ts';
-import { together } from '../../util/concurrent.ts';
+import { together, withResolvers } from '../../util/concurrent.ts';
 import { hasVirtualTime } from '../../util/lab-clock.ts';
 import { acceleratorName } from './arguments.ts';
 import { continueLoaded, createOverlay, quitMachine, saveState, sshPort, startMachine } from './machine.ts';
-import { commandSockets, machineSockets, nodeFiles } from './paths.ts';
+import { fabricSockets, machineSockets, nodeFiles } from './paths.ts';
 import { machineSpec, type LabPlace } from './place.ts';
 import { endMachine, killNow, processesIn, runningPid } from './process.ts';
 import { connectQmp, runState, type Qmp } from '../../machines/qmp.ts';
@@ -39,12 +39,10 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
   /** NICs with an unplugged cable, as `<node> <nic>`. */
   const unplugged = new Set<string>();
   let closing = false;
-  let reportBroken: (message: string, hint?: string) => void = () => undefined;
-  const broken = new Promise<never>((_, reject) => {
-    reportBroken = (message, hint) => {
-      reject(new InfrastructureError(message, hint));
-    };
-  });
+  const { promise: broken, reject } = withResolvers<never>();
+  const reportBroken = (message: string, hint?: string): void => {
+    reject(new InfrastructureError(message, hint));
+  };
   broken.catch(() => undefined);
   void fabric.lost.then((error) => {
     reportBroken(`the fabric ended unexpectedly: ${error.message}`, `see ${join(runtime, 'fabric.log')}`);
@@ -93,7 +91,7 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
     hostKey: place.machines.hostKeys[node] ?? '',
   });
   const machines = names.map((name) => {
-    const { clients } = commandSockets(runtime, name);
+    const { clients } = fabricSockets(runtime, name).commands;
     // Clusters that an older version of lab started have no command socket, and use SSH.
     return existsSync(clients) ? commandMachine(name, clients) : new SshMachine(name, () => accessTo(name));
   });

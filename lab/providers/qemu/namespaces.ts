@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import type { HostKind } from '../../machines/host/programs.ts';
-import { messageOf } from '../../util/errors.ts';
+import { messageOf, unlessThrows } from '../../util/errors.ts';
 import { lastLines, runProgram } from '../../util/run-program.ts';
 import { readOrEmpty } from '../../util/files.ts';
 
@@ -48,7 +48,8 @@ function refusalFrom(output: string, root: boolean, fsRoot: string): NamespaceRe
   if (root) return { why: `root lacks the capability CAP_SYS_ADMIN (${output})`, remedy: privilegedHint };
   const read = (path: string): string => readOrEmpty(join(fsRoot, path));
   if (/\/etc\/sub[ug]id/.test(output)) {
-    const username = userName();
+    // Fall back to the uid if the user has no entry in /etc/passwd, as in some containers.
+    const username = unlessThrows(() => userInfo().username) ?? String(process.getuid?.());
     const range = freeRange(read('etc/subuid') + read('etc/subgid'));
     return {
       why: `user ${username} has no range in /etc/subuid and /etc/subgid`,
@@ -65,15 +66,6 @@ function refusalFrom(output: string, root: boolean, fsRoot: string): NamespaceRe
         remedy: `sudo sysctl -w ${name}=${allowingValue}; to make it permanent, add it to /etc/sysctl.d/`,
       };
   return { why: output, remedy: 'run lab as root, which needs no user namespace' };
-}
-
-/** Falls back to the uid if the user has no entry in /etc/passwd, as in some containers. */
-function userName(): string {
-  try {
-    return userInfo().username;
-  } catch {
-    return String(process.getuid?.());
-  }
 }
 
 /** Returns a range of subordinate ids above all existing ranges, because the ranges of two users must not overlap. */

@@ -87,22 +87,17 @@ export function nicSocket(runtime: string, node: string, nic: string): string {
   return join(runtime, `${node}.${nic}`);
 }
 
-/** The fabric's socket for the fencing requests of a server. */
-export function fenceSocket(runtime: string, node: string): string {
-  return join(runtime, `${node}.fence`);
-}
-
-/** The fabric's two sockets for running commands on a node: QEMU connects to `guest`, and lab processes to `clients`. */
-export function commandSockets(runtime: string, node: string): { guest: string; clients: string } {
-  return { guest: join(runtime, `${node}.run`), clients: join(runtime, `${node}.ask`) };
-}
-
-/** The fabric's socket for the clock plugin (the "gate") of a machine in virtual time. */
-export function gateSocket(runtime: string, node: string): string {
-  return join(runtime, `${node}.gate`);
-}
-
-/** The fabric's socket for the second serial port of a node. */
-export function serialSocket(runtime: string, node: string): string {
-  return join(runtime, `${node}.com2`);
+/** The fabric's other sockets for a node. */
+export function fabricSockets(runtime: string, node: string) {
+  const at = (ending: string): string => join(runtime, `${node}.${ending}`);
+  return {
+    /** For the fencing requests of a server. */
+    fence: at('fence'),
+    /** For running commands: QEMU connects to `guest`, and lab processes to `clients`. */
+    commands: { guest: at('run'), clients: at('ask') },
+    /** For the clock plugin (the "gate") of a machine in virtual time. */
+    gate: at('gate'),
+    /** For the second serial port. */
+    serial: at('com2'),
+  };
 }

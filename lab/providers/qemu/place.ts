@@ -1,15 +1,7 @@
 import { z } from 'zod';
 import { nodeNamed } from '../../machines/topology.ts';
 import { Accelerator, hardwareOf, macAddress, type MachineSpec } from './arguments.ts';
-import {
-  commandSockets,
-  fenceSocket,
-  gateSocket,
-  machineSockets,
-  nicSocket,
-  nodeFiles,
-  serialSocket,
-} from './paths.ts';
+import { fabricSockets, machineSockets, nicSocket, nodeFiles } from './paths.ts';
 import type { LabRequest } from '../../provider.ts';
 
 /** `.lab/<name>/machines.json`, which later commands read to reach the machines. It has mode 0600, as it holds SSH keys. */
@@ -40,6 +32,7 @@ export function machineSpec(place: LabPlace, node: string): MachineSpec {
   const { runtime, machines } = place;
   const definition = nodeNamed(place.topology.nodes, node);
   const hardware = hardwareOf(definition, place.topology);
+  const sockets = fabricSockets(runtime, node);
   return {
     name: `${place.name}-${node}`,
     hardware,
@@ -52,9 +45,9 @@ export function machineSpec(place: LabPlace, node: string): MachineSpec {
     },
     nicMacs: definition.nics.map((nic) => macAddress(place.name, node, nic.name)),
     nicSockets: definition.nics.map((nic) => nicSocket(runtime, node, nic.name)),
-    ...(hardware.secondSerial ? { serialSocket: serialSocket(runtime, node) } : {}),
-    commandSocket: commandSockets(runtime, node).guest,
-    ...(machines.accelerator.gateVersion !== undefined ? { gateSocket: gateSocket(runtime, node) } : {}),
-    ...(definition.role === 'server' ? { fenceSocket: fenceSocket(runtime, node) } : {}),
+    ...(hardware.secondSerial ? { serialSocket: sockets.serial } : {}),
+    commandSocket: sockets.commands.guest,
+    ...(machines.accelerator.gateVersion !== undefined ? { gateSocket: sockets.gate } : {}),
+    ...(definition.role === 'server' ? { fenceSocket: sockets.fence } : {}),
   };
 }

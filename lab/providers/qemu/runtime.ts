@@ -5,15 +5,7 @@ import { startFabric, stopFabric } from '../../machines/fabric/start.ts';
 import { serversOf } from '../../machines/topology.ts';
 import { together } from '../../util/concurrent.ts';
 import { gateOf } from './arguments.ts';
-import {
-  commandSockets,
-  fenceSocket,
-  machineSockets,
-  makePrivateFolder,
-  nicSocket,
-  runtimePointerFile,
-  serialSocket,
-} from './paths.ts';
+import { fabricSockets, machineSockets, makePrivateFolder, nicSocket, runtimePointerFile } from './paths.ts';
 import { machineSpec, type LabPlace } from './place.ts';
 import { endMachine, killNow, nodesIn, strayProcesses } from './process.ts';
 
@@ -39,18 +31,16 @@ export async function prepareRuntime(place: LabPlace): Promise<void> {
     ),
     powerSwitch: serversOf(topology).map(({ name }) => ({
       node: name,
-      channel: fenceSocket('', name),
+      channel: fabricSockets('', name).fence,
       monitor: machineSockets('', name).switchQmp,
     })),
-    commands: topology.nodes.map(({ name }) => ({ node: name, ...commandSockets('', name) })),
-    ...(topology.serialLines === undefined
-      ? {}
-      : {
-          serialLines: topology.serialLines.map(({ between: [one, other] }) => [
-            serialSocket('', one),
-            serialSocket('', other),
-          ]),
-        }),
+    commands: topology.nodes.map(({ name }) => ({ node: name, ...fabricSockets('', name).commands })),
+    ...(topology.serialLines && {
+      serialLines: topology.serialLines.map(({ between: [one, other] }) => [
+        fabricSockets('', one).serial,
+        fabricSockets('', other).serial,
+      ]),
+    }),
     ...(isVirtual
       ? { gates: topology.nodes.map((node) => gateOf(machineSpec(place, node.name), node.name)) }
       : {}),

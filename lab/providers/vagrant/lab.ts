@@ -12,6 +12,7 @@ import { fencingFiles, type FenceConfig } from './fencing/files.ts';
 import { guestNetwork } from './guest-network.ts';
 import type { Hypervisor, MachineId } from './hypervisor.ts';
 import type { VagrantState } from './state.ts';
+import { withResolvers } from '../../util/concurrent.ts';
 
 export interface VagrantSetup extends LabRequest {
   /** `.lab/<name>` */
@@ -35,12 +36,10 @@ export function openVagrantLab(setup: VagrantSetup, { checkEveryMs }: { checkEve
   const names = topology.nodes.map((node) => node.name);
   const switchedOffByLab = new Set<string>();
   let closing = false;
-  let reportBroken: (message: string, hint?: string) => void = () => undefined;
-  const broken = new Promise<never>((_, reject) => {
-    reportBroken = (message, hint) => {
-      reject(new InfrastructureError(message, hint));
-    };
-  });
+  const { promise: broken, reject } = withResolvers<never>();
+  const reportBroken = (message: string, hint?: string): void => {
+    reject(new InfrastructureError(message, hint));
+  };
   broken.catch(() => undefined);
 
   const idOf = (node: string): MachineId => {

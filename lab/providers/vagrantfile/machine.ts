@@ -4,6 +4,7 @@ import { addressOf, prefixOf, type Nic, type Node, type Topology } from '../../m
 import { safeName } from './names.ts';
 import type { VagrantfileRequest } from './request.ts';
 import { rubyString } from './ruby.ts';
+import { ipv4Text } from '../../machines/fabric/frame.ts';
 
 /** Ruby expressions for the settings that users choose when Vagrant runs. Only a standalone Vagrantfile has them. */
 export interface ChosenHardware {
@@ -51,8 +52,7 @@ export function addressOptions(nic: Nic): string {
 
 /** 24 -> 255.255.255.0 */
 export function netmaskOf(prefix: number): string {
-  const bits = prefix === 0 ? 0 : (0xffffffff << (32 - prefix)) >>> 0;
-  return [24, 16, 8, 0].map((shift) => String((bits >>> shift) & 0xff)).join('.');
+  return ipv4Text(prefix === 0 ? 0 : 0xffffffff << (32 - prefix));
 }
 
 /** Returns memory and processors for all machines if they are the same; otherwise each machine sets its own. */

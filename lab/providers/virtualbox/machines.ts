@@ -126,24 +126,23 @@ async function waitForInfo(
   isDone: (info: MachineInfo | undefined) => boolean,
   signal?: AbortSignal,
 ): Promise<MachineInfo | undefined> {
-  const seen = await waitFor<{ info: MachineInfo | undefined } | { failure: LabError }>(
+  const seen = await waitFor<MachineInfo | undefined | LabError>(
     `${id} to be ${awaited}`,
     async () => {
-      let info;
       try {
-        info = await infoOf(tools, id);
+        const info = await infoOf(tools, id);
+        if (isDone(info)) return { done: true, value: info };
+        const state = info === undefined ? 'missing' : `${info.state}${info.locked ? ', locked' : ''}`;
+        return { done: false, state };
       } catch (error) {
-        if (error instanceof LabError) return { done: true, value: { failure: error } };
+        if (error instanceof LabError) return { done: true, value: error };
         throw error;
       }
-      if (isDone(info)) return { done: true, value: { info } };
-      const state = info === undefined ? 'missing' : `${info.state}${info.locked ? ', locked' : ''}`;
-      return { done: false, state };
     },
     { timeoutMs: settleTimeoutMs, everyMs: checkEveryMs, signal },
   );
-  if ('failure' in seen) throw seen.failure;
-  return seen.info;
+  if (seen instanceof LabError) throw seen;
+  return seen;
 }
 
 /** Runs a command. VirtualBox refuses it if the machine has already reached the wanted state, and that refusal is ignored. */

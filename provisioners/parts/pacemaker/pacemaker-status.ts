@@ -1,6 +1,7 @@
 import { createRequire } from 'node:module';
 import type * as FastXmlParser from 'fast-xml-parser';
 import { z } from 'zod';
+import { unlessThrows } from '../../../lab/util/errors.ts';
 
 /** The status of the cluster, as crm_mon reports it on one node. */
 export interface ClusterStatus {
@@ -56,7 +57,7 @@ export function parseStatus(xml: string): ClusterStatus | undefined {
     parseAttributeValue: false,
     isArray: (name) => ['node', 'resource', 'group', 'clone', 'resource_history', 'ban'].includes(name),
   });
-  const parsed = Status.safeParse(tryParse(parser, xml));
+  const parsed = Status.safeParse(unlessThrows<unknown>(() => parser.parse(xml)));
   if (!parsed.success) return undefined;
   const { summary, nodes, resources, node_history: history, bans } = parsed.data['pacemaker-result'];
   const parents = [resources, ...resources.clone];
@@ -98,12 +99,4 @@ function bansForFailures(history: z.infer<typeof History>): ClusterStatus['bans'
   return history.resource_history
     .filter((each) => score(each['@fail-count']) >= (score(each['@migration-threshold']) || Infinity))
     .map((each) => ({ node: history['@name'], resource: String(each['@id']), cause: 'failures' }));
-}
-
-function tryParse(parser: FastXmlParser.XMLParser, xml: string): unknown {
-  try {
-    return parser.parse(xml);
-  } catch {
-    return undefined;
-  }
 }

@@ -11,6 +11,7 @@ import { isSbdDevice, sbdOf, watchdogWaitOf } from '../../../lab/own-cluster/fen
 import { attribute, descendantsOf } from '../../../lab/own-cluster/tools/element.ts';
 import type { FenceLevel } from '../../../lab/stack/fault-targets.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
+import { unlessThrows } from '../../../lab/util/errors.ts';
 
 export function fences(settings: Settings): boolean {
   return isOn(String(settings['property.fencing-enabled'] ?? settings['property.stonith-enabled'] ?? true));
@@ -108,11 +109,7 @@ function levelsOf(layout: Layout, victim: string, settings: Settings): Level[] {
 }
 
 function matchesPattern(pattern: string, name: string): boolean {
-  try {
-    return pattern !== '' && new RegExp(pattern).test(name);
-  } catch {
-    return false;
-  }
+  return pattern !== '' && unlessThrows(() => new RegExp(pattern).test(name)) === true;
 }
 
 const watchdogExplanation = {

@@ -2,7 +2,7 @@ import type { Resource } from '../../../lab/own-cluster/cluster.ts';
 import { kindOf } from '../../../lab/own-cluster/resources.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import { allEditions, wholeSecondsBetween } from '../../parts/guest/setting-values.ts';
+import { allEditions, wholeSeconds } from '../../parts/guest/setting-values.ts';
 import { wait, file, run } from '../../parts/guest/steps.ts';
 import { clientsWithTimeout, webClients } from '../../parts/web/web-clients.ts';
 import type { Layout } from '../layout.ts';
@@ -19,9 +19,7 @@ const timeout = 'client.timeout';
 const timeoutSetting: Setting = {
   name: timeout,
   description: 'How long a client waits for an answer.',
-  unit: 's',
-  defaults: allEditions(2),
-  schema: wholeSecondsBetween(2, 600),
+  ...wholeSeconds(allEditions(2), { min: 2, max: 600 }),
 };
 
 function workloadTiming(settings: Settings): { directory: string; intervalMs: number; timeoutMs: number } {

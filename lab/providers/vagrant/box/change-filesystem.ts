@@ -2,7 +2,7 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 import { HostError } from '../../../util/errors.ts';
 import type { BoxChanges } from './changes.ts';
-import { runTool } from './run-tool.ts';
+import { runTool, type ToolOptions } from './run-tool.ts';
 
 /**
  * Changes an ext4 file system in an image file, without mounting it and so without root.
@@ -18,7 +18,7 @@ export async function changeFileSystem(
   const contents = join(folder, 'contents');
   await mkdir(contents);
   await Promise.all(changes.files.map(({ content }, i) => writeFile(join(contents, String(i)), content)));
-  await debugfs(folder, ['-w'], disk, editCommands(changes, 'contents'), signal);
+  await debugfs(['-w'], disk, editCommands(changes, 'contents'), { cwd: folder, signal });
   await rm(contents, { recursive: true });
   await runTool(['e2fsck', '-f', '-n', disk], { cwd: folder, signal });
 }
@@ -65,21 +65,17 @@ export function editCommands(changes: BoxChanges, contents: string): string[] {
 
 /** Runs debugfs. It always exits with status 0, so any line on standard error other than its version counts as a failure. */
 export async function debugfs(
-  folder: string,
-  options: readonly string[],
+  flags: readonly string[],
   disk: string,
   commands: readonly string[],
-  signal: AbortSignal,
+  options: ToolOptions,
 ): Promise<void> {
-  const { stderr } = await runTool(['debugfs', ...options, '-f', '-', disk], {
-    cwd: folder,
-    signal,
-    input: `${commands.join('\n')}\n`,
-  });
+  const input = `${commands.join('\n')}\n`;
+  const { stderr } = await runTool(['debugfs', ...flags, '-f', '-', disk], { ...options, input });
   const errors = stderr.split('\n').filter((line) => line.trim() !== '' && !/^debugfs \d/.test(line));
   if (errors.length > 0)
     throw new HostError(
-      `debugfs failed on ${join(folder, disk)}: ${errors.join('; ')}`,
+      `debugfs failed on ${join(options.cwd, disk)}: ${errors.join('; ')}`,
       'check that the cache folder has space',
     );
 }

@@ -1,4 +1,4 @@
-import { createHash, type Hash } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';
 import { open, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -56,7 +56,7 @@ export async function packBox(packing: Packing, progress: Progress, signal: Abor
 /** Creates a bootable raw disk and returns its size in bytes. The size is rounded up to whole GiB, which vagrant-libvirt requires. */
 async function makeDisk({ image, hostName, work }: Packing, signal: AbortSignal): Promise<number> {
   await runTool(['cp', '--sparse=always', '--reflink=auto', '--', image, partition], { cwd: work, signal });
-  const read = (commands: string[]): Promise<void> => debugfs(work, [], partition, commands, signal);
+  const read = (commands: string[]): Promise<void> => debugfs([], partition, commands, { cwd: work, signal });
   // This fails if a file that GRUB needs is missing.
   await read(Object.values(bootLinks).map((path) => `stat ${path}`));
   await changeFileSystem(work, partition, boxChanges(hostName), signal);
@@ -96,22 +96,19 @@ async function archive(
   await runTool(['tar', '--create', ...owner, `--file=${tar}`, '--', ...names], { cwd: folder, signal });
   for (const name of names) await rm(join(folder, name));
   const sha256 = createHash('sha256');
+  async function* hashing(chunks: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
+    for await (const chunk of chunks) {
+      sha256.update(chunk);
+      yield chunk;
+    }
+  }
   const source = createReadStream(join(folder, tar));
   try {
-    await pipeline(source, createGzip({ level: 0 }), hashing(sha256), createWriteStream(target), { signal });
+    await pipeline(source, createGzip({ level: 0 }), hashing, createWriteStream(target), { signal });
   } catch (error) {
     if (signal.aborted) throw new InterruptedError();
     throw error;
   }
   await rm(join(folder, tar));
   return sha256.digest('hex');
-}
-
-function hashing(hash: Hash): (chunks: AsyncIterable<Buffer>) => AsyncIterable<Buffer> {
-  return async function* (chunks) {
-    for await (const chunk of chunks) {
-      hash.update(chunk);
-      yield chunk;
-    }
-  };
 }

@@ -2,6 +2,7 @@ import { HostError, InfrastructureError, messageOf } from '../../../util/errors.
 import type { Machine, RunningCommand } from '../../../machines/machine.ts';
 import { guestProgram, perlCommand } from '../../../util/guest-program.ts';
 import { pause, within } from '../../../util/wait.ts';
+import { withResolvers } from '../../../util/concurrent.ts';
 
 export interface CaptureRequest {
   machine: Machine;
@@ -78,11 +79,8 @@ async function openStream(
   { machine, nic, expression, peers, onFrame }: CaptureRequest,
   reportMissed: CaptureRequest['onMissed'],
 ): Promise<RunningCommand> {
-  let onReady: (isReady: true) => void = () => undefined;
   let lastLine = '';
-  const ready = new Promise<true>((resolve) => {
-    onReady = resolve;
-  });
+  const { promise: ready, resolve: onReady } = withResolvers<true>();
   const program = guestProgram(new URL('capture.pl', import.meta.url));
   const command = `exec ${perlCommand(program, nic, expression, ...peers)}`;
   const running = await machine.stream(command, (line, arrivedMs) => {

@@ -14,15 +14,10 @@ interface ReportedFrame {
  * a timestamp within 100 ms and that this capture has not reported yet.
  * @returns a function that returns whether another capture has reported the same frame
  */
-export function duplicateDetector(): (
-  capture: string,
-  bytes: string,
-  atMs: number,
-  arrivedMs: number,
-) => boolean {
+export function duplicateDetector() {
   const seen = new Map<string, ReportedFrame[]>();
   let nextSweepMs = 0;
-  return (capture, bytes, atMs, arrivedMs) => {
+  return (capture: string, bytes: string, atMs: number, arrivedMs: number): boolean => {
     if (arrivedMs >= nextSweepMs) {
       nextSweepMs = arrivedMs + rememberMs / 2;
       for (const [key, list] of seen) {
