@@ -21,8 +21,11 @@ export function headlineOf({ kind, cause, causeId }: Violation): string {
 
 export function summaryOf({ tries, findings, seconds, isComplete, missingShards }: Hunt): string {
   const shards = missingShards ? ` Missing or unfinished shards: ${missingShards.join(', ')}.` : '';
-  // Count the state of the servers before the last step of each try, and at each moment that the try recorded.
-  const observations = tries.flatMap((each) => [each, ...each.outcome.moments]);
+  // Count the distinct cluster states, sampled at each try's last step and after it. A missed try never reached its planned state.
+  const observations = tries.flatMap((each) => [
+    ...(each.outcome.isMissed ? [] : [each]),
+    ...each.outcome.moments,
+  ]);
   const states = new Set(observations.map(({ servers }) => servers.words));
   return `${counted(tries.length, 'try', 'tries')} in ${formatDuration(seconds)} reached ${counted(states.size, 'combination')} of server and replica states. ${findings.length === 0 ? 'No finding' : counted(findings.length, 'finding')}.${isComplete ? '' : ' The hunt is not complete.'}${shards}`;
 }

@@ -39,7 +39,7 @@ export interface SweptWindow {
   /** The stall of each run that passed or failed. `open`: it had not ended. `standing`: how it compares with the prediction. */
   measured: { id: string; seconds: number; open: boolean; verdict: Verdict; standing: Standing }[];
   distribution: Distribution | null;
-  /** The prediction before the first run of the combination. */
+  /** The stall predicted for the first run of the combination. */
   predicted: NonNullable<Window['prediction']> | null;
   /** The budget of the first run. In virtual time, those of the other runs can differ. */
   budgetSeconds: number;
@@ -133,7 +133,10 @@ function settingOf({ settings }: RunRecord, name: string): Value {
   return withImplied(settings)[name] ?? '';
 }
 
+const unitFactors: Record<string, number> = { ms: 0.001, m: 60, min: 60, h: 3600, M: 1024, G: 1024 ** 2 };
+
+/** Sorts numbers, times such as 500ms and sizes such as 1G by their amount, and other values alphabetically. */
 function ascending(a: Value, b: Value): number {
-  // Values such as 5s and 120s are sorted by their numbers too.
-  return parseFloat(String(a)) - parseFloat(String(b)) || String(a).localeCompare(String(b), 'en');
+  const amount = (text: string): number => parseFloat(text) * (unitFactors[text.replace(/^[\d.]+/, '')] ?? 1);
+  return amount(String(a)) - amount(String(b)) || String(a).localeCompare(String(b), 'en');
 }

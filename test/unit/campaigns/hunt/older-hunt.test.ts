@@ -52,6 +52,8 @@ describe('hunt.json of an older release', () => {
       ]);
       expect(remediesFor({}, { 'property.stonith-timeout': 20 }, harms)).to.have.length(1);
       expect(summaryOf(hunt)).to.include('reached 3 combinations');
+      const missed = hunt.tries.map((each) => ({ ...each, outcome: { ...each.outcome, isMissed: true } }));
+      expect(summaryOf({ ...hunt, tries: missed })).to.include('reached 2 combinations');
       expect(gapsOf(hunt).join()).to.include('during a takeover').and.not.include('resync');
       const fitting = (action: string, on: 'active' | 'standby') =>
         hunt.runs['key']?.moments.map((each) => canBeNextStep({ do: action, on }, [], each));

@@ -47,9 +47,14 @@ describe('a sweep of records', () => {
     expect(renderSweep(sweep, { colour: false, width: 120 })).to.match(/≥ [\d.]+ s +> 61.2 s +- /);
   });
 
-  it('sorts values with a unit by their numbers', () => {
-    const runs = ['20s', '120s', '5s'].map((timeout, i) => sweptRun(`r${i}`, 20, { timeout }));
-    expect(sweepOf(runs).axes[0]?.values).to.deep.equal(['5s', '20s', '120s']);
+  it('sorts values with a unit by their amount', () => {
+    for (const values of [
+      ['500ms', '5s', '20s', '1min', '120s'],
+      ['250K', '100M', '1G'],
+    ]) {
+      const runs = values.toReversed().map((limit, i) => sweptRun(`r${i}`, 20, { limit }));
+      expect(sweepOf(runs).axes[0]?.values).to.deep.equal(values);
+    }
   });
 
   it('sorts numbers as numbers, over several settings', () => {
