@@ -34,7 +34,7 @@ function impliedFor(settings: Settings): Settings {
 
 /** Returns true if the user's files disagree on a setting, e.g. a different `deadtime` per server, and it was not overridden. */
 export function differsBetweenFiles(settings: Settings, name: string): boolean {
-  // The setting `asWritten` lists all such settings, each with the one value that lab uses as its default, as `name=value; name=value`.
+  // The setting `asWritten` lists such settings as `name=value; name=value`. If one still has the listed value, it was not overridden.
   return `; ${String(settings['asWritten'])}; `.includes(`; ${name}=${String(settings[name])}; `);
 }
 

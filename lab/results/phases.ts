@@ -16,7 +16,7 @@ export interface PhaseFacts {
   /** Number of its colour, 1 to 8. Phases that usually follow each other have different ones. */
   colour: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
   /**
-   * The earliest of these events ends the phase. The list is empty if the end is instead derived from the state or the story of the run.
+   * The earliest of these events ends the phase. The list is empty if no single event marks the end, which is then calculated.
    * The field is omitted for phases that last until the end of the stall, and for the phases of a wait for a lock.
    */
   ends?: readonly Ending[];

@@ -94,7 +94,7 @@ async function readByClients(
       const others = writers.filter(({ client }) => client !== name || writers.length === 1);
       const machine = lab.machine(name);
       const { stdout, stderr } = await machine.exec(read(others, reader), options);
-      // `-` stands for any file that could not be opened, so find out whether it is really missing.
+      // The read command prints `-` both for a missing file and for an unreadable one. Run `cat` to find out which it is.
       const unopened = others
         .filter((_, n) => stdout.split('\n')[n] === '-')
         .map(({ path }) => shellQuote(path));

@@ -24,7 +24,7 @@ export interface Replica {
   snapshotMountOptions?: string;
 }
 
-/** Returns a command that prints each file as one line of base64, which preserves damaged bytes, or `-` if the file is missing. */
+/** Returns a command that prints each file as one line of base64, which preserves damaged bytes, or `-` if it cannot open the file. */
 export function printEncoded(paths: readonly string[]): string {
   return paths
     .map(shellQuote)

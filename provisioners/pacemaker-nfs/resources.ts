@@ -24,7 +24,7 @@ export function cibOf(settings: Settings): string {
     initialLocationScore: 'INFINITY',
     properties: {
       'priority-fencing-delay': `${numberSetting(settings, 'fencing.delay')}s`,
-      // Emulated machines always exceed the default of 80 %, and Pacemaker would then run fewer actions at once.
+      // 0 % switches throttling off. Emulated machines always exceed the default of 80 %, which would slow Pacemaker down.
       'load-threshold': '0%',
     },
     defaults: { 'resource-stickiness': '100', 'migration-threshold': '3', 'failure-timeout': '600s' },

@@ -96,7 +96,7 @@ function missingProgramOf(
   // Assume that nothing is missing if the user adds packages, because they may contain any program.
   if ((options.debs ?? options.apt) !== undefined) return undefined;
   const patterns = [unitProgramPattern, daemonPattern, userProgramPattern];
-  // systemd ignores the failure of a command that begins with "-". The service still needs its main program.
+  // Skip commands that begin with "-", because systemd ignores their failure. Never skip ExecStart, which is the service itself.
   const optionalCommand = /^\s*Exec(?!Start\b)\w+\s*=[\s"']*-/;
   return linesOf(script)
     .filter(({ text }) => !optionalCommand.test(text))

@@ -45,7 +45,7 @@ export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'p
     // timeo is in tenths of a second. Require only 90 % of it, because the timer may have started just before the stall.
     const hasTimeoPassed = cause.atMs - stall.startMs > 90 * mountTimeo;
     const governedBy = timerOf(cause, before, timeo, hasTimeoPassed);
-    // `timer` holds the timer that lab expected, which may contradict the observed one, so reset it to the neutral 'retry'.
+    // Replace the predicted timer with 'retry', which names no particular timer. `governedBy` now has the observed one.
     return governedBy === undefined ? phase : { ...phase, governedBy, timer: 'retry' as const };
   });
   return { ...window, phases };

@@ -13,8 +13,8 @@ export function tightBudget(
   { budget, phases }: Pick<Window, 'budget' | 'phases'>,
   timings: readonly Timing[],
 ): Window['budget'] {
-  // The 'write' phase waits for the server, so it is downtime too. So is a client phase into which lab merged
-  // a server phase whose end it missed.
+  // The 'write' phase waits for the server, so it is downtime too. If lab misses the end of a takeover step, that time is added
+  // to the next phase, which then counts as downtime even if it is a client phase.
   const isDowntime = ({ name, includes: mergedPhases }: Phase): boolean =>
     !isClientPhase(name) || name === 'write' || !mergedPhases.every(isClientPhase);
   const measured = sum(phases.filter(isDowntime).map(({ seconds }) => seconds ?? 0));
@@ -44,7 +44,7 @@ export function tightBudget(
       {
         name: 'retries of the clients',
         seconds: retries,
-        from: 'the longest wait for a retry, except waits that this cluster avoids, such as a full grace period',
+        from: 'the longest time that a client of this cluster should need to resume once the service is back',
       },
       { name: 'margin', seconds: worstStall, from: 'a safety margin of 100 %' },
     ],

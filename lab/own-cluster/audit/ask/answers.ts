@@ -127,7 +127,7 @@ async function simulate(configuration: Configuration, cib: Cib, tools: Tools): P
   };
 }
 
-/** Returns one resource for each service: the resource that clients connect to, or else the last resource with an unknown agent, presumably the user's application. */
+/** Returns one resource for each service: its daemon, e.g. the NFS server, or else the last resource with an unknown agent, presumably the user's application. */
 export function servicesOf(configuration: Configuration): Resource[] {
   const uncloned = resourcesOf(configuration).filter(runsOnce);
   return [...new Set(uncloned.map((each) => movingWith(configuration, each)))].flatMap((group) => {
