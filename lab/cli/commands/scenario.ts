@@ -111,7 +111,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         if (records.length === 0) print(context, skipped > 0 ? 'nothing was repeated' : allPassed);
         if (batches.flatMap(({ runs }) => runs).length > 1) print(context, tally(records));
         if (records.some(({ verdict }) => verdict !== 'pass'))
-          print(context, `Repeat:  ${repeatCommand(names, { ...options, stack })}`);
+          print(context, `Repeat:  ${repeatCommand(names, { ...options, stack }, context.env)}`);
       }
       // Count a run that --failed could not repeat as unknown, because it might still fail.
       context.exitWith(exitCodeOf(records, skipped));

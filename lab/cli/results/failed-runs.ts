@@ -153,9 +153,14 @@ export async function labOf(
 type RepeatFlags = { out: string } & Partial<Record<'name' | 'stack' | 'maxStall', string | undefined>>;
 
 /** Returns the command that repeats the failed runs. It names the user's own scenarios and stack, which --failed cannot find alone. */
-export function repeatCommand(names: readonly string[], { out, name, stack, maxStall }: RepeatFlags): string {
+export function repeatCommand(
+  names: readonly string[],
+  { out, name, stack, maxStall }: RepeatFlags,
+  env: NodeJS.ProcessEnv = {},
+): string {
   const flags = {
-    stack: stack !== undefined && isPath(stack) ? stack : undefined,
+    // LAB_STACK would limit --failed to that stack, which may be another one.
+    stack: stack !== undefined && (isPath(stack) || env['LAB_STACK']) ? stack : undefined,
     name,
     out: out === defaultOut ? undefined : out,
     'max-stall': maxStall,

@@ -282,10 +282,7 @@ function splitOffDowntime(phase: Phase, client: string | null, record: RunRecord
   // Use only the waits of this client that have a specific, known cause.
   const waits = run.happenings
     .flatMap((each) => each.waits ?? [])
-    .filter(
-      (each) =>
-        each.isVague !== true && (each.client ?? client) === client && each.toMs > startMs + longWaitMs,
-    );
+    .filter((each) => each.isVague !== true && (each.client ?? client) === client && each.toMs > startMs);
   const stillDownTimes = [...withoutAddress, ...waits].map(({ toMs }) => toMs);
   if (name === 'reconnect' && endMs - startMs >= longWaitMs) {
     const retriedMs = lastEventMs(

@@ -197,6 +197,9 @@ describe('lab scenario --failed', () => {
     expect(repeatCommand(['hard-halt'], { out: 'lab-results' })).to.equal(
       'lab scenario --failed --keep-failed',
     );
+    expect(repeatCommand([], { out: 'lab-results', stack: 'b' }, { LAB_STACK: 'a' })).to.equal(
+      'lab scenario --stack b --failed --keep-failed',
+    );
     expect(repeatCommand(['steps.yaml'], { out: 'lab-results' })).to.equal(
       'lab scenario steps.yaml --failed --keep-failed',
     );
