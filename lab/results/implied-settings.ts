@@ -15,6 +15,7 @@ export const impliedSettings: Settings = {
  * this stack and its variants have.
  */
 const impliedByStack: Readonly<Record<string, Settings>> = {
+  // pacemaker-centos7
   nfsserver: {
     'fencing.delay': 0,
     'corosync.bootDelay': false,
@@ -23,8 +24,8 @@ const impliedByStack: Readonly<Record<string, Settings>> = {
     nfsdcld: false,
     'nfs.version': '3',
   },
-  'iscsi.ha': { 'heartbeat.media': 'eth' },
-  'vm.autostart': { 'heartbeat.media': 'eth' },
+  'iscsi.ha': { 'heartbeat.media': 'eth' }, // heartbeat-etch-iscsi
+  'vm.autostart': { 'heartbeat.media': 'eth' }, // heartbeat-lenny-vm
 };
 
 function impliedFor(settings: Settings): Settings {
@@ -34,7 +35,8 @@ function impliedFor(settings: Settings): Settings {
 
 /** Returns true if the user's files disagree on a setting, e.g. a different `deadtime` per server, and it was not overridden. */
 export function differsBetweenFiles(settings: Settings, name: string): boolean {
-  // The setting `asWritten` lists such settings as `name=value; name=value`. If one still has the listed value, it was not overridden.
+  // `asWritten` lists each setting on which the files disagree, with the value that lab shows as its default: `name=value; name=value`.
+  // Any other value must have come from --set.
   return `; ${String(settings['asWritten'])}; `.includes(`; ${name}=${String(settings[name])}; `);
 }
 

@@ -22,7 +22,7 @@ export interface PhaseFacts {
   ends?: readonly Ending[];
   /** The settings that can determine the length of the phase. The first one that the stack has is reported. */
   settings?: readonly string[];
-  /** Set for a phase in which the service is back, but the client is not writing yet. */
+  /** Set for a phase in which the service runs, but the client's next write has not been acknowledged yet. */
   ofClient?: true;
 }
 
@@ -151,6 +151,7 @@ const table = {
     label: 'start NFS',
     endsWhen: 'the NFS server runs',
     colour: 7,
+    // In heartbeat-etch-iscsi the target starts right after NFS, so its start shows that NFS is up.
     ends: [['resource-starting', 'iscsi-target']],
   },
   boot: {

@@ -79,7 +79,7 @@ const imagePrograms =
   words(`sh bash dash env perl python3 true false sleep echo test touch rm mkdir cp mv ln cat chown chmod kill logger
   date mount umount ip socat systemctl exportfs drbdadm nice timeout start-stop-daemon pkill pgrep killall fuser sync rmdir grep sed find`);
 
-/** Matches the program in any command of a unit. */
+/** Matches the executable in an Exec line of a systemd unit, after prefixes such as `-` or `@`. */
 const unitProgramPattern =
   /(?=[\w./])(?<=^\s*Exec(?:Start|Stop|Reload|Condition)\w*\s*=[-@+!:\s"']*)(?:(?<=["'][-@+!:]*)\/[^"']+|[\w./][\w./+-]*)/;
 /** Matches the program that an init script names as its daemon. */

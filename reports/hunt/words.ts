@@ -21,7 +21,7 @@ export function headlineOf({ kind, cause, causeId }: Violation): string {
 
 export function summaryOf({ tries, findings, seconds, isComplete, missingShards }: Hunt): string {
   const shards = missingShards ? ` Missing or unfinished shards: ${missingShards.join(', ')}.` : '';
-  // Count the distinct cluster states, sampled at each try's last step and after it. A missed try never reached its planned state.
+  // Count the distinct cluster states: the one in which each try's last step ran (if it did run), and those seen afterwards.
   const observations = tries.flatMap((each) => [
     ...(each.outcome.isMissed ? [] : [each]),
     ...each.outcome.moments,

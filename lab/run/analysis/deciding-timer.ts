@@ -45,7 +45,7 @@ export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'p
     // timeo is in tenths of a second. Require only 90 % of it, because the timer may have started just before the stall.
     const hasTimeoPassed = cause.atMs - stall.startMs > 90 * mountTimeo;
     const governedBy = timerOf(cause, before, timeo, hasTimeoPassed);
-    // Replace the predicted timer with 'retry', which names no particular timer. `governedBy` now has the observed one.
+    // `governedBy` now names the observed timer. Set `timer` to 'retry', so that later analysis does not take it for an unconfirmed guess.
     return governedBy === undefined ? phase : { ...phase, governedBy, timer: 'retry' as const };
   });
   return { ...window, phases };

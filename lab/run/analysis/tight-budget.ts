@@ -27,7 +27,7 @@ export function tightBudget(
   );
   const roundUpToTenths = (seconds: number): number => Math.ceil(seconds * 10) / 10;
   const downtime = roundUpToTenths(Math.min(measured + slack, allowed));
-  // Take the clients' longest wait. Prefer `expectedSeconds`, which leaves out waits that this cluster avoids, e.g. a full grace period.
+  // For each possible reaction, calculate how long clients may need to resume after this downtime, and take the maximum.
   const retries = roundUpToTenths(
     Math.max(...timings.map(({ clients }) => (clients.expectedSeconds ?? clients.mostSeconds)(downtime))),
   );

@@ -28,7 +28,7 @@ export interface CellFigures {
   otherHost: RunSummary[];
   /** Tonight's runs whose record is missing or unreadable. */
   missingRecords: string[];
-  /** Accepted runs on the same kind of host, oldest first. */
+  /** Accepted runs on the same kind of host, oldest first. In virtual time, only the counterparts of tonight's runs, in their order. */
   history: RunSummary[];
   series: Series[];
 }
