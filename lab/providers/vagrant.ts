@@ -74,24 +74,14 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
     };
   };
 
-  const open = async (setup: VagrantSetup, options?: { checkEveryMs: number }): Promise<Lab> => {
-    // Vagrant changes a port that is in use when it starts a machine, and restoring a snapshot changes it back.
-    for (const [node, id] of setup.ids) {
-      const ssh = setup.state.nodes[node]?.ssh;
-      if (ssh !== undefined) ssh.port = (await hypervisor.sshPort?.(id)) ?? ssh.port;
-    }
-    // Start the fence server if it is not running, e.g. because the machines were started with plain `vagrant up`.
-    await startFencing(setup.directory, fenceConfigOf(setup));
-    return openVagrantLab(setup, options);
-  };
-
   /** Opens the lab and waits until every node answers. If one does not, the machines are left running. */
   const openAndWait = async (
     setup: VagrantSetup,
     signal: AbortSignal,
     prepare?: typeof keepRulesOverReboots,
   ): Promise<Lab> => {
-    const lab = await open(setup, { checkEveryMs: 3000 });
+    await startFencing(setup.directory, fenceConfigOf(setup));
+    const lab = openVagrantLab(setup, { checkEveryMs: 3000 });
     try {
       await together(
         lab.topology.nodes.map(({ name, role }) => async (inner) => {
@@ -153,7 +143,9 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
         const why = lost ? `the machine ${lost.name} is missing` : 'its vagrant.json is missing or invalid';
         throw new InfrastructureError(`lab '${request.name}' is incomplete: ${why}`, 'run lab up');
       }
-      return await open(setup);
+      // Start the fence server if it is not running, e.g. because the machines were started with plain `vagrant up`.
+      await startFencing(setup.directory, fenceConfigOf(setup));
+      return openVagrantLab(setup);
     },
     restore: async (request, snapshot, progress, signal) => {
       const setup = await loadSetup(request);
