@@ -53,6 +53,16 @@ describe('the gallery of real failures', () => {
       expect(withProvenPhases(record).windows).to.deep.equal(record.windows);
     });
 
+  for (const [name, words] of Object.entries({
+    'full-disk': 'the fault ends',
+    'both-boot-together': 'the servers are up and see each other',
+    'switched-on-by-hand': 'an operator switches nfs01 on',
+    'lossy-link': '10 % packet loss',
+  }))
+    it(`explains ${name} with "${words}"`, () => {
+      expect(renderExplanation(explain(galleryRun(name)), layout)).to.contain(words);
+    });
+
   const reworded = (name: string, change: (text: string) => string) => {
     const record = galleryRun(name);
     const again = (events = record.events) =>
