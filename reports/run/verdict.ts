@@ -195,7 +195,7 @@ function harmSentences(record: RunRecord): string[] {
     ...(holder === undefined ? [] : [`the disk of ${holder} still has these writes`]),
     ...record.clients
       .filter(({ lost, acknowledged }) => lost === acknowledged && lost > 0)
-      .map(({ name }) => `no write of ${name} is left`),
+      .map(({ name }) => `the loss includes every write of ${name}`),
     ...(seconds > 0 && (loss === '' || cause !== split) ? [split] : []),
     ...(record.locks?.outcome === 'lost' &&
     !findings.some(({ id }) => id === 'server-scope' || id === 'state-stays-behind')
