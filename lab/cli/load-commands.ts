@@ -3,22 +3,15 @@ import { subcommandOf, type CliContext, type Program, type Examples, type Subcom
 import { commandGroups, examplesText } from './help.ts';
 
 interface CommandModule {
-  define: (subcommand: Subcommand, context: CliContext, all: readonly KnownCommand[]) => void;
+  define: (subcommand: Subcommand, context: CliContext) => void;
   examples: Examples;
 }
 
-export interface KnownCommand {
+interface KnownCommand {
   name: string;
   summary: string;
-  /** Loads the command and adds it to the program. */
-  addTo: (program: Program, context: CliContext) => Promise<void>;
-}
-
-/** Imports a command's module on demand, so that lab starts fast. */
-async function loadCommand(name: string): Promise<CommandModule> {
-  // Use this file's extension: .ts when run from source, .js when compiled.
-  const file = new URL(`commands/${name}${extname(import.meta.url)}`, import.meta.url);
-  return (await import(file.href)) as CommandModule;
+  /** Adds the command to the program. Its module is imported only now, so that lab starts fast. */
+  addTo: (program: Program, context: CliContext) => Promise<Subcommand>;
 }
 
 export const knownCommands: KnownCommand[] = commandGroups.flatMap((group) =>
@@ -26,9 +19,12 @@ export const knownCommands: KnownCommand[] = commandGroups.flatMap((group) =>
     name,
     summary,
     addTo: async (program, context) => {
-      const { define, examples } = await loadCommand(name);
+      // Use this file's extension: .ts when run from source, .js when compiled.
+      const file = new URL(`commands/${name}${extname(import.meta.url)}`, import.meta.url);
+      const { define, examples } = (await import(file.href)) as CommandModule;
       const subcommand = subcommandOf(program, name).addHelpText('after', examplesText(examples));
-      define(subcommand, context, knownCommands);
+      define(subcommand, context);
+      return subcommand;
     },
   })),
 );

@@ -21,8 +21,6 @@ export function clockJump(seconds: number, limits?: FaultTimeLimits): Fault {
   };
   let offsetBefore: number | undefined;
   const jumpSeconds = (output: string): number => Number(output) - (offsetBefore ?? NaN);
-  const offsetOf = async ({ lab, node }: FaultContext): Promise<number> =>
-    Number((await lab.machine(node).exec(printOffset)).stdout);
   /** Measures the node's clock offset afresh, so that its log timestamps are converted correctly after the jump. */
   const recalibrate = async ({ lab, node }: FaultContext): Promise<void> => {
     lab.machine(node).wallClock.reset();
@@ -53,8 +51,9 @@ export function clockJump(seconds: number, limits?: FaultTimeLimits): Fault {
   return {
     ...fault,
     inject: async (context) => {
-      offsetBefore = await offsetOf(context);
-      context.lab.machine(context.node).wallClock.reset();
+      const machine = context.lab.machine(context.node);
+      offsetBefore = Number((await machine.exec(printOffset)).stdout);
+      machine.wallClock.reset();
       await fault.inject(context);
       await recalibrate(context);
     },

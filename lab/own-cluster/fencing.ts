@@ -56,13 +56,12 @@ export function quorumDeviceOf({
   corosync,
 }: Configuration): { at: Place; host: Option | undefined; syncMs: number } | undefined {
   const [device] = sectionsOf(corosync, 'quorum.device');
-  return (
-    device && {
-      at: device.at,
-      host: optionOf(corosync?.options, 'quorum.device.net.host'),
-      syncMs: Number(valueOf(device.options, 'sync_timeout') ?? 30_000),
-    }
-  );
+  if (device === undefined) return undefined;
+  return {
+    at: device.at,
+    host: optionOf(corosync?.options, 'quorum.device.net.host'),
+    syncMs: Number(valueOf(device.options, 'sync_timeout') ?? 30_000),
+  };
 }
 
 /** Returns true for fence devices that are meant for tests, or that cannot switch off a server that hangs. */

@@ -26,9 +26,8 @@ export function versionsOf({ sources, cib }: Configuration): (Option & { name: S
   ];
   return Object.entries(patterns).flatMap(([name, pattern]) => {
     const line = lines.find(({ text }) => pattern.test(text));
-    return line === undefined
-      ? []
-      : [{ name: name as Software, value: pattern.exec(line.text)?.[1] ?? '', at: line.at }];
+    if (line === undefined) return [];
+    return { name: name as Software, value: pattern.exec(line.text)?.[1] ?? '', at: line.at };
   });
 }
 

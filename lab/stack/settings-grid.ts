@@ -76,9 +76,7 @@ export function cellsOf(
       cells.push({ at, settings });
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      const isKnown = Object.keys(combination).every((name) =>
-        allSettingsOf(stack).some((each) => each.name === name),
-      );
+      const isKnown = axes.every(({ name }) => allSettingsOf(stack).some((each) => each.name === name));
       const hint = error.hint === undefined || isKnown ? '' : `; ${error.hint}`;
       errors.push(`${cellName(combination)}: ${error.message}${hint}`);
     }

@@ -33,7 +33,15 @@ export function durationsIn(file: string): Durations {
         merged.delete(path);
         merged.set(path, ms);
       }
-      write(file, Object.fromEntries([...merged].slice(-maxEntries)));
+      const newest = Object.fromEntries([...merged].slice(-maxEntries));
+      const temporary = `${file}.${process.pid}`;
+      try {
+        makeFolderSync(dirname(file));
+        writeFileSync(temporary, `${JSON.stringify(newest, null, 1)}\n`);
+        renameSync(temporary, file);
+      } catch {
+        // Ignore the error: without the file, the next run merely shows no time estimates.
+      }
     },
   };
 }
@@ -41,15 +49,4 @@ export function durationsIn(file: string): Durations {
 /** A damaged file counts as an empty one. */
 function read(file: string): Map<string, number> {
   return new Map(Object.entries(validJson(DurationsFile, readOrEmpty(file)) ?? {}));
-}
-
-function write(file: string, content: Record<string, number>): void {
-  const temporary = `${file}.${process.pid}`;
-  try {
-    makeFolderSync(dirname(file));
-    writeFileSync(temporary, `${JSON.stringify(content, null, 1)}\n`);
-    renameSync(temporary, file);
-  } catch {
-    // Ignore the error: without the file, the next run merely shows no time estimates.
-  }
 }

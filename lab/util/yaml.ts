@@ -97,9 +97,8 @@ function offsetOf(document: Document, path: YamlPath): number | undefined {
   let node: unknown = document.contents;
   for (const key of path) {
     if (isSeq(node)) {
-      const item: unknown = node.items[Number(key)];
-      offset = startOf(item) ?? offset;
-      node = item;
+      node = node.items[Number(key)];
+      offset = startOf(node) ?? offset;
       continue;
     }
     const pair = isMap(node)

@@ -54,7 +54,9 @@ export async function newNight(
       'nothing to run: no scenario applies to these stacks',
       without.map(({ cell, why }) => `${cell}: ${why}`).join('; '),
     );
-  const cells = shard === null ? all : cellsOfShard(all, shard);
+  const allCells = all.map(({ cell }) => cell);
+  const ownCells = shard === null ? allCells : (splitCells(allCells, shard.of)[shard.index - 1] ?? []);
+  const cells = all.filter(({ cell }) => ownCells.includes(cell));
   const plan = await planNight(host, cells, provider, await openStore(host.out).summaries());
   const seed = givenSeed ?? seedOfNight(plan.hostClass);
   const night = nightOf(plan, provider, { seed, shard, maxStallSeconds });
@@ -117,12 +119,6 @@ export function failedCells(
   });
 }
 
-function cellsOfShard(planned: readonly PlannedCell[], { index, of }: Shard): PlannedCell[] {
-  const cells = planned.map(({ cell }) => cell);
-  const part = splitCells(cells, of)[index - 1] ?? [];
-  return planned.filter(({ cell }) => part.includes(cell));
-}
-
 /**
  * Plans the rest of an interrupted night.
  * @param id default: the latest unfinished night
@@ -138,7 +134,7 @@ export async function resumedNight(
   const provider = await openProvider(interrupted);
   const plan = await planNight(host, planned, provider, runs);
   ensureSameHost(interrupted, plan.hostClass);
-  const night = withUnlistedRuns(interrupted, await unlistedRuns(host.out, interrupted, planned));
+  const night = withUnlistedRuns(interrupted, runsOf(interrupted, planned, runs));
   return { night: { ...night, cells: plan.cells, hostClass: plan.hostClass }, plan, provider, without: [] };
 }
 
@@ -168,22 +164,14 @@ function resolveCells({ stacks, scenarios }: NightHost, cells: readonly NightCel
   });
 }
 
-/** Returns the runs that finished just before the night was killed, and are therefore missing from night.json. */
-async function unlistedRuns(
-  out: string,
-  night: Night,
-  planned: readonly PlannedCell[],
-): Promise<UnlistedRun[]> {
-  const store = openStore(out);
-  const listedIds = new Set(night.attempts.map(({ run }) => run));
-  const runs = (await store.summaries()).filter((run) => run.night === night.id && !listedIds.has(run.id));
-  return await Promise.all(
-    runs.map(async (run): Promise<UnlistedRun> => {
+/** Returns the stored runs of a night. Those that finished just before it was killed are missing from night.json. */
+function runsOf(night: Night, planned: readonly PlannedCell[], runs: readonly RunSummary[]): UnlistedRun[] {
+  return runs
+    .filter((run) => run.night === night.id)
+    .map((run) => {
       const matching = planned.filter(({ cell, settings }) => isRunOf(run, cell, settings));
-      const faultDelay = (await store.readRecord(run.id)).blow;
-      return { run, cells: matching.map(({ cell }) => cell.key), repeat: faultDelay?.run ?? null };
-    }),
-  );
+      return { run, cells: matching.map(({ cell }) => cell.key), repeat: run.repeat };
+    });
 }
 
 /** Returns the night with an unused id. Its id may be taken if another night started in the same second, or if a clock was set back. */

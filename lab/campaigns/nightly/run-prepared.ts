@@ -1,5 +1,4 @@
 import { join } from 'node:path';
-import type { Provider } from '../../provider.ts';
 import type { Rules } from '../../results/judgement.ts';
 import type { Night } from '../../results/night.ts';
 import { saveNight } from '../../results/store/night-files.ts';
@@ -113,7 +112,10 @@ async function runWith(
     confirm: (each) => confirmingTasks(out, each, rules),
   };
   try {
-    for (const lab of await leftRunning(host, provider)) await work.stopLab(lab);
+    // Stop the labs that a killed night left running. They would take CPU time from the measurements.
+    for (const { description: lab, state } of await host.listLabs())
+      if (state === 'running' && lab.provider === provider.name && lab.name.startsWith(labPrefix))
+        await work.stopLab(lab.name);
     return await runNight(night, work, signal);
   } catch (error) {
     display.end();
@@ -123,14 +125,6 @@ async function runWith(
     display.end();
     durations.save();
   }
-}
-
-/** Returns the labs that a killed night left running. They would take CPU time from the measurements. */
-async function leftRunning({ listLabs }: NightHost, provider: Pick<Provider, 'name'>): Promise<string[]> {
-  return (await listLabs())
-    .filter(({ description, state }) => state === 'running' && description.provider === provider.name)
-    .map(({ description }) => description.name)
-    .filter((name) => name.startsWith(labPrefix));
 }
 
 /** Returns additional repeats of cells whose result is not yet certain. */

@@ -1,4 +1,4 @@
-import type { CommandUnknownOpts, Option } from '@commander-js/extra-typings';
+import type { Option } from '@commander-js/extra-typings';
 import { renderBash, renderZsh } from '../completion/bash-zsh.ts';
 import { renderFish } from '../completion/fish.ts';
 import { createProgram, type CliContext, type Examples, type Subcommand } from '../program.ts';
@@ -10,7 +10,7 @@ import { topics } from './list.ts';
 import { namedFaults } from '../../faults/parts/catalogue.ts';
 import { listFormats } from '../nights/night-list.ts';
 import { providers, scenarios, stacks } from '../registry.ts';
-import type { KnownCommand } from '../load-commands.ts';
+import { knownCommands } from '../load-commands.ts';
 import type { CommandModel, CompletionModel, OptionModel, Values } from '../completion/model.ts';
 
 const renderers = { bash: renderBash, zsh: renderZsh, fish: renderFish };
@@ -22,43 +22,28 @@ export const examples: Examples = [
   ['lab completion fish | source', 'fish; add this line to ~/.config/fish/config.fish'],
 ];
 
-export function define(subcommand: Subcommand, context: CliContext, all: readonly KnownCommand[]): void {
+export function define(subcommand: Subcommand, context: CliContext): void {
   subcommand
     .description('Print a script that makes the Tab key complete commands, options and names.')
     .argument('<shell>', 'bash, zsh or fish')
     .action(async (shell, _options, command) => {
       const render = renderers[choiceOf(shells, shell, 'unknown shell')];
-      const model = await collectModel(context, all);
+      const model = await collectModel(context);
       printResult(context, command.optsWithGlobals(), model, render(model));
     });
 }
 
-async function collectModel(context: CliContext, all: readonly KnownCommand[]): Promise<CompletionModel> {
+async function collectModel(context: CliContext): Promise<CompletionModel> {
   const program = createProgram();
-  for (const { addTo } of all) await addTo(program, context);
-  return {
-    globals: program.options.map(optionModel),
-    commands: [
-      ...all.map(({ name, summary }) => commandModel(name, summary, program.commands)),
-      {
-        name: 'help',
-        summary: 'print the help of a command',
-        options: [],
-        operands: words(all.map(({ name }) => name)),
-      },
-    ],
-  };
-}
-
-function commandModel(name: string, summary: string, commands: readonly CommandUnknownOpts[]): CommandModel {
-  const command = commands.find((each) => each.name() === name);
-  const operand = command?.registeredArguments[0]?.name();
-  return {
-    name,
-    summary,
-    options: (command?.options ?? []).map(optionModel),
-    operands: operand === undefined ? null : (valuesByName[operand] ?? null),
-  };
+  const commands: CommandModel[] = [];
+  for (const { name, summary, addTo } of knownCommands) {
+    const command = await addTo(program, context);
+    const operands = valuesByName[command.registeredArguments[0]?.name() ?? ''] ?? null;
+    commands.push({ name, summary, options: command.options.map(optionModel), operands });
+  }
+  const operands = words(knownCommands.map(({ name }) => name));
+  commands.push({ name: 'help', summary: 'print the help of a command', options: [], operands });
+  return { globals: program.options.map(optionModel), commands };
 }
 
 function optionModel(option: Option): OptionModel {

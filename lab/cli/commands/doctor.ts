@@ -32,18 +32,14 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .action(async (_options, command) => {
       const options = command.optsWithGlobals();
       const findings = await withProgress(context, options, async (progress) => {
+        const { env, signal } = context;
+        const host = thisHost(env);
         // Only virtual time needs the compiler. Include it only for root, so that --fix does not fail for other users.
-        const compiler = thisHost(context.env).root && (await lacksCompiler()) ? compilerRequirements : [];
+        const compiler = host.root && (await lacksCompiler()) ? compilerRequirements : [];
+        // Install the packages for all users: after `sudo lab doctor --fix`, e.g. in CI, clusters are run by an ordinary user.
+        const wanted = [...requirements, ...compiler].map((each) => ({ ...each, who: 'everyone' as const }));
         if (options.fix === true && process.platform === 'linux')
-          await ensureHostPackages({
-            host: thisHost(context.env),
-            env: context.env,
-            folder: cacheFolder(context.env),
-            progress,
-            signal: context.signal,
-            // Install the packages for all users: after `sudo lab doctor --fix`, e.g. in CI, clusters are run by an ordinary user.
-            wanted: [...requirements, ...compiler].map((each) => ({ ...each, who: 'everyone' })),
-          });
+          await ensureHostPackages({ host, env, folder: cacheFolder(env), progress, signal, wanted });
         return await progress.step('check this host', (inner) => inspectHost(context, inner));
       });
       const diagnosis = diagnose(findings);

@@ -94,8 +94,7 @@ async function reportRuns(
   const runs = asked.length > 0 ? named : [await latestRun(context, results)];
   if (runs.length === 0) throw noRuns(results);
   const judgedRuns: FinishedRun[] = [];
-  const { kept: readable, leftOut: unreadable } = await readRuns(context, results, runs);
-  for (const { record, directory } of readable) {
+  for (const { record, directory } of await readRuns(context, results, runs)) {
     const judged = judgedAgain(record);
     if (judged.verdict !== record.verdict)
       tell(context, `note: the verdict of ${record.id} was ${record.verdict} and is now ${judged.verdict}`);
@@ -104,9 +103,10 @@ async function reportRuns(
     judgedRuns.push({ record: judged, directory });
   }
   const records = judgedRuns.map(({ record }) => record);
-  await writeReports(context, options, judgedRuns, unreadable.length);
+  const missing = runs.length - records.length;
+  await writeReports(context, options, judgedRuns, missing);
   printRuns(context, options, records, { asRepeats: options.summary === true });
-  return exitCodeOf(records, unreadable.length);
+  return exitCodeOf(records, missing);
 }
 
 /** Judges the runs in a sweep's folder again and regenerates the report of the sweep. @returns the exit code */
@@ -130,12 +130,13 @@ async function reportSweep(
   const at = runs.findIndex((each) => each.length > 0);
   const folder = folders[at];
   if (folder === undefined) throw new UsageError(`unknown sweep ${inQuotes(name)}`, didYouMean(name, known));
-  const { kept: readable, leftOut: unreadable } = await readRuns(context, folder, runs[at] ?? []);
+  const readable = await readRuns(context, folder, runs[at] ?? []);
   const judgedRuns = readable.map(({ record, directory }) => ({ record: judgedAgain(record), directory }));
   const records = judgedRuns.map(({ record }) => record);
   // A record has the number of repeats, but not the other combinations of settings that were planned.
   const combinations = new Set(records.map(({ settings }) => JSON.stringify(settings))).size;
-  const missing = Math.max(unreadable.length, combinations * (records[0]?.blow?.of ?? 1) - records.length);
+  const missing =
+    Math.max(runs[at]?.length ?? 0, combinations * (records[0]?.blow?.of ?? 1)) - records.length;
   if (missing > 0) tell(context, `note: the sweep lacks at least ${counted(missing, 'run')}`);
   printSweep(context, options, folder, records);
   await writeSweepReports(context, folder, records);

@@ -42,12 +42,10 @@ export async function twinFrom(
     tools,
     packages: await ownPackages(config, cwd),
   });
-  const overrides =
-    clusterYaml === undefined
-      ? {}
-      : checkedSettings(twin, clusterYaml.settings ?? {}, clusterYaml.lineOf, ['settings']);
+  if (clusterYaml === undefined) return twin;
+  const overrides = checkedSettings(twin, clusterYaml.settings ?? {}, clusterYaml.lineOf, ['settings']);
   const clientSetting = applicationSettings.find((each) => each.name in overrides);
-  if (clusterYaml !== undefined && clientSetting !== undefined && path !== cwd)
+  if (clientSetting !== undefined && path !== cwd)
     throw new UsageError(
       `${clusterYaml.lineOf(['settings'])} of ${path} sets ${clientSetting.name}, which is not a cluster setting`,
       'move it to the lab.yaml of the working folder',
@@ -57,7 +55,7 @@ export async function twinFrom(
     settings: twin.settings.map((each) =>
       each.name in overrides ? withDefault(each, each.schema.parse(overrides[each.name])) : each,
     ),
-    ...(clusterYaml?.maxStall === undefined ? {} : { maxStallSeconds: clusterYaml.maxStall }),
+    ...(clusterYaml.maxStall === undefined ? {} : { maxStallSeconds: clusterYaml.maxStall }),
   };
 }
 

@@ -1,12 +1,16 @@
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve, sep } from 'node:path';
+import { dirname, join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL, fileURLToPath } from 'node:url';
 import type { BuildFailure, Loader, OutputFile, Plugin } from 'esbuild';
 import { UsageError, messageOf } from '../../util/errors.ts';
-import { project, runningFile, isLabCode } from '../scenarios/running-file.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
+
+/** Where the running code is: the project's folder, or dist/ in it. */
+const codeRoot = fileURLToPath(new URL('../../..', import.meta.url));
+const isCompiled = import.meta.url.endsWith('.js');
+const project = isCompiled ? sourcesOf(dirname(codeRoot)) : codeRoot;
 
 /** Matches imports such as `failover-lab` and `failover-lab/lab/scenario.ts`, and the same with `lab`, the package's former name. */
 const packagePath = /^(?:failover-)?lab(?:\/(.+))?$/;
@@ -114,13 +118,47 @@ function exportedFile(request: string): string | undefined {
   return runningFile(join(project, path)) ?? runningFile(join(project, 'lab', path));
 }
 
+/** Returns the file that is executed for a source file of lab, usually its compiled copy in dist/; undefined if there is none. */
+function runningFile(path: string): string | undefined {
+  const relativePath = relative(project, path)
+    .replaceAll(sep, '/')
+    .replace(/^dist\//, '');
+  if (!/^((lab|provisioners|reports|scenarios)\/|index\.)/.test(relativePath)) return undefined;
+  const extension = isCompiled ? '.js' : '.ts';
+  const file = join(codeRoot, currentPath(relativePath).replace(/\.[jt]s$/, '') + extension);
+  return existsSync(file) ? file : undefined;
+}
+
+/** Translates the old path of a moved folder to the current one, using the exports of package.json. */
+function currentPath(path: string): string {
+  const manifest = readFileSync(join(codeRoot, 'package.json'), 'utf8');
+  const { exports } = JSON.parse(manifest) as { exports: Record<string, unknown> };
+  const [, folder = '', rest = ''] = /^(lab\/[^/]+)\/(.*)\.[jt]s$/.exec(path) ?? [];
+  const moved = exports[`./${folder}/*.ts`];
+  return typeof moved === 'string' ? moved.replace('./dist/', '').replace('*', rest) : path;
+}
+
+/** Returns true if a path is a source file or a compiled file of lab itself. */
+function isLabCode(path: string): boolean {
+  return (isCompiled && path.startsWith(codeRoot)) || runningFile(path) !== undefined;
+}
+
+/** Returns the folder with lab's sources. If lab was compiled into a per-user folder, the link `sources` there points to the checkout. */
+function sourcesOf(folder: string): string {
+  const link = join(folder, 'sources');
+  return existsSync(link) ? realpathSync(link) : folder;
+}
+
 /** Describes an error that a user's file threw: the file, the line if it is known, and the cause. */
 async function describeUserError(error: unknown, file: string): Promise<string> {
   const missing = /'([^']+)' does not provide an export named '([^']+)'/.exec(messageOf(error));
   if (missing !== null) {
     const [, module = '', name = ''] = missing;
     const exported = Object.keys((await import(module)) as object);
-    return `${locationOfWord(file, name)}: there is no '${name}' to import; ${didYouMean(name, exported)}`;
+    const lines = readFileSync(file, 'utf8').split('\n');
+    const at = lines.findIndex((line) => line.split(/[^\w$]+/).includes(name));
+    const place = at === -1 ? file : `${file}, line ${at + 1}`;
+    return `${place}: there is no '${name}' to import; ${didYouMean(name, exported)}`;
   }
   return `${placeOf(error) ?? file}: ${messageOf(error)}`;
 }
@@ -136,9 +174,3 @@ export function placeOf(error: unknown): string | undefined {
 }
 
 const framePattern = /^ +at (?:.* \()?((?:(?:file:\/\/)?\/|[A-Za-z]:\\|\\\\).+?):(\d+):\d+\)?$/gm;
-
-function locationOfWord(file: string, word: string): string {
-  const lines = readFileSync(file, 'utf8').split('\n');
-  const at = lines.findIndex((line) => line.split(/[^\w$]+/).includes(word));
-  return at === -1 ? file : `${file}, line ${at + 1}`;
-}

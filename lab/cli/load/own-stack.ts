@@ -140,7 +140,10 @@ function problemsOf(file: string, stack: Stack, edition: Edition): string[] {
     const preferred = stack.preferredActive(edition);
     const servers = serversOf(topology.data).map(({ name }) => name);
     const nodes = topology.data.nodes.map(({ name }) => name);
-    const problems = unknownNodeProblems(plan, nodes);
+    const problems: string[] = [];
+    for (const step of plan.sections.flatMap(({ steps }) => steps))
+      for (const node of step.nodes.filter((each) => !nodes.includes(each)))
+        problems.push(`plan(): step '${step.title}' runs on ${node}, which is not in topology()`);
     if (!servers.includes(preferred))
       problems.push(`preferredActive(): ${preferred} is not one of the servers ${servers.join(', ')}`);
     return problems;
@@ -149,16 +152,6 @@ function problemsOf(file: string, stack: Stack, edition: Edition): string[] {
     const where = place === undefined || place === file ? '' : ` (${place})`;
     return [`${currentCall}: ${messageOf(error)}${where}`];
   }
-}
-
-function unknownNodeProblems({ sections }: Plan, nodes: readonly string[]): string[] {
-  return sections
-    .flatMap(({ steps }) => steps)
-    .flatMap((step) =>
-      step.nodes
-        .filter((node) => !nodes.includes(node))
-        .map((node) => `plan(): step '${step.title}' runs on ${node}, which is not in topology()`),
-    );
 }
 
 function defaultPlan(stack: Stack, edition: Edition): Plan {

@@ -19,9 +19,8 @@ import { layoutOf, print, printColoured, printJson, tell } from '../output.ts';
 /** The worst verdict decides: 1 for a fail, else 2 for an unknown, else 0. Runs that are `missing` count as unknown. */
 export function exitCodeOf(records: readonly Pick<RunRecord, 'verdict'>[], missing = 0): number {
   if (records.some((record) => record.verdict === 'fail')) return exitCode.fail;
-  return missing === 0 && records.every(({ verdict }) => verdict === 'pass')
-    ? exitCode.pass
-    : exitCode.unknown;
+  const allPassed = missing === 0 && records.every(({ verdict }) => verdict === 'pass');
+  return allPassed ? exitCode.pass : exitCode.unknown;
 }
 
 /**

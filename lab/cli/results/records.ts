@@ -85,18 +85,16 @@ export async function readRuns(
   context: CliContext,
   results: string,
   runs: readonly string[],
-): Promise<{ kept: FinishedRun[]; leftOut: string[] }> {
+): Promise<FinishedRun[]> {
   const kept: FinishedRun[] = [];
-  const leftOut: string[] = [];
   for (const run of runs)
     try {
       kept.push(await readRun(context.cwd, results, run));
     } catch (error) {
       if (runs.length === 1 || !(error instanceof InfrastructureError)) throw error;
       noteUnreadable(context, [{ run, problem: error.message.split('\n')[0] ?? '' }]);
-      leftOut.push(run);
     }
-  return { kept, leftOut };
+  return kept;
 }
 
 /** Returns true for entries of a results folder that are not runs. The shell pattern `lab-results/*` matches these too. */

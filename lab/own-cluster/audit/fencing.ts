@@ -45,10 +45,9 @@ export function unfenceable(configuration: Configuration): string[] {
     const [from = '', type = ''] = (name === 'stonith' ? `* ${value}` : value).toLowerCase().split(' ');
     return /^stonith(?:_host)?$/.test(name) && !isUnreliableFenceAgent(type) ? from : [];
   });
+  if (fencingHosts.includes('*')) return [];
   return nodes.filter(
-    (node) =>
-      !fencingHosts.includes('*') &&
-      !nodes.some((other) => other !== node && fencingHosts.includes(other.toLowerCase())),
+    (node) => !nodes.some((other) => other !== node && fencingHosts.includes(other.toLowerCase())),
   );
 }
 

@@ -182,19 +182,13 @@ export const addressBeforeExport: Rule = (configuration, answers) => {
       exports.find((each) => prerequisitesOf.get(resource)?.has(each) !== true);
     // A block protects the clients only if it is in place before the address or the NFS server can answer them.
     const nfsServers = group.filter((each) => kindOf(each) === 'nfs');
-    const isBlockedUntilExported = (address: Resource): boolean =>
-      portblocks.some(
-        (block) =>
-          isNfsPortAction('block', block) &&
-          appliesTo(block, address) &&
-          [address, ...nfsServers].some((each) => prerequisitesOf.get(each)?.has(block)),
-      ) &&
-      portblocks.some(
-        (each) =>
-          isNfsPortAction('unblock', each) &&
-          appliesTo(each, address) &&
-          exportNotAwaitedBy(each) === undefined,
-      );
+    const isBlockedUntilExported = (address: Resource): boolean => {
+      const actions = (action: string): Resource[] =>
+        portblocks.filter((each) => isNfsPortAction(action, each) && appliesTo(each, address));
+      const isInTime = (block: Resource): boolean =>
+        [address, ...nfsServers].some((each) => prerequisitesOf.get(each)?.has(block));
+      return actions('block').some(isInTime) && actions('unblock').some((each) => !exportNotAwaitedBy(each));
+    };
     const exposed = addresses.filter((each) => exportNotAwaitedBy(each) && !isBlockedUntilExported(each));
     // If one address is protected, it is probably the one that clients mount. In that case, report the others only as notes.
     const hasSafeAddress = exposed.length < addresses.length;

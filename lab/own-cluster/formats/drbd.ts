@@ -56,7 +56,8 @@ const olderNames = new Map([
 
 /** Reads the configuration of DRBD with drbdadm. Its output has no line numbers, so each value is looked up in the text. */
 export async function readDrbd(sources: readonly Source[], tools: Tools): Promise<Drbd> {
-  const { lines, files, missing } = joinDrbdFiles(sources);
+  const joined = joinDrbdFiles(sources);
+  const { lines } = joined;
   const start = firstLineOf(sources[0]?.file);
   const answer = await askDrbdadm(lines, tools);
   const is84 = answer['8.4'].config !== undefined;
@@ -110,9 +111,7 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
     return { name, hosts, options, at: section[0]?.at ?? start };
   });
   return {
-    lines,
-    files,
-    missing,
+    ...joined,
     common,
     resources: resources.filter(({ name }) => name !== dummyResource),
     versions: (['8.4', '9'] as const).filter((version) => answer[version].config !== undefined),

@@ -75,7 +75,8 @@ function renderSections(sections: readonly PlanSection[], node: string): string[
       // If the previous step was for the same set of nodes, each of them continues at its own pace, without a barrier.
       const continuesWithSameNodes = !hasSkippedStep && step.nodes.join() === previousNodes;
       if (dependsOnOthers && stepsOfOthers.size > 0 && !continuesWithSameNodes) {
-        lines.push('', renderBarrier(stepsOfOthers));
+        const awaited = [...stepsOfOthers].map(([other, title]) => `"${title}" is done on ${other}`);
+        lines.push('', `barrier ${shellQuote(awaited.join('; '))}`);
         stepsOfOthers = new Map();
         hasSkippedStep = false;
       }
@@ -91,11 +92,6 @@ function renderSections(sections: readonly PlanSection[], node: string): string[
     }
   }
   return lines;
-}
-
-function renderBarrier(stepsOfOthers: ReadonlyMap<string, string>): string {
-  const text = [...stepsOfOthers].map(([node, title]) => `"${title}" is done on ${node}`).join('; ');
-  return `barrier ${shellQuote(text)}`;
 }
 
 function renderStep(step: PlanStep): string {

@@ -80,9 +80,8 @@ function whyNotAccepted(
 }
 
 function isUnchanged({ verdict, findings }: CellJudgement): boolean {
-  if (verdict !== 'unchanged' && verdict !== 'first-night') return false;
   const growsSlowly = findings.some(({ kind }) => kind === 'slower');
-  return !growsSlowly;
+  return (verdict === 'unchanged' || verdict === 'first-night') && !growsSlowly;
 }
 
 function extendedAnchor(anchor: readonly string[], ids: readonly string[]): string[] {

@@ -55,13 +55,15 @@ export function gatherNight(id: string, sources: NightSources, rules: Rules): Ga
     const points = nights.map((each) => pointOf(each, key, hostClass, byId, sources.earlierVerdicts));
     trend.set(key, points);
   }
+  const linked = [runs, ...history.values()].flat().filter((run) => sources.runsWithReport.has(run.id));
   return {
     night,
     runs,
     history,
     anchors: historyOf(accepted, 'anchor'),
     trend,
-    pages: pagesOf([...runs, ...[...history.values()].flat()], sources.runsWithReport),
+    // The links are relative to the night's page in `nights/<night>/`.
+    pages: new Map(linked.map((run) => [run.id, `../../${encodeURIComponent(run.id)}/report.html`])),
     setAside: [...sources.setAside, ...missingShards(night), ...missingRuns(night, sources)],
   };
 }
@@ -106,12 +108,6 @@ function pointOf(
       ) ?? 'not-run',
     judged: judged.get(night.id)?.get(key) ?? null,
   };
-}
-
-/** Returns the links to the runs' reports, relative to the night's page in `nights/<night>/`. */
-function pagesOf(runs: readonly RunSummary[], runsWithReport: ReadonlySet<string>): Map<string, string> {
-  const linked = runs.filter(({ id }) => runsWithReport.has(id));
-  return new Map(linked.map(({ id }) => [id, `../../${encodeURIComponent(id)}/report.html`]));
 }
 
 /** Returns the cells that are missing because their shards were not merged. */

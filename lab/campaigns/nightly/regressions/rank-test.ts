@@ -15,8 +15,9 @@ interface RankTest {
  */
 export function rankTest(first: readonly number[], second: readonly number[]): RankTest {
   if (first.length === 0 || second.length === 0) return { higher: 1, lower: 1, minPValue: 1 };
+  const sorted = [...first, ...second].sort((a, b) => a - b);
   // Doubled, so that mid-ranks are whole numbers.
-  const doubledRanks = midranks([...first, ...second]).map((rank) => Math.round(2 * rank));
+  const doubledRanks = sorted.map((value) => sorted.indexOf(value) + sorted.lastIndexOf(value) + 2);
   const sum = Math.round(2 * wilcoxonRankSum([...first], [...second]));
   const counts = subsetSums(doubledRanks, first.length);
   const total = (some: Float64Array): number => some.reduce((a, b) => a + b, 0);
@@ -26,19 +27,13 @@ export function rankTest(first: readonly number[], second: readonly number[]): R
   return { higher: above / all, lower: below / all, minPValue: 1 / all };
 }
 
-function midranks(values: readonly number[]): number[] {
-  const sorted = new Float64Array(values).sort();
-  return values.map((value) => (sorted.indexOf(value) + sorted.lastIndexOf(value)) / 2 + 1);
-}
-
 const cache = new Map<string, Float64Array>();
 const maxCacheSize = 200;
 
 /** Counts the subsets of `size` ranks that have each sum. Without ties, the result depends only on the sample sizes, so it is cached. */
-function subsetSums(ranks: readonly number[], size: number): Float64Array {
-  const sorted = [...ranks].sort((a, b) => a - b);
+function subsetSums(sorted: readonly number[], size: number): Float64Array {
   const hasNoTies = sorted.every((rank, i) => rank === 2 * (i + 1));
-  const key = `${size} of ${ranks.length}`;
+  const key = `${size} of ${sorted.length}`;
   const cached = hasNoTies ? cache.get(key) : undefined;
   if (cached !== undefined) return cached;
   const maxSum = sorted.slice(-size).reduce((sum, rank) => sum + rank, 0);

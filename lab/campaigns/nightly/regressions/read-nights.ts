@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { CellJudgement, Judgement, Rules } from '../../../results/judgement.ts';
 import type { RunRecord } from '../../../results/record.ts';
 import { emptyBaseline, readBaseline } from '../../../results/store/baseline-file.ts';
-import type { SetAside, Store } from '../../../results/store.ts';
+import type { Store } from '../../../results/store.ts';
 import { versionsOfRun } from '../../../results/summarise.ts';
 import { nightDirectory, readNights } from '../../../results/store/night-files.ts';
 import type { NightSources } from './gather-night.ts';
@@ -65,16 +65,12 @@ export async function readSources(store: Store): Promise<ReadSources> {
     const kept = await readJudgement(folder, id);
     if (kept !== undefined) judged.set(id, new Map(kept.cells.map(({ cell, verdict }) => [cell, verdict])));
   }
-  const skipped: SetAside[] = [
+  // Strip the results folder from the messages, because reports must not contain paths of the host.
+  const problems = [
     ...setAside,
     ...brokenNights.map(({ night, problem: why }) => ({ run: `nights/${night}`, problem: why })),
     ...(problem === null ? [] : [{ run: 'baseline.json', problem }]),
-  ];
-  // Strip the results folder from the messages, because reports must not contain paths of the host.
-  const problems = skipped.map((each) => ({
-    run: each.run,
-    problem: each.problem.replaceAll(`${folder}/`, ''),
-  }));
+  ].map((each) => ({ run: each.run, problem: each.problem.replaceAll(`${folder}/`, '') }));
   const hasReport = (id: string): boolean => existsSync(join(folder, id, 'report.html'));
   const runsWithReport = new Set(runs.map(({ id }) => id).filter(hasReport));
   const sources = { runs, nights, baseline, setAside: problems, earlierVerdicts: judged, runsWithReport };

@@ -54,25 +54,19 @@ const bySeverity: readonly NightFinding['kind'][] = [
 ];
 
 function regressionText(regressed: readonly CellJudgement[], cellCount: number): string {
-  const rank = (cell: CellJudgement): number => bySeverity.indexOf(worstFinding(cell)?.kind ?? 'slower');
-  const [worst] = regressed.toSorted(
-    (a, b) => rank(a) - rank(b) || (b.shift?.share ?? 0) - (a.shift?.share ?? 0),
-  );
-  const finding = worst === undefined ? undefined : worstFinding(worst);
-  if (worst === undefined || finding === undefined) return '';
+  const rank = ({ kind }: NightFinding): number => bySeverity.indexOf(kind);
+  const [worst] = regressed
+    .flatMap((cell) => cell.findings.map((finding) => ({ ...cell, finding })))
+    .filter(({ finding }) => finding.weight === 'regression')
+    .sort((a, b) => rank(a.finding) - rank(b.finding) || (b.shift?.share ?? 0) - (a.shift?.share ?? 0));
+  if (worst === undefined) return '';
   const others = regressed.length - 1;
   const more = others === 0 ? '' : `; ${others} more of ${counted(cellCount, 'cell')} regressed`;
-  return `${worst.cell}: ${finding.message}${suspectsText(worst.suspects)}${more}`;
+  return `${worst.cell}: ${worst.finding.message}${suspectsText(worst.suspects)}${more}`;
 }
 
 function suspectsText(suspects: readonly string[]): string {
   return suspects.length === 0 ? '' : `; also changed: ${listed(suspects, 2)}`;
-}
-
-function worstFinding({ findings }: CellJudgement): NightFinding | undefined {
-  return findings
-    .filter(({ weight }) => weight === 'regression')
-    .sort((a, b) => bySeverity.indexOf(a.kind) - bySeverity.indexOf(b.kind))[0];
 }
 
 function comparedText(cells: readonly CellJudgement[]): string {

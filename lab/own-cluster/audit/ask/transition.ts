@@ -29,9 +29,8 @@ export function activationsIn(configuration: Configuration, transition: Transiti
   const activated = (id: string): Resource | undefined => {
     const { resource: name = '', operation = '' } = actions.get(id) ?? {};
     const resource = resources.get(name);
-    return resource && (isPromotable(resource) ? ['promote'] : ['start', 'migrate_from']).includes(operation)
-      ? resource
-      : undefined;
+    const activating = resource && isPromotable(resource) ? ['promote'] : ['start', 'migrate_from'];
+    return activating.includes(operation) ? resource : undefined;
   };
   return transition
     .flatMap(({ id, node, after }) => {
