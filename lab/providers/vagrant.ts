@@ -37,6 +37,10 @@ export interface VagrantProviderOptions {
   box: (platform: Platform, progress: Progress, signal: AbortSignal, emulated: boolean) => Promise<Box>;
 }
 
+/** Returns true for a port that lab's Vagrantfile or its `auto_correct` may have chosen. Other ports come from a user's `config.ssh.port`. */
+const isForwardedPort = (port: number): boolean =>
+  (port >= 20_000 && port < 30_000) || (port >= 2200 && port <= 2250);
+
 /** Runs labs on machines that Vagrant makes. Power, cables and snapshots are controlled through virsh or VBoxManage. */
 export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProviderOptions): Provider {
   const idsOf = async ({ name, topology }: LabRequest): Promise<MachineId[]> => {
@@ -74,14 +78,25 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
     };
   };
 
+  const open = async (setup: VagrantSetup, options?: { checkEveryMs: number }): Promise<Lab> => {
+    // Vagrant changes a port that is in use when it starts a machine, and restoring a snapshot changes it back.
+    for (const [node, id] of setup.ids) {
+      const ssh = setup.state.nodes[node]?.ssh;
+      if (ssh !== undefined && isForwardedPort(ssh.port))
+        ssh.port = (await hypervisor.sshPort?.(id)) ?? ssh.port;
+    }
+    // Start the fence server if it is not running, e.g. because the machines were started with plain `vagrant up`.
+    await startFencing(setup.directory, fenceConfigOf(setup));
+    return openVagrantLab(setup, options);
+  };
+
   /** Opens the lab and waits until every node answers. If one does not, the machines are left running. */
   const openAndWait = async (
     setup: VagrantSetup,
     signal: AbortSignal,
     prepare?: typeof keepRulesOverReboots,
   ): Promise<Lab> => {
-    await startFencing(setup.directory, fenceConfigOf(setup));
-    const lab = openVagrantLab(setup, { checkEveryMs: 3000 });
+    const lab = await open(setup, { checkEveryMs: 3000 });
     try {
       await together(
         lab.topology.nodes.map(({ name, role }) => async (inner) => {
@@ -143,9 +158,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
         const why = lost ? `the machine ${lost.name} is missing` : 'its vagrant.json is missing or invalid';
         throw new InfrastructureError(`lab '${request.name}' is incomplete: ${why}`, 'run lab up');
       }
-      // Start the fence server if it is not running, e.g. because the machines were started with plain `vagrant up`.
-      await startFencing(setup.directory, fenceConfigOf(setup));
-      return openVagrantLab(setup);
+      return await open(setup);
     },
     restore: async (request, snapshot, progress, signal) => {
       const setup = await loadSetup(request);

@@ -24,6 +24,8 @@ export interface Hypervisor {
   /** Pulls or plugs the cable of a NIC: eth1 is the node's second NIC, after the provider's own. The link state survives a power cycle. */
   link(machine: MachineId, nic: string, state: 'up' | 'down'): Promise<void>;
   linkState(machine: MachineId, nic: string): Promise<'up' | 'down'>;
+  /** Returns the host port that is now forwarded to the machine's SSH server, if any. */
+  sshPort?(id: string): Promise<number | undefined>;
   /** Pauses all machines, saves their memory and disks, and resumes them. Replaces an older snapshot of this name. */
   takeSnapshot(machines: readonly MachineId[], name: string): Promise<void>;
   /** True when every machine has a snapshot of this name. */

@@ -39,6 +39,7 @@ export function virtualboxHypervisor(tools: VirtualBoxTools): Hypervisor {
         throw new InfrastructureError(`${nic} of ${machine.node.name} is ${actual} but should be ${wanted}`);
     },
     linkState,
+    sshPort: async (id) => (await requireInfo(tools, id)).sshPort,
     takeSnapshot: (machines, name) => takeSnapshot(tools, machines, name),
     hasSnapshot: (machines, name) => hasSnapshot(tools, machines, name),
     restoreSnapshot: (machines, name) => restoreSnapshot(tools, machines, name),

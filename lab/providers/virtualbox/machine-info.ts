@@ -11,6 +11,7 @@ export interface MachineInfo {
   cables: ReadonlyMap<number, 'on' | 'off'>;
   /** True if the machine is the client end of a serial cable. It can then start only while the server end is running. */
   isSerialClient: boolean;
+  sshPort: number | undefined;
   snapshots: readonly SnapshotInfo[];
 }
 
@@ -65,6 +66,8 @@ export function parseMachineInfo(text: string): MachineInfo {
       `VBoxManage showvminfo prints no state: ${JSON.stringify(text.slice(0, 200))}`,
       'run lab doctor to check VirtualBox',
     );
+  // A rule has a name, a protocol, the host's address and port, and the guest's address and port.
+  const sshRule = [...values].find(([key, rule]) => key.startsWith('Forwarding(') && rule.startsWith('ssh,'));
   return {
     name,
     state,
@@ -80,6 +83,7 @@ export function parseMachineInfo(text: string): MachineInfo {
     isSerialClient: [...values].some(
       ([key, value]) => /^uartmode\d+$/.test(key) && value.startsWith('client,'),
     ),
+    sshPort: sshRule && Number(sshRule[1].split(',')[3]),
     snapshots: snapshotsOf(values),
   };
 }

@@ -366,6 +366,31 @@ exec sleep 30`,
   );
 
   it(
+    'uses the SSH port that Vagrant has corrected, and the port of the snapshot after a restore',
+    onRig(async ({ provider, request, up, hypervisor, snapshots, done, progress, directory }) => {
+      (await up()).close();
+      const moved = await startSshServer(answers);
+      const portOf = async (lab: Lab | undefined) => {
+        lab?.close();
+        return (await lab?.shellAccess?.('nfs01'))?.port;
+      };
+      try {
+        hypervisor.sshPort = () => Promise.resolve((done.length === 0 ? moved : server).endpoint.port);
+        // Vagrant reported a port that it never forwards, as it does with config.ssh.port.
+        expect(await portOf(await provider.attach(request, never))).to.equal(server.endpoint.port);
+        const state = join(directory, 'vagrant.json');
+        await writeFile(state, (await readFile(state, 'utf8')).replace(/"port": ?\d+/g, '"port": 20001'));
+        expect(await portOf(await provider.attach(request, never))).to.equal(moved.endpoint.port);
+        snapshots.add('healthy');
+        const restored = await provider.restore(request, 'healthy', progress, AbortSignal.timeout(20_000));
+        expect(await portOf(restored)).to.equal(server.endpoint.port);
+      } finally {
+        await moved.close();
+      }
+    }),
+  );
+
+  it(
     'ends a lab by cutting its power, and keeps its machines',
     onRig(async ({ provider, home, up, verbs, done, hypervisor, directory, states }) => {
       expect(await runsOnVagrant(home, 'one', hypervisor)).to.equal(false);

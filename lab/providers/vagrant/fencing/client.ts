@@ -6,7 +6,7 @@ import type { NetworkEvent } from '../../../machines/fabric/network-event.ts';
 import type { Machine } from '../../../machines/machine.ts';
 import { InfrastructureError, TimeoutError } from '../../../util/errors.ts';
 import { lockPurpose } from '../../../util/file-lock.ts';
-import { replaceFile } from '../../../util/files.ts';
+import { readOrEmpty, replaceFile } from '../../../util/files.ts';
 import { waitFor } from '../../../util/wait.ts';
 import { fencingFiles, readFenceEvents, type FenceConfig } from './files.ts';
 import { spawnDetached } from '../../../machines/detached.ts';
@@ -17,10 +17,12 @@ export async function hasFenceServerIfNeeded(directory: string): Promise<boolean
   return !existsSync(folder) || (await lockPurpose(lock)) !== undefined;
 }
 
-/** Starts the fence server of a cluster, unless it is already running or the cluster needs none. */
+/** Starts the fence server of a cluster, unless it is already running with this configuration or the cluster needs none. */
 export async function startFencing(directory: string, config: FenceConfig): Promise<void> {
-  if (await hasFenceServerIfNeeded(directory)) return;
   const files = fencingFiles(directory);
+  const previous = readOrEmpty(files.config);
+  if (previous !== '' && previous !== JSON.stringify(config)) await stopFencing(directory);
+  if (await hasFenceServerIfNeeded(directory)) return;
   await replaceFile(files.config, JSON.stringify(config), { mode: 0o600 });
   const log = await open(files.log, 'a', 0o600);
   spawnDetached(new URL('../../fence-server/main.ts', import.meta.url), directory, {

@@ -64,6 +64,7 @@ describe('what VBoxManage tells of a machine', () => {
       name: 'a',
       state: 'running',
       locked: true,
+      sshPort: undefined,
       isSerialClient: false,
       cables: new Map([
         [1, 'on'],
@@ -79,6 +80,11 @@ describe('what VBoxManage tells of a machine', () => {
         { uuid: '6587f651-9bb0-4516-9e1f-6aaa4b3f032a', name: 'dup', description: '' },
       ],
     });
+  });
+
+  it('has the host port of the rule for SSH', () => {
+    const rules = 'Forwarding(0)="http,tcp,,8080,,80"\nForwarding(1)="ssh,tcp,127.0.0.1,2201,,22"\n';
+    expect(parseMachineInfo(recorded + rules).sshPort).to.equal(2201);
   });
 
   it('is read with the line ends of Windows', () => {

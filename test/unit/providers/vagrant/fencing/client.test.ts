@@ -95,6 +95,20 @@ describe('the fence server for Vagrant', function () {
       await until('the third login', () => logins.length === 3);
     }));
 
+  it('follows a server to its new SSH port', () =>
+    withFencing(async ({ directory, logins }) => {
+      const moved = await startSshServer((_command, channel) => logins.push(channel));
+      try {
+        const servers = [{ node: 'nfs01', id: 'one', ssh: moved.endpoint }];
+        await startFencing(directory, { provider: 'libvirt', machines: ['one'], servers });
+        await until('a login on the new port', () => logins.length === 2);
+        expect(await hasFenceServerIfNeeded(directory)).to.equal(true);
+      } finally {
+        await stopFencing(directory);
+        await moved.close();
+      }
+    }));
+
   it('ends when its folder is removed', () =>
     withFencing(async ({ directory, logins }) => {
       let isClosed = false;
