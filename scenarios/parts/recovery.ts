@@ -94,6 +94,12 @@ function withoutStandbyMs(stage: Stage, standby: string): number {
   return Math.max(replication.silenceMs, stage.detectionMs) + (fenceLevels?.(standby)[0]?.waitMs ?? 0);
 }
 
+/** Returns true if DRBD may hold writes back until the cluster manager has dealt with a dead standby. */
+function mayWaitForFencing(stage: Stage): boolean {
+  const targets = stage.faultTargets();
+  return (targets.fences || targets.fenceLevels !== undefined) && hasReplicas(targets);
+}
+
 /** Returns the window options for losing the standby: no takeover, but writes block until the active server gives up on it. */
 export function standbyLossOutage(
   stage: Stage,
@@ -109,9 +115,8 @@ export async function loseReplica(
   standby: string,
   label: WindowLabel,
 ): Promise<void> {
-  const { replication, fenceLevels } = stage.faultTargets();
-  const waitsForFencing =
-    fault.needs.includes('power') && fenceLevels !== undefined && hasReplicas(stage.faultTargets());
+  const { replication } = stage.faultTargets();
+  const waitsForFencing = fault.needs.includes('power') && mayWaitForFencing(stage);
   const outageMs = waitsForFencing ? withoutStandbyMs(stage, standby) : replication.silenceMs;
   const from = stage.peerOf(standby);
   await stage.window(
@@ -190,6 +195,7 @@ export async function whileStandbyHangs(
   const server = await stage.active();
   const standby = stage.peerOf(server);
   const outage = standbyLossOutage(stage, standby);
+  if (!mayWaitForFencing(stage)) outage.outageMs = stage.faultTargets().replication.silenceMs;
   await stage.baseline(3000);
   await stage.window({ name: 'hang', title: `${standby} ${symptom}`, from: server, ...outage }, async () => {
     await stage.observe(Math.max(0, forMs - (await stage.inject(fault, standby)).elapsedMs));

@@ -183,6 +183,20 @@ describe('the steps of every scenario', () => {
     expect(steps.join('\n')).to.equal(readFileSync(file, 'utf8'));
   });
 
+  for (const name of ['standby-loss', 'standby-disk-stall', 'large-frames'])
+    for (const [fences, outageMs] of [
+      [false, 10_500],
+      [true, 60_000],
+    ] as const)
+      it(`allow ${outageMs} ms in ${name} if detection takes a minute, ${fences ? 'with' : 'without'} fencing`, async () => {
+        const { stage, calls } = fakeStage({
+          detectionMs: 60_000,
+          faultTargets: () => ({ ...fakeTargets, fences }),
+        });
+        await scenarios.find((each) => each.name === name)?.run(stage);
+        expect(calls.find((each) => each.startsWith('window'))).to.include(`outageMs=${outageMs}`);
+      });
+
   it('give the peer power in degraded-boot as soon as a fenced cluster rests without the service', async () => {
     const { stage, calls } = fakeStage({
       faultTargets: () => ({ ...fakeTargets, fences: true }),
