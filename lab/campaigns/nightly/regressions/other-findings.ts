@@ -33,6 +33,7 @@ export function lostWrites({ runs, unknown, broken, history }: CellFigures, rule
   );
   const wasAllowed = history.some((run) => lossOf(run) > 0 && run.verdict === 'pass');
   if (forbidden.length > 0 && !wasAllowed) return [lossFinding(forbidden, 'regression', '')];
+  if (forbidden.length > 0) return notice('; an accepted run passed despite a loss');
   if (hasLoss(history)) return [];
   if (history.length < rules.leastHistory) return notice(', which this scenario may cause');
   return [lossFinding(withLoss, 'regression', `; none in ${counted(history.length, 'accepted run')}`)];

@@ -175,6 +175,15 @@ describe('verdicts, errors and losses', () => {
     }
   });
 
+  it('mention a loss that an older version let pass', () => {
+    const lossy = oneWith({ ...failed('no-acknowledged-write-lost'), lost: 3 });
+    const history = new Map([[key, runsOf('before', usualStalls, { lost: 2 })]]);
+    expect(finding(nightWith(lossy, { history }), 'lost-write')).to.include({
+      weight: 'notice',
+      message: '3 acknowledged writes lost in 1 run; an accepted run passed despite a loss',
+    });
+  });
+
   it('let a scenario lose what it always loses by design', () => {
     const lossy = runsOf('tonight', asBefore, { lost: 40 });
     const always = new Map([[key, runsOf('before', usualStalls, { lost: 55 })]]);
