@@ -23,10 +23,10 @@ const rows: readonly (readonly [string, string, string, string, ...string[]])[] 
     'nfs.mountOptions=hard,proto=tcp,timeo=100',
   ],
   ['NFSv4.2', 'hard mount', sarge, 'crash', 'nfs.version=4.2'],
-  ['NFSv3', 'soft mount; writes failed', 'pacemaker-centos7', 'crash', 'token=2000'],
-  ['NFSv3', 'soft mount; writes failed', 'pacemaker-centos7', 'crash'],
+  ['NFSv3', 'soft mount (returns errors)', 'pacemaker-centos7', 'crash', 'token=2000'],
+  ['NFSv3', 'soft mount (returns errors)', 'pacemaker-centos7', 'crash'],
   ['NFSv4.2, fencing delay 3 s', 'hard mount', 'pacemaker-nfs', 'hard-halt'],
-  ['PostgreSQL, fencing delay 4 s', 'connect again after 2 s', 'pacemaker-postgres', 'hard-halt'],
+  ['PostgreSQL, fencing delay 4 s', 'timeout of 2 s', 'pacemaker-postgres', 'hard-halt'],
   ['iSCSI', 'defaults of open-iscsi', 'heartbeat-etch-iscsi', 'power-cut'],
   ['HTTP', 'a connection per request', 'heartbeat-etch-apache', 'power-cut'],
 ];

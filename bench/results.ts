@@ -111,11 +111,11 @@ async function writeSection(results: Results): Promise<void> {
 \`npm run bench -- results\` generates this section with \`lab nightly --seed ${seed}\`. The [reference](reference.md#scenarios) describes each scenario; \`link-flap\` is one short cut, and \`flapping-link\` a series. Each cell has the verdict, the stalls in
 seconds, and any lost or damaged writes. There is one stall for each window of the scenario: usually one after the fault, and one after the repair. A run with short stalls can still fail, e.g. because of [errors or lost locks](#errors-and-lost-locks).
  \`–\` means that the scenario
-does not apply, \`?\` that no stall could be measured, and "over 20" that it was still going on after 20 s.${hasOutdated ? `${outdated} marks results of an earlier version.` : ''}
+does not apply, \`?\` that no stall could be measured, and "over 20" that it was still going on after 20 s.${hasOutdated ? `${outdated} marks results that an earlier version of \`lab\` measured.` : ''}
 
 ${resultsTable(results, builtIn, names)}
 
-A crash and a partition on the [examples](own-clusters.md#examples):
+A crash and a partition on the [examples](own-clusters.md#examples); for \`two-services\`, the second service's stalls may follow the first's:
 
 ${resultsTable(results, examples, names)}
 `;

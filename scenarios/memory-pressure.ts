@@ -6,7 +6,7 @@ const leftMib = 32;
 
 export const memoryPressureScenario = usualScenario({
   name: 'memory-pressure',
-  title: `The active server has only ${leftMib} MiB of memory available for twice the detection time`,
+  title: `The active server is left with ${leftMib} MiB of available memory, for twice as long as it takes to detect a dead server`,
   question: 'Does a server that is short of memory keep serving, or is it declared dead?',
 
   run: duringFault((server, stage) => ({

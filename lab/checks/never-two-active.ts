@@ -27,9 +27,9 @@ export const neverTwoActive: Check = {
     if (overlaps.length > 0) return { verdict: 'fail', message: overlaps.map(describeOverlap).join('; ') };
     if (periods.length === 0)
       return { verdict: 'unknown', message: 'there is no record of which server was active' };
-    const missed = events.find((event) => event.kind === 'sightings-missed');
-    if (missed !== undefined)
-      return { verdict: 'unknown', message: `some network traffic was not recorded: ${missed.text}` };
+    const captureGap = events.find((event) => event.kind === 'sightings-missed');
+    if (captureGap !== undefined)
+      return { verdict: 'unknown', message: `some network traffic was not recorded: ${captureGap.text}` };
     const unwatched = events.find(
       ({ kind, node }) => kind === 'monitor-ended' && clients.every(({ name }) => name !== node),
     );
@@ -38,7 +38,7 @@ export const neverTwoActive: Check = {
         verdict: 'unknown',
         message: `${unwatched.node ?? ''} was not monitored after ${inSeconds(unwatched.atMs)}: ${unwatched.text}`,
       };
-    const held = kinds.flatMap((of) => holdersOf(of, periods));
+    const held = kinds.flatMap((kind) => holdersOf(kind, periods));
     return { verdict: 'pass', message: `no two servers were active at once: ${held.join('; ')}` };
   },
 };
@@ -50,22 +50,22 @@ function longestOfEach(overlaps: readonly Overlap[]): Overlap[] {
 }
 
 function describeOverlap(overlap: Overlap): string {
-  const { of, holders, fromMs, toMs } = overlap;
+  const { of: kind, holders, fromMs, toMs } = overlap;
   const length =
     toMs - fromMs < overlapToleranceMs ? `${Math.round(toMs - fromMs)} ms` : inSeconds(toMs - fromMs);
-  return `${holders.join(' and ')} both ${resources[of].verb} ${nameOf(overlap)} for ${length}, starting at ${inSeconds(fromMs)}`;
+  return `${holders.join(' and ')} both ${resources[kind].verb} ${nameOf(overlap)} for ${length}, starting at ${inSeconds(fromMs)}`;
 }
 
-function nameOf({ of, subject }: Pick<HoldingPeriod, 'of' | 'subject'>): string {
+function nameOf({ of: kind, subject }: Pick<HoldingPeriod, 'of' | 'subject'>): string {
   if (subject?.startsWith('/') === true) return `the shared file system ${subject}`;
-  return resources[of].noun + (subject === undefined ? '' : ` ${subject}`);
+  return resources[kind].noun + (subject === undefined ? '' : ` ${subject}`);
 }
 
 /** Lists the successive holders of each address or replica, e.g. `nfs01, then nfs02 held the service address`. */
-function holdersOf(of: HoldingPeriod['of'], periods: readonly HoldingPeriod[]): string[] {
-  const held = periods.filter((period) => period.of === of);
-  if (held.length === 0) return [`it was not recorded who ${resources[of].verb} ${resources[of].noun}`];
+function holdersOf(kind: HoldingPeriod['of'], periods: readonly HoldingPeriod[]): string[] {
+  const held = periods.filter((period) => period.of === kind);
+  if (held.length === 0) return [`it was not recorded who ${resources[kind].verb} ${resources[kind].noun}`];
   return [...groupBy(held, nameOf)].map(
-    ([name, all]) => `${all.map(({ node }) => node).join(', then ')} ${resources[of].verb} ${name}`,
+    ([name, all]) => `${all.map(({ node }) => node).join(', then ')} ${resources[kind].verb} ${name}`,
   );
 }

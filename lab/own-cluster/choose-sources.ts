@@ -71,7 +71,7 @@ export function byServer(sources: readonly Source[]): [string, Source[]][] {
     (!isScript(one) || nameOf(one) === nameOf(other));
   const repeated = sources.filter((one) => sources.some((other) => isCounterpart(one, other)));
   const all = [
-    ...new Set(repeated.filter(({ kind }) => kind !== 'versions' && kind !== 'copied').map(serverFolderOf)),
+    ...new Set(repeated.filter(({ kind }) => kind !== 'versions' && kind !== 'verbatim').map(serverFolderOf)),
   ];
   const folders = all.filter(
     (folder) =>

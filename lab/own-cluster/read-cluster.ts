@@ -173,7 +173,7 @@ async function readConfiguration(
     corosync: await readBest('corosync', readCorosync),
     sbd: all('sbd').flatMap(readSbd),
     keepalived: await readBest('keepalived', (source) =>
-      readKeepalived(source, all('copied'), all('fstab')[0]),
+      readKeepalived(source, all('verbatim'), all('fstab')[0]),
     ),
     exports: (await readOrReport(() => all('exports').flatMap(readExports))) ?? [],
     nfsConf: (await readOrReport(() => readNfsConf(all('nfs.conf'), all('nfs-variables'), skipped))) ?? [],

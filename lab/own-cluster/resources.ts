@@ -201,7 +201,7 @@ export function isPromotable({ parents }: Resource): boolean {
 }
 
 /** Returns true if a resource is in no clone, promotable or not. */
-export function runsOnce({ parents }: Resource): boolean {
+export function isUncloned({ parents }: Resource): boolean {
   return parents.every(({ kind }) => kind === 'group');
 }
 

@@ -7,7 +7,7 @@ export const TwinOptions = strictShape({
     .ipv4()
     .optional()
     .describe(
-      'Service address that scenarios test; can be set even if the files have none. Default: the first address that moves with a disk, or else the first of all',
+      'Service address that scenarios test; can be set even if the files have none. Default: the first address that moves with a disk, or else the first address in the files',
     ),
   export: z
     .string()

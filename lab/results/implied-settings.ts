@@ -11,8 +11,8 @@ export const impliedSettings: Settings = {
 };
 
 /**
- * Settings that are implied for one stack but stored for the others. The key is not the stack's name, but a setting that only
- * this stack and its variants have.
+ * Like `impliedSettings`, but each entry applies to only one stack and its variants. The stack is recognised by the entry's key,
+ * which is a setting that no other stack has.
  */
 const impliedByStack: Readonly<Record<string, Settings>> = {
   // pacemaker-centos7
@@ -35,9 +35,10 @@ function impliedFor(settings: Settings): Settings {
 
 /** Returns true if the user's files disagree on a setting, e.g. a different `deadtime` per server, and it was not overridden. */
 export function differsBetweenFiles(settings: Settings, name: string): boolean {
-  // `asWritten` lists each setting on which the files disagree, with the value that lab shows as its default: `name=value; name=value`.
-  // Any other value must have come from --set.
-  return `; ${String(settings['asWritten'])}; `.includes(`; ${name}=${String(settings[name])}; `);
+  // In that case, each server keeps its value as written, and the setting shows just one of those values.
+  // The pseudo-setting `asWritten` lists such settings, e.g. `deadtime=10; keepalive=2`.
+  const conflicts = `; ${String(settings['asWritten'])}; `;
+  return conflicts.includes(`; ${name}=${String(settings[name])}; `);
 }
 
 export function withImplied(settings: Settings): Settings {

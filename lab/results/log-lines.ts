@@ -80,7 +80,9 @@ export function reportsTrouble({ text }: Pick<LogLine, 'text'>): boolean {
 
 /** Returns true if a line is from an agent or a service, whose progress may explain a wait. */
 export function reportsProgress({ source, text }: LogLine): boolean {
-  return source !== 'kernel' && !managerLine.test(text) && !text.startsWith('systemd: ') && !noise.test(text);
+  return (
+    source !== 'kernel' && !managerLine.test(text) && !/^(?:systemd|smtpd): /.test(text) && !noise.test(text)
+  );
 }
 
 /** A log line as reports quote it, to explain a failure or a wait. */

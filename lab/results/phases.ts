@@ -1,6 +1,6 @@
 import type { EventKind } from './event-kinds.ts';
 
-/** An event that ends a phase, optionally restricted to one subject. */
+/** An event that ends a phase. If `subject` is given, the event must be about that resource or device. */
 export type Ending = readonly [kind: EventKind, subject?: string];
 
 /** Describes a phase of a stall, for all stacks. To add a phase, add an entry to the table below. */
@@ -9,7 +9,7 @@ export interface PhaseFacts {
   label: string;
   /** The condition that ends the phase, as part of a sentence. */
   endsWhen: string;
-  /** Like `endsWhen`, but with placeholders: `{node}` is where it happened, `{subject}` what the event is about. */
+  /** The line that marks the end of the phase in a timeline (default: `endsWhen`). `{node}` is where it happened, `{subject}` what the event is about. */
   happens?: string;
   /** Why clients wait during the phase, as a clause that can follow "because". */
   because?: string;
@@ -192,7 +192,7 @@ const table = {
 
   // the service does not move, but the clients cannot use it
   outage: {
-    label: 'outage',
+    label: 'blocked by the fault',
     endsWhen: 'the fault is healed, or DRBD gives up on its peer',
     colour: 1,
     ends: [['fault-lifted'], ['replication-lost']],
@@ -253,12 +253,12 @@ const table = {
   },
   unexplained: {
     label: 'unexplained time',
-    endsWhen: 'lab sees the next event that explains the wait',
+    endsWhen: 'lab can tell again what the clients are waiting for',
     colour: 8,
     ends: [],
   },
 
-  // the client reconnects
+  // the service runs, but the client still waits
   arp: {
     label: 'stale ARP entry',
     because: 'the clients keep the MAC address of the old server',
@@ -288,7 +288,7 @@ const table = {
   },
   write: { label: 'slow write', endsWhen: 'the write is acknowledged', colour: 6, ofClient: true },
 
-  // a client asks for a lock
+  // the phases of a wait for a file lock; a second takeover can cut the first grace period short
   away: { label: 'service down', endsWhen: 'the service is back', colour: 1 },
   'lock-grace': { label: 'grace period', endsWhen: 'the grace period ends', colour: 7 },
   'lock-grace-cut': { label: 'grace period', endsWhen: 'the service stops again', colour: 7 },

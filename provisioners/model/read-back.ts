@@ -5,7 +5,7 @@ import type { ReadBackResult } from '../../lab/stack.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
 import type { Clients, ClusterModel, Reachable, ServiceModel, Volume } from './cluster-model.ts';
 import { compareReplicas } from './compare-replicas.ts';
-import { parseEncoded } from './replicas.ts';
+import { parseEncoded, type FileContents } from './replicas.ts';
 import { activeServers, serverNames, withOnlyClientsOf } from './server-state.ts';
 
 /**
@@ -30,10 +30,10 @@ export async function readBack(
     all.push(result);
     if (serviceVolumes.length > 0) compared.push(result.replicas);
   }
-  const unread = all.flatMap((each) => each.unread ?? []);
+  const readErrors = all.flatMap((each) => each.unread ?? []);
   return {
     texts: all.flatMap(({ texts }) => texts),
-    ...(all.some((each) => 'unread' in each) && { unread }),
+    ...(all.some((each) => 'unread' in each) && { unread: readErrors }),
     replicas: worstOf(compared),
   };
 }
@@ -56,24 +56,28 @@ async function readService(
 ): Promise<ReadBackResult> {
   const lab = withOnlyClientsOf(service, wholeLab);
   const writers = allWriters.filter(({ client }) => service.clientNames?.includes(client) ?? true);
-  const withoutReplicas = (texts: ReadBackResult['texts'], why: string): ReadBackResult => ({
-    texts,
-    unread: [`the replicas were not read, because ${why}`],
+  const withoutReplicas = (
+    why: string,
+    contents: FileContents = [],
+    errors: string[] = [],
+  ): ReadBackResult => ({
+    texts: contents,
+    unread: [`the replicas were not read, because ${why}`, ...errors],
     replicas: null,
   });
   const [server, ...more] = await activeServers(lab, service);
-  if (server === undefined) return withoutReplicas([], 'no server is active');
+  if (server === undefined) return withoutReplicas('no server is active');
   const read = async (): Promise<ReadBackResult> => {
     const byClients = await readByClients(service.clients, lab, writers, signal);
-    const texts = byClients.filter((each) => typeof each !== 'string').flat();
+    const contents = byClients.filter((each) => typeof each !== 'string').flat();
     const readErrors = byClients.filter((each) => typeof each === 'string');
     // With two active servers, report the replicas as unread: the clients may have read the side that will be discarded.
-    if (more.length > 0) return withoutReplicas(texts, 'several servers are active');
-    const stored = await service.stored?.(lab, server, writers, signal);
+    if (more.length > 0) return withoutReplicas('several servers are active', contents, readErrors);
+    const fromReplicas = await service.stored?.(lab, server, writers, signal);
     return {
-      ...stored,
-      ...(readErrors.length > 0 && { unread: [...readErrors, ...(stored?.unread ?? [])] }),
-      texts: [...texts, ...(stored?.texts ?? [])],
+      ...fromReplicas,
+      ...(readErrors.length > 0 && { unread: [...readErrors, ...(fromReplicas?.unread ?? [])] }),
+      texts: [...contents, ...(fromReplicas?.texts ?? [])],
       replicas: await compareAll(volumes, lab, server, signal),
     };
   };
@@ -86,7 +90,7 @@ async function readByClients(
   lab: Reachable,
   writers: readonly WriterData[],
   signal: AbortSignal,
-): Promise<(ReadBackResult['texts'] | string)[]> {
+): Promise<(FileContents | string)[]> {
   if (read === undefined) return [];
   const options = { timeoutMs: 180_000, signal };
   return await Promise.all(

@@ -6,7 +6,7 @@ import { parseProcDrbd } from '../parts/cluster/drbd.ts';
 import type { Reachable, Stored } from './cluster-model.ts';
 import { serverNames } from './server-state.ts';
 
-type Texts = ReadBackResult['texts'];
+export type FileContents = ReadBackResult['texts'];
 
 /** The location of the data of a DRBD device that is backed by an image file. */
 export interface Replica {
@@ -37,7 +37,7 @@ export function parseEncoded(
   stdout: string,
   reader: string,
   writers: readonly Pick<WriterData, 'client'>[],
-): Texts {
+): FileContents {
   const lines = stdout.split('\n');
   return writers.map((writer, n) => {
     const line = lines[n] ?? '-';
@@ -79,7 +79,7 @@ export function replicaReader(replica: Replica, script: (writers: readonly Write
       (await lab.machine(active).exec('cat /proc/drbd', { timeoutMs: 60_000, signal })).stdout;
     const state = minor === undefined ? undefined : parseProcDrbd(await readState(), minor);
     const { disk = 'UpToDate', peerDisk = 'UpToDate' } = state ?? {};
-    const read = async (node: string): Promise<Texts | string> => {
+    const read = async (node: string): Promise<FileContents | string> => {
       const cutOff = (node === active ? disk : peerDisk) !== 'UpToDate';
       try {
         const printed = await runOnReplicaCopy(lab, node, replica, script(writers), signal);

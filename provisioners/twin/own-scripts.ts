@@ -1,6 +1,6 @@
 import { basename, dirname } from 'node:path/posix';
 import type { Resource } from '../../lab/own-cluster/cluster.ts';
-import { kindOf, resourcesOf, runsOnce, type ResourceKind } from '../../lab/own-cluster/resources.ts';
+import { kindOf, resourcesOf, isUncloned, type ResourceKind } from '../../lab/own-cluster/resources.ts';
 import { linesOf, statementsOf, uncommented, type Source } from '../../lab/own-cluster/source.ts';
 import type { Script } from '../../lab/results/twin-facts.ts';
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
@@ -38,6 +38,7 @@ export function unitOf({ services }: Layout, resource: Resource): string | undef
 const selfContainedTypes =
   /^(?:Dummy|Delay|Stateful|IPsrcaddr|SendArp|symlink|nfsnotify|nfs-mountd|nfs-idmapd|rpcbind|rpc-statd)(?:\.service)?$/;
 
+/** Of the `selfContainedTypes`, only Delay, IPsrcaddr and SendArp also exist as scripts for haresources. */
 export function runsUnchanged(input: Input, resource: Resource): boolean {
   return (
     isProvided(input, resource) ||
@@ -47,7 +48,7 @@ export function runsUnchanged(input: Input, resource: Resource): boolean {
 
 /** Returns whether this is an uncloned resource that the twin replaces with a dummy. One of these may later be chosen to run lab's test daemon. */
 export function becomesDummy(input: Input, resource: Resource): boolean {
-  return kindOf(resource) === 'other' && !runsUnchanged(input, resource) && runsOnce(resource);
+  return kindOf(resource) === 'other' && !runsUnchanged(input, resource) && isUncloned(resource);
 }
 
 /** Returns whether a resource of heartbeat or keepalived needs a stand-in, and reports it if so. */
@@ -61,8 +62,9 @@ export function reportIfReplaced(layout: Layout, resource: Resource): boolean {
   return true;
 }
 
+/** Returns true if a file is the resource's script or unit. Such files have the kind 'verbatim', because lab does not parse them. */
 function isScriptOf({ type }: Resource, source: Source): boolean {
-  return source.kind === 'copied' && [type, `${type}.service`].includes(basename(source.file));
+  return source.kind === 'verbatim' && [type, `${type}.service`].includes(basename(source.file));
 }
 
 /** Returns whether the user provides the resource's script, agent or unit, and also the program that it starts. */
@@ -77,7 +79,8 @@ function isProvided(input: Input, resource: Resource): boolean {
 /** The programs of the image that units and scripts commonly start. */
 const imagePrograms =
   words(`sh bash dash env perl python3 true false sleep echo test touch rm mkdir cp mv ln cat chown chmod kill logger
-  date mount umount ip socat systemctl exportfs drbdadm nice timeout start-stop-daemon pkill pgrep killall fuser sync rmdir grep sed find`);
+  date mount umount ip socat systemctl exportfs drbdadm nice timeout start-stop-daemon pkill pgrep killall fuser sync rmdir grep sed find
+  install tail head tee dd printf chgrp mktemp nohup stdbuf sort cut tr xargs tar gzip flock setsid ionice mountpoint su runuser`);
 
 /** Matches the executable in an Exec line of a systemd unit, after prefixes such as `-` or `@`. */
 const unitProgramPattern =
@@ -98,14 +101,16 @@ function missingProgramOf(
   const patterns = [unitProgramPattern, daemonPattern, userProgramPattern];
   // Skip commands that begin with "-", because systemd ignores their failure. Never skip ExecStart, which is the service itself.
   const optionalCommand = /^\s*Exec(?!Start\b)\w+\s*=[\s"']*-/;
+  const isInImage = (path: string): boolean =>
+    /^(?:(?:\/usr)?\/s?bin\/)?[^/]+$/.test(path) && imagePrograms.includes(basename(path));
+  // systemd also looks for a bare program name in /usr/local/bin and /usr/local/sbin.
+  const supplied = sources.flatMap(({ file }) => /\/usr\/local\/.*/.exec(`/${file}`) ?? []);
+  const isInFiles = (path: string): boolean =>
+    ['', '/usr/local/bin/', '/usr/local/sbin/'].some((folder) => supplied.includes(folder + path));
   return linesOf(script)
     .filter(({ text }) => !optionalCommand.test(text))
     .flatMap(({ text }) => patterns.flatMap((pattern) => uncommented(text).match(pattern) ?? []))
-    .find(
-      (path) =>
-        !(/^(?:(?:\/usr)?\/s?bin\/)?[^/]+$/.test(path) && imagePrograms.includes(basename(path))) &&
-        !(path.startsWith('/usr/local/') && sources.some(({ file }) => `/${file}`.endsWith(path))),
-    );
+    .find((path) => !isInImage(path) && !isInFiles(path));
 }
 
 /** Copies the user's own scripts to the servers. Scripts for standard services such as NFS are left out in favour of Debian's. */
@@ -113,7 +118,7 @@ export function ownScriptSteps(layout: Layout): PlanStep[] {
   const own = resourcesOf(layout.configuration).filter((each) => isProvided(layout, each));
   return layout.servers.flatMap(({ node, configuration }) =>
     configuration.sources
-      .filter((source) => source.kind === 'copied' && !source.file.includes('etc/tgt/'))
+      .filter((source) => source.kind === 'verbatim' && !source.file.includes('etc/tgt/'))
       .flatMap((source) => {
         const path =
           /\/(?:etc|usr)\/.*/.exec(`/${source.file}`)?.[0] ?? `/etc/ha.d/resource.d/${basename(source.file)}`;
@@ -127,11 +132,12 @@ export function ownScriptSteps(layout: Layout): PlanStep[] {
           ];
         const resource = resourcesOf(configuration).find((each) => isScriptOf(each, source));
         if (resource === undefined) return [];
-        const change =
+        const missing = missingProgramOf(layout, source) ?? `${basename(source.file)} on every server`;
+        const caveat =
           kindOf(resource) === 'other'
-            ? `The twin does not have ${missingProgramOf(layout, source) ?? ''}, so your ${resource.type} gets a stand-in`
-            : `Debian's ${resource.type} runs instead of your copy`;
-        layout.addCaveat(resource.at, `${change}; to run yours, add the resource to twin.keep in lab.yaml.`);
+            ? `The twin does not seem to have ${missing}, so your ${resource.type} gets a stand-in. Supply what is missing, e.g. with twin.debs in lab.yaml, or add the resource to twin.keep to run it anyway.`
+            : `Debian's ${resource.type} runs instead of your copy; to run yours, add the resource to twin.keep in lab.yaml.`;
+        layout.addCaveat(resource.at, caveat);
         return [];
       }),
   );
@@ -141,7 +147,7 @@ export function ownScriptSteps(layout: Layout): PlanStep[] {
 export function quotableScripts(sources: readonly Source[]): Script[] {
   const codeIn = (line: string): string =>
     line.replace(/("[^"]*"|'[^']*')|(?<!\S)#.*|^\s*<[?/!a-z].*>$/g, '$1').replace(/\s+/g, ' ');
-  const scripts = sources.filter(({ kind }) => kind === 'copied');
+  const scripts = sources.filter(({ kind }) => kind === 'verbatim');
   return [...new Map(scripts.map((each) => [basename(each.file) + each.text, each])).values()].map((script) =>
     statementsOf(script, codeIn).map(({ text, at }) => ({ ...at, text })),
   );

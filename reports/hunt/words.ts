@@ -16,17 +16,19 @@ const labels: Record<Violation['kind'], string> = {
 };
 
 export function headlineOf({ kind, cause, causeId }: Violation): string {
-  return kind === 'two-active' ? labels[kind] : `${labels[kind]}${causeId === undefined ? '' : ':'} ${cause}`;
+  if (kind === 'two-active') return labels[kind];
+  // If the cause is unknown, `cause` is a phrase that lists the faults and continues the sentence.
+  return causeId === undefined ? `${labels[kind]} ${cause}` : `${labels[kind]}: ${cause}`;
 }
 
 export function summaryOf({ tries, findings, seconds, isComplete, missingShards }: Hunt): string {
   const shards = missingShards ? ` Missing or unfinished shards: ${missingShards.join(', ')}.` : '';
-  // Count the distinct cluster states: the one in which each try's last step ran (if it did run), and those seen afterwards.
-  const observations = tries.flatMap((each) => [
-    ...(each.outcome.isMissed ? [] : [each]),
-    ...each.outcome.moments,
-  ]);
-  const states = new Set(observations.map(({ servers }) => servers.words));
+  // Count the distinct states of the cluster. Each try stores the state at its last step, and the states at some later moments.
+  const completedTries = tries.filter(({ outcome }) => !outcome.isMissed);
+  const laterMoments = tries.flatMap(({ outcome }) => outcome.moments);
+  const states = new Set(
+    [...completedTries, ...laterMoments].map(({ servers: { words: description } }) => description),
+  );
   return `${counted(tries.length, 'try', 'tries')} in ${formatDuration(seconds)} reached ${counted(states.size, 'combination')} of server and replica states. ${findings.length === 0 ? 'No finding' : counted(findings.length, 'finding')}.${isComplete ? '' : ' The hunt is not complete.'}${shards}`;
 }
 

@@ -238,7 +238,7 @@ function lockChanges({ phases, seconds }: LockWait, { settings, windows }: Advic
 }
 
 /** Says how a piece of advice was tested, or that it was not. */
-export function trialSentence({ trial, change }: Pick<Change, 'trial' | 'change'>): string {
+export function testedOnSentence({ trial, change }: Pick<Change, 'trial' | 'change'>): string {
   if (trial === null) return 'Not tested.';
   const { stack, measure, before, after, set } = trial;
   const figures =

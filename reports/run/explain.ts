@@ -7,7 +7,7 @@ import { rowsOf, storiesOf, type Story } from './story.ts';
 import { outagesOf } from '../../lab/results/state/story/outages.ts';
 import {
   changesOf,
-  trialSentence,
+  testedOnSentence,
   phasesWithoutAdvice,
   type Change,
   type PhasesWithoutAdvice,
@@ -180,7 +180,7 @@ export function cautionsOf(record: RunRecord): string[] {
 function adviceSentences(record: RunRecord): string[] {
   return changesOf(record).map(({ phase, change, savesSeconds, risk, source, trial }) => {
     const saves = savesSeconds === null ? '' : ` saves about ${aboutSeconds(savesSeconds)}`;
-    return `${capitalised(phase)}: ${change}${saves}. Risk: ${risk} (${source}). ${trialSentence({ trial, change })}`;
+    return `${capitalised(phase)}: ${change}${saves}. Risk: ${risk} (${source}). ${testedOnSentence({ trial, change })}`;
   });
 }
 

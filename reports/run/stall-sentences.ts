@@ -105,6 +105,7 @@ function becauseClause({ causes, unexplainedSeconds, windows, seconds }: Outage)
   if (longest === undefined || unknown !== '' || /^(?:open|write|trouble)$/.test(longest.name))
     return unknown;
   const share = (longest.seconds ?? 0) > seconds / 2 ? 'most of it' : 'the longest part';
+  if (longest.name === 'outage' && longest.governedBy) return `; ${share} is ${longest.governedBy}`;
   return `; ${share} is the phase “${phaseLabel(longest.name)}”${longest.governedBy ? `, which depends on ${longest.governedBy}` : ''}`;
 }
 

@@ -3,7 +3,7 @@ import { phaseLabel } from '../../lab/results/phases.ts';
 import { count, counted } from '../../lab/util/counted.ts';
 import type { Distribution } from '../../lab/util/statistics.ts';
 import { summariseRepeats, type RepeatSummary } from '../repeats/repeats.ts';
-import { changesOf, trialSentence } from '../run/changes.ts';
+import { changesOf, testedOnSentence } from '../run/changes.ts';
 import { changeTable } from '../run/html/changes.ts';
 import { shownVerdict } from '../run/verdict.ts';
 import { sum } from '../../lab/results/figures.ts';
@@ -72,7 +72,7 @@ function changeSection(runs: readonly ListedRun[]): Html {
       reason: capitalised(suggestions[0].reason),
       risk: capitalised(suggestions[0].risk),
       change: h`<code>${option}</code>`,
-      tested: trialSentence(suggestions[0]),
+      tested: testedOnSentence(suggestions[0]),
     })),
   )}</section>`;
 }

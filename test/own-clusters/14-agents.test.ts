@@ -87,6 +87,9 @@ describe('a twin that could not start as the files are', () => {
     [unit('/bin/true\nExecStartPre=-/srv/optional'), undefined],
     [unit('"/bin/sleep" 9\nExecStop=/usr/bin/pkill sleep\nExecPaths=/srv\nExecSearchPath=/srv'), undefined],
     [unit('/usr/local/bin/shop'), '/usr/local/bin/shop'],
+    [unit('shop'), 'shop'],
+    [unit('/usr/bin/tail -f /dev/null\nExecStartPre=/usr/bin/install -d /run/shop'), undefined],
+    [{ ...unit('shop'), 'usr/local/bin/shop': '#!/bin/sh\n' }, undefined],
     [{ ...unit('/usr/local/bin/shop'), 'usr/local/bin/shop': '#!/bin/sh\n' }, undefined],
     [unit('/usr/bin/socat TCP-LISTEN:80,fork /dev/null'), undefined],
     [

@@ -51,7 +51,7 @@ const printedBy = async (command: string) =>
 describe('a CIB that is printed and read again', () => {
   const attribute = ['instance_attributes', 'nvpair name=rack value=1'];
   const ofNodes = [...attribute, 'instance_attributes', 'nvpair name=standby value=off'];
-  const noAttribute = 'The output of pcs does not show the node attribute rack';
+  const noAttribute = 'The output of pcs does not show the values of the node attribute rack';
 
   it('is the same with crmsh', async () => {
     const text = await printedBy('CIB_file=/tmp/cib crm --display=plain configure show');

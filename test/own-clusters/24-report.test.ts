@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { edited, example, findingsOf, folderWith, sound, typed } from './files.ts';
+import { edited, example, filesOf, findingsOf, folderWith, sound, typed } from './files.ts';
 
 const unfenced = edited(sound.heartbeat, 'ha.cf', /^stonith/gm, '#stonith');
 
@@ -14,6 +14,13 @@ describe('the result of an audit', () => {
         'What Pacemaker does if each of these fails ' +
         'DB_1.example.com it is fenced; DB_2.example.com takes over disk, volumes, files, database, address; nothing moves when it returns',
     );
+  });
+
+  it('lets one service fail at a time', async () => {
+    // If both failed together, the fencing for apache would move the database too.
+    const files = edited(filesOf('two-services'), 'crm.txt', /apache2 op monitor/, '$& on-fail=fence');
+    const { stdout } = await typed('audit', folderWith(files));
+    expect(stdout).to.match(/apache +it moves to another node\n +database +it is restarted on the same node/);
   });
 
   it('ends with what was not checked', async () => {

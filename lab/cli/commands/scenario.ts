@@ -109,7 +109,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       if (options.json !== true) {
         const allPassed = `nothing to repeat: the newest runs ${stack === undefined ? '' : `of ${stack} `}in ${options.out} passed`;
         if (records.length === 0) print(context, skipped > 0 ? 'nothing was repeated' : allPassed);
-        if (batches.flatMap(({ runs }) => runs).length > 1) print(context, tally(records));
+        if (records.length > 1 && batches.flatMap(({ runs }) => runs).length > 1)
+          print(context, tally(records));
         if (records.some(({ verdict }) => verdict !== 'pass'))
           print(context, `Repeat:  ${repeatCommand(names, { ...options, stack }, context.env)}`);
       }

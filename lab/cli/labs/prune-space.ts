@@ -22,6 +22,7 @@ interface DiskUsage {
 
 /** A cluster of the QEMU provider with its disks, in any folder of this user. */
 export interface SavedCluster extends DiskUsage {
+  /** The `.lab` folder that contains the cluster. */
   home: string;
   name: string;
 }

@@ -25,7 +25,7 @@ export interface Platform {
   box?: Box;
   /** The public box for VirtualBox, if it differs from `box`. */
   virtualboxBox?: Box;
-  /** True if Debian publishes a cloud image with this platform's name and suite. Each host then makes its own box from that image. */
+  /** True if Debian publishes a cloud image of this release. Each host then makes its own box from that image. */
   cloudImage?: boolean;
   /** Devices that its kernel has drivers for; absent means virtio. */
   nicModel?: 'virtio' | 'e1000';

@@ -1,7 +1,15 @@
 import type { Configuration } from '../cluster.ts';
 import type { Host } from '../formats/drbd.ts';
 import { isAmong, clusterMembersOf } from '../nodes.ts';
-import { drbdResourceOf, exportsOf, isBelow, metaOf, resourcesOf, runsOnce, paramsOf } from '../resources.ts';
+import {
+  drbdResourceOf,
+  exportsOf,
+  isBelow,
+  metaOf,
+  resourcesOf,
+  isUncloned,
+  paramsOf,
+} from '../resources.ts';
 import { optionOf, valueOf } from '../source.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 import { deviceOf, isUnknownStorage } from './needs.ts';
@@ -91,7 +99,7 @@ export function outsideMounts(configuration: Configuration): AuditFinding[] {
   const folders = [
     ...writableExports(configuration).map(({ directory, at }) => ({ value: directory, at })),
     ...resourcesOf(configuration, 'mariadb', 'postgresql')
-      .filter(runsOnce)
+      .filter(isUncloned)
       .flatMap(({ params }) => optionOf(params, 'datadir', 'pgdata') ?? []),
   ];
   // The NFSv4 root may be a parent directory of the mounts, so a path above a mount is accepted too.

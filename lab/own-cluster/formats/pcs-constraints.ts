@@ -121,7 +121,7 @@ function ruleOf(entry: Entry, context: PcsParseContext): Element {
       return [];
     }
     if (!/^#|(?<![a-z])ping/.test(attribute))
-      skip(`The output of pcs does not show the node attribute ${attribute}`, each);
+      skip(`The output of pcs does not show the values of the node attribute ${attribute}`, each);
     return make('expression', { attribute, operation, type, value });
   });
   return make('rule', optionsIn(entry.text), ...parts);

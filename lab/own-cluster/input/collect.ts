@@ -126,20 +126,20 @@ function sourcesIn(
       ? filledIn(isTasks ? scriptOfTasks(written, variables) : written, variables)
       : written;
   if (referenced.has(posix.basename(file)) && kindByPath(file) === undefined)
-    return [{ file, kind: 'copied', text: withoutSecrets(text) }];
+    return [{ file, kind: 'verbatim', text: withoutSecrets(text) }];
   if (isNeverConfiguration(file)) return [];
-  const parts = kindOf(file, '') === 'copied' ? [{ text }] : partsOf(text);
+  const parts = kindOf(file, '') === 'verbatim' ? [{ text }] : partsOf(text);
   return parts.flatMap((original: Part) => {
     const isSession = original.path === undefined && kindOf(file, original.text) === undefined;
     const part = isSession ? { text: commandsInTranscript(original.text) } : original;
     const kind =
       parts.length > 1 && part.text.trim() === '' ? undefined : kindOf(part.path ?? file, part.text);
-    if (kind === undefined || (kind === 'copied' && part.path !== undefined)) return [];
+    if (kind === undefined || (kind === 'verbatim' && part.path !== undefined)) return [];
     return {
       file,
       kind,
       ...part,
-      ...([...clusterKinds, 'copied', 'fstab'].includes(kind) && { text: withoutSecrets(part.text) }),
+      ...([...clusterKinds, 'verbatim', 'fstab'].includes(kind) && { text: withoutSecrets(part.text) }),
     };
   });
 }

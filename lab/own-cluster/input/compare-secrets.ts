@@ -32,7 +32,7 @@ function secretsIn(files: readonly ServerFile[]): Option[] {
   const sources = files.map(({ path: file, original: text }) => ({
     file,
     text,
-    kind: kindOf(file, text) ?? 'copied',
+    kind: kindOf(file, text) ?? 'verbatim',
   }));
   return [vrrpSecrets, drbdSecrets].flatMap((read) => {
     try {

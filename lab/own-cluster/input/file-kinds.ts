@@ -1,7 +1,7 @@
 import { basename } from 'node:path/posix';
 
-/** `copied` files are copied to the twin. `versions` files list installed packages. `nfs-state` is the target of the link /var/lib/nfs. */
-export type Kind = (typeof kindsByPath)[number][1] | 'pcs' | 'pcs-config' | 'copied' | 'nfs-state';
+/** `verbatim` files, such as scripts, can be copied to the twin as they are. `versions` files list installed packages. `nfs-state` is the target of the link /var/lib/nfs. */
+export type Kind = (typeof kindsByPath)[number][1] | 'pcs' | 'pcs-config' | 'verbatim' | 'nfs-state';
 
 /** The kinds of files that hold Pacemaker's configuration, the most reliable first. */
 export const pacemakerKinds: readonly Kind[] = ['cib', 'crmsh', 'pcs-config', 'pcs'];
@@ -28,7 +28,7 @@ const kindsByPath = [
 ] as const;
 
 /** Matches the files that are copied to the twin: the user's own agents, handlers and units, and the configuration of tgt. */
-const copiedPath =
+const verbatimPath =
   /\/(?:resource\.d|usr\/local\/s?bin|etc\/(?:init\.d|tgt|keepalived))\/|\/etc\/systemd\/system\/(?:[^/]+\.service|nfs-server\.service\.d\/[^/]+\.conf)$/;
 
 const kindsByContent: readonly (readonly [RegExp, Kind])[] = [
@@ -87,7 +87,7 @@ export function kindOf(file: string, text: string): Kind | undefined {
   if (pathKind === 'cib' && !text.trimStart().startsWith('<')) return 'crmsh';
   if (pathKind !== undefined) return pathKind;
   if (isNeverConfiguration(file)) return undefined;
-  if (copiedPath.test(`/${file}`)) return 'copied';
+  if (verbatimPath.test(`/${file}`)) return 'verbatim';
   return kindsByContent.find(([pattern]) => pattern.test(text))?.[1];
 }
 

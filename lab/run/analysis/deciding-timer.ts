@@ -45,7 +45,7 @@ export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'p
     // timeo is in tenths of a second. Require only 90 % of it, because the timer may have started just before the stall.
     const hasTimeoPassed = cause.atMs - stall.startMs > 90 * mountTimeo;
     const governedBy = timerOf(cause, before, timeo, hasTimeoPassed);
-    // `governedBy` now names the observed timer. Set `timer` to 'retry', so that later analysis does not take it for an unconfirmed guess.
+    // Overwrite `timer` with the neutral value 'retry', so that it cannot contradict the observed timer in `governedBy`.
     return governedBy === undefined ? phase : { ...phase, governedBy, timer: 'retry' as const };
   });
   return { ...window, phases };

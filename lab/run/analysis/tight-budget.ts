@@ -5,7 +5,7 @@ import { sum } from '../../results/figures.ts';
 
 /**
  * Lowers a budget to 2 × (downtime + the longest wait for a client's retry). Used in virtual time, which needs no margin for slow hosts.
- * The downtime is the worst case of this run: as measured, but with every timer expiring as late as it can. It is capped at the normal
+ * The downtime is the measured time without service, plus the amount by which each cluster timer can vary. It is capped at the normal
  * budget minus its allowance for the clients' retries.
  * @param timings one entry for each way in which the cluster may react to the fault, with the expected one first
  */
@@ -22,11 +22,11 @@ export function tightBudget(
   const slack = sum(
     timings[0]?.timers.map(({ leastSeconds, mostSeconds }) => mostSeconds - leastSeconds) ?? [],
   );
-  const allowed = sum(
+  const maxDowntime = sum(
     budget.terms.filter((term) => term.phases?.every(isClientPhase) !== true).map(({ seconds }) => seconds),
   );
   const roundUpToTenths = (seconds: number): number => Math.ceil(seconds * 10) / 10;
-  const downtime = roundUpToTenths(Math.min(measured + slack, allowed));
+  const downtime = roundUpToTenths(Math.min(measured + slack, maxDowntime));
   // For each possible reaction, calculate how long clients may need to resume after this downtime, and take the maximum.
   const retries = roundUpToTenths(
     Math.max(...timings.map(({ clients }) => (clients.expectedSeconds ?? clients.mostSeconds)(downtime))),
@@ -37,9 +37,9 @@ export function tightBudget(
     seconds: 2 * worstStall,
     terms: [
       {
-        name: 'timers and work',
+        name: 'downtime of the service',
         seconds: downtime,
-        from: `the worst case of the timers, plus the measured time to stop and start resources; capped at ${roundUpToTenths(allowed)} s`,
+        from: `the worst case of the timers, plus the measured time to stop and start resources; capped at ${roundUpToTenths(maxDowntime)} s`,
       },
       {
         name: 'retries of the clients',

@@ -22,7 +22,8 @@ const scriptsSeconds = { emulated: 25, accelerated: 8 };
 const extraScriptSeconds = { emulated: 7.5, accelerated: 2 };
 /**
  * Seconds allowed for giving up the resources in a planned takeover: stopping the daemon, unmounting, demoting, removing the
- * address and notifying the peer. Emulated machines took 4 to 18 s, or up to 36 s with five scripts.
+ * address and notifying the peer. Emulated machines took 4 to 18 s, or up to 36 s with five scripts. That can exceed this
+ * allowance, but a stall is only compared with the sum of all allowances.
  */
 const releaseSeconds = { emulated: 20, accelerated: 5 };
 /**
@@ -71,13 +72,13 @@ export function storagePhases(on: string, next: string): PhaseMarker[] {
 /**
  * Returns the delays that make up the stall budget of a takeover. A planned takeover waits for scripts, but for no timer.
  * Each delay explains itself to the user in its field `from`.
- * @param starts the phases in which scripts start resources
+ * @param startPhases the phases in which scripts start resources
  */
 export function takeoverDelays(
   { cause, emulated }: Takeover,
   settings: Settings,
   { baud = defaultBaud, fences = false, extraResourceCount = 0 }: TakeoverOptions,
-  starts: readonly string[],
+  startPhases: readonly string[],
 ): Delay[] {
   const host = emulated ? 'emulated' : 'accelerated';
   const extraSeconds = extraResourceCount * extraScriptSeconds[host];
@@ -85,7 +86,7 @@ export function takeoverDelays(
     name: 'takeover',
     seconds: scriptsSeconds[host] + extraSeconds,
     from: `allowance for the scripts that start resources, on ${host} machines`,
-    phases: fences && cause === 'node-lost' ? ['fence', ...starts] : [...starts],
+    phases: fences && cause === 'node-lost' ? ['fence', ...startPhases] : [...startPhases],
   };
   if (cause === 'node-lost') return [detectionTimer(settings), start, ...serialLineTimers(settings, baud)];
   return [

@@ -4,7 +4,7 @@ import { flagSetting, numberSetting } from '../../../lab/stack/settings.ts';
 import { file, packages, run } from '../guest/steps.ts';
 import { timeLine } from './heartbeat-steps.ts';
 
-/** The commands and files that the articles of heartbeat-sarge and heartbeat-etch-iscsi have in common. */
+/** For the historical edition (`period`): the commands and files that the articles of heartbeat-sarge and heartbeat-etch-iscsi have in common. */
 
 export function timeSection(servers: readonly string[], articleSection: string): PlanSection {
   return {
@@ -135,7 +135,7 @@ export function heartbeatSection(
   };
 }
 
-/** Returns the articles' ha.cf, with their comments. A directive that the articles lack is added only if its setting differs from heartbeat's default. */
+/** Returns the articles' ha.cf, with their comments. A directive that the articles lack is added only if its setting differs from the stack's default. */
 function haCf(settings: Settings, end: readonly string[]): string {
   const line = (name: string): string => timeLine(settings, name);
   return [

@@ -13,7 +13,7 @@ function onCopy(image: string, commands: readonly string[]): string {
   ].join('\n');
 }
 
-/** Prints a line of base64 for each of these files inside the image (debugfs(8)). */
+/** Prints a line of base64 for each of these files inside the image (debugfs(8)). A file that damage has made unreadable counts as empty, i.e. lost. */
 export function printFromDisk(image: string, paths: readonly string[]): string {
   return onCopy(
     image,

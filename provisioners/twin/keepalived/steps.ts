@@ -94,7 +94,7 @@ function confOf(layout: Layout, server: Server, settings: Settings): string {
     ...each,
     text: tunedText({ ...each, kind: 'keepalived' }, configuration, settings),
   });
-  const copied = configuration.sources.filter(({ kind }) => kind === 'copied');
+  const copied = configuration.sources.filter(({ kind }) => kind === 'verbatim');
   const checks = replacedChecks(layout, server);
   for (const { at } of checks)
     layout.addCaveat(at, `This check tests the lab's stand-in server instead (${placeText(at)}).`);

@@ -1,3 +1,4 @@
+import { isClientTimer } from '../../../lab/results/client-timers.ts';
 import { phaseFacts } from '../../../lab/results/phases.ts';
 import type { LockWait } from '../../../lab/results/lock-wait.ts';
 import type { RunRecord, Window } from '../../../lab/results/record.ts';
@@ -38,6 +39,8 @@ export function partsOf(window: Window, record: RunRecord): ExplainedPart[] {
     if (expectsNoTakeover(window))
       return { ...words, sentence: `The service did not have to move${causeOf(window, record)}.` };
     if (part.name !== 'reconnect') return words;
+    // TCP waits for at least 200 ms, so a shorter phase is no sign of a retry timer.
+    if ((part.ms ?? 0) < 200 && isClientTimer(window.phases[i])) return { ...words, note: '' };
     const notes = [attemptNote(window, events), words.note];
     return { ...words, note: notes.filter((note) => note !== '').join('; ') };
   });

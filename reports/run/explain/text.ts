@@ -1,4 +1,4 @@
-import { trialSentence, type Change } from '../changes.ts';
+import { testedOnSentence, type Change } from '../changes.ts';
 import type { Explanation, ExplainedWindow } from '../explain.ts';
 import { phaseLabel } from '../../../lab/results/phases.ts';
 import { printable } from '../../../lab/util/printable.ts';
@@ -141,7 +141,7 @@ function changeLines(explanation: Explanation, width: number): string[] {
 }
 
 function caveats({ risk, ...change }: Change): string {
-  return `${capitalised(risk)}. ${trialSentence(change)}`;
+  return `${capitalised(risk)}. ${testedOnSentence(change)}`;
 }
 
 /** Returns e.g. `saves about 7 s, with keepalive=1.` The caller prints the change's first setting; this adds the others. */

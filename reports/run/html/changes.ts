@@ -1,7 +1,7 @@
 import type { RunRecord } from '../../../lab/results/record.ts';
 import { aboutSeconds, capitalised } from '../../shared/figures.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
-import { changesOf, trialSentence, type Change } from '../changes.ts';
+import { changesOf, testedOnSentence, type Change } from '../changes.ts';
 import { confirmedFindings, preventionSentence } from '../findings.ts';
 import { nonBreaking } from '../../shared/page.ts';
 
@@ -45,6 +45,6 @@ function rowOf(change: Change): ChangeRow {
       option === null ? change.change : h`<code>${option}</code>`,
       ...(change.lines ?? []).map((line) => h`<br><code>${line}</code>`),
     ],
-    tested: trialSentence(change),
+    tested: testedOnSentence(change),
   };
 }

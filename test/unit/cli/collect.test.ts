@@ -76,7 +76,7 @@ describe('lab collect', () => {
       expect(readFileSync(join(folder, 'my-cluster/one/var/lib/nfs'), 'utf8')).to.include('/data/nfs');
       const { sources } = await collect(join(folder, 'my-cluster/one'));
       expect(sources).to.deep.include({ file: 'var/lib/nfs', kind: 'nfs-state', text: '/data/nfs' });
-      expect(sources.find(({ file }) => file === 'opt/vrrp')?.kind).to.equal('copied');
+      expect(sources.find(({ file }) => file === 'opt/vrrp')?.kind).to.equal('verbatim');
       expect(readFileSync(join(folder, 'calls'), 'utf8')).to.equal(
         '-T admin@one cd / && sudo -n sh -s\n-T two cd / && sudo -n sh -s\n',
       );

@@ -15,7 +15,7 @@ describe("the promotions in keepalived's script", () => {
   ] as const)
     it(`are ${expected} in: ${text}`, () => {
       const { instances } = readKeepalived({ file: 'keepalived.conf', kind: 'keepalived', text: conf }, [
-        { file: 'start.sh', kind: 'copied', text },
+        { file: 'start.sh', kind: 'verbatim', text },
       ]);
       const found = instances[0]?.resources.map(({ id, params }) =>
         valueOf(params, 'force') ? `${id} forced` : id,

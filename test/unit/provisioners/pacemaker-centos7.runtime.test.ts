@@ -165,6 +165,29 @@ describe('the state of pacemaker-centos7', () => {
     expect(await active(answering({ ...well, nfs01 }))).to.deep.equal([]);
   });
 
+  it('keeps the read errors of clients when two servers are active', async () => {
+    const servers = answering({ nfs01: holding, nfs02: holding });
+    const stale = {
+      exec: async (command: string) => ({
+        ...(await servers.machine('nfs01').exec(command)),
+        stdout: '',
+        stderr: 'base64: Stale file handle',
+      }),
+    };
+    const machine = (node: string) => (node.startsWith('sv') ? stale : servers.machine(node));
+    const writer = { client: 'sv01', path: '/mnt/lab/a', intervalMs: 100, samples: [], ledger: [] };
+    const { unread } = await readBack(
+      { ...servers, machine },
+      [writer],
+      settings(),
+      new AbortController().signal,
+    );
+    expect(unread).to.include.members([
+      'the replicas were not read, because several servers are active',
+      'sv02 could not read the data: Stale file handle',
+    ]);
+  });
+
   it('finds the files of the clients below the export', async () => {
     const commands: string[] = [];
     const servers = answering(well);

@@ -9,7 +9,7 @@ import {
   movingWith,
   resourcesOf,
   serviceKinds,
-  runsOnce,
+  isUncloned,
 } from '../../resources.ts';
 import { simulationCaveat, replicaNodesOf, nodesToSimulate, cibForSimulation } from './simulation-input.ts';
 import { Transition, activationsIn, type Activation } from './transition.ts';
@@ -65,7 +65,7 @@ const Answer = z.object({
     .array(
       z.object({
         start: Transition,
-        failure: Transition.default([]),
+        failures: z.record(z.string(), Transition).default({}),
         loss: Transition.default([]),
         comeback: z.array(Transition).default([]),
       }),
@@ -111,8 +111,8 @@ async function simulate(configuration: Configuration, cib: Cib, tools: Tools): P
     isFenced: loss.some(({ operation }) => operation === 'stonith'),
     comeback: comeback.flatMap(activations),
   }));
-  const restarts = activations(answers[firstDataNodeIndex]?.failure ?? []);
   const failures = monitored.flatMap(({ resource }) => {
+    const restarts = activations(answers[firstDataNodeIndex]?.failures[resource.id] ?? []);
     const nodeIn = (among: readonly Activation[] = []): string | undefined =>
       among.find((one) => one.resource === resource)?.node;
     const from = nodeIn(byNode[firstDataNodeIndex]?.start);
@@ -129,7 +129,7 @@ async function simulate(configuration: Configuration, cib: Cib, tools: Tools): P
 
 /** Returns one resource for each service: its daemon, e.g. the NFS server, or else the last resource with an unknown agent, presumably the user's application. */
 export function servicesOf(configuration: Configuration): Resource[] {
-  const uncloned = resourcesOf(configuration).filter(runsOnce);
+  const uncloned = resourcesOf(configuration).filter(isUncloned);
   return [...new Set(uncloned.map((each) => movingWith(configuration, each)))].flatMap((group) => {
     const nonPromotable = group.filter((each) => !isPromotable(each));
     return (

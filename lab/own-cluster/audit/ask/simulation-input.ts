@@ -10,7 +10,7 @@ import {
   membersOf,
   outermostOf,
   resourcesOf,
-  runsOnce,
+  isUncloned,
 } from '../../resources.ts';
 import { isOn, valueOf } from '../../source.ts';
 import { attribute, childrenOf, descendantsOf, element, xmlOf, type Element } from '../../tools/element.ts';
@@ -152,7 +152,7 @@ export function cibForSimulation(
     for (const other of nodes.filter((each) => !replicaNodes.includes(each)))
       addLocation('lab-no-disk', disk, other, '-INFINITY');
   }
-  const uncloned = cib.resources.filter((each) => runsOnce(each) && kindOf(each) !== 'fence');
+  const uncloned = cib.resources.filter((each) => isUncloned(each) && kindOf(each) !== 'fence');
   const outermostIdOf = (each: Resource | undefined): string | undefined => each && outermostOf(each).id;
   const firstWithKind = (...kinds: string[]): Resource | undefined =>
     uncloned.find((each) => kinds.includes(kindOf(each)));

@@ -7,7 +7,7 @@ import { obstaclesDuring } from '../obstacles.ts';
 import { before, clientsStillWrite, nextMs } from './find-events.ts';
 import { isTrouble, longWaitMs, type Happening, type Run, type Wait } from './happening.ts';
 import { happeningsOf } from './happenings.ts';
-import { resetAttempt, silentWait } from './silent-waits.ts';
+import { connectionTrouble, silentWait } from './silent-waits.ts';
 import { detectionMs } from './name-settings.ts';
 
 /** A time in which the clients of one service got no write acknowledged, possibly spanning several windows. `client` waited longest. */
@@ -128,7 +128,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   // Mention a failed attempt that led to a long pause. If a phase is unexplained, `silentWait` already mentions it.
   const wastedAttempt =
     phases.every(({ name }) => name !== 'unexplained') &&
-    resetAttempt(run, gap, { startMs: (last?.startMs ?? endMs) - lateMs, endMs: endMs - longWaitMs });
+    connectionTrouble(run, gap, { startMs: (last?.startMs ?? endMs) - lateMs, endMs: endMs - longWaitMs });
   const end: Happening = {
     atMs: endMs,
     text: open

@@ -2,7 +2,7 @@ import { inSeconds } from '../../figures.ts';
 import { isAboutResource, reasonOf } from '../../log-lines.ts';
 import type { TimelineEvent } from '../../timeline.ts';
 import { busyMs } from '../history.ts';
-import { isPrimary } from '../cluster-state.ts';
+import { isPrimary, serversThat } from '../cluster-state.ts';
 import {
   after,
   before,
@@ -15,6 +15,7 @@ import {
   nextMs,
   quotesOf,
   serverAt,
+  stateAt,
   lastTriggerMs,
   type Pattern,
 } from './find-events.ts';
@@ -99,6 +100,19 @@ function placeOf(run: Run, resource: string): string | undefined {
   return found && `${resource} (${found.file}:${found.line})`;
 }
 
+/** Says that DRBD cannot be promoted, if each of a server's replicas is connected to a primary at all of these times. */
+function primaryPeer(run: Run, node: string, timesMs: readonly number[]): string | undefined {
+  const isBlocked = timesMs.flatMap((ms) =>
+    Object.entries(serverAt(run, node, ms)?.replicas ?? {}).map(
+      ([name, { connection, primary }]) =>
+        connection === 'Connected' &&
+        !primary &&
+        serversThat(stateAt(run, ms), ({ replicas }) => replicas[name]?.primary === true).length > 0,
+    ),
+  );
+  return isBlocked.length > 0 && isBlocked.every(Boolean) ? 'DRBD is still primary on the peer' : undefined;
+}
+
 /** Reports a start, stop, promotion or demotion that was slow, failed or never ended. */
 const action: Teller = (begun, run) => {
   const { node, subject, atMs, kind, action = kind === 'resource-starting' ? 'start' : 'stop' } = begun;
@@ -150,7 +164,9 @@ const action: Teller = (begun, run) => {
       : { fromMs: endMs, toMs: blamedUntilMs(retriedMs, endMs, run), because },
   ];
   const isRetried = action === 'start' && isOff(run, 'property.start-failure-is-fatal');
+  const isPromotion = subject === 'drbddisk' && !isStop;
   const setting = joinNotes(
+    isPromotion ? primaryPeer(run, node, [atMs, endMs]) : undefined,
     isRetried ? settingOf(run, ['property.start-failure-is-fatal']) : undefined,
     end?.timedOut === true ? timeoutOf(run, subject, action, end.ms) : undefined,
     onFailOf(run, subject, action) ??

@@ -198,12 +198,21 @@ const fenceConfirmed: Teller = ({ subject, atMs }, run) => {
   return [{ text: `the cluster regards ${subject} as fenced`, category: 'step', setting }];
 };
 
+/** Names a DRBD handler that is still running, if it is one of those that are meant to halt or reboot the server. */
+function runningHandler(run: Run, node: string, atMs: number): string | undefined {
+  const resource = ['pri-on-incon-degr', 'pri-lost', 'pri-lost-after-sb', 'local-io-error'];
+  const last = before(run, atMs, { node, resource, shows: ['handler-called', 'handler-ended'] });
+  if (last?.shows !== 'handler-called' || nextDownMs(run, node, last.atMs) < atMs) return undefined;
+  return `while DRBD runs its handler ${citeLines(run, last.resource ?? '', node) ?? last.resource ?? ''}`;
+}
+
 /** Reports that a server crashed, halted or reset itself, or that its Pacemaker exited, and quotes its last log lines. */
 const stoppedItself =
   (words: (node: string) => string): Teller =>
   ({ node, atMs, kind }, run) => {
     if (kind === 'kernel-crashed' && before(run, atMs, { kind, node })) return [];
-    const setting = kind === 'reset-itself' ? settingOf(run, ['sbd.watchdogTimeout']) : undefined;
+    const watchdog = kind === 'reset-itself' ? settingOf(run, ['sbd.watchdogTimeout']) : undefined;
+    const setting = runningHandler(run, node, atMs) ?? watchdog;
     const quotes = quotesOf(run, node, [kind === 'log' ? atMs : silentSince(run, atMs), atMs]);
     return [
       { text: words(node), category: 'serious', setting, quotes, stopsService: hadService(run, node, atMs) },

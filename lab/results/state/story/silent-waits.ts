@@ -137,8 +137,21 @@ function lastingFault(
   return isCause ? { text: `the fault lasts for ${inSeconds(toMs - atMs)}`, toMs, setting } : undefined;
 }
 
-/** Describes a connection attempt that the client itself reset at once, which suggests a half-open connection (RFC 9293, 3.5.1). */
-export function resetAttempt(run: Run, { client }: Outage, { startMs, endMs }: Period): string | undefined {
+/** Says why a client did not reconnect: its FIN stayed unanswered, or it reset its own attempt, as for a half-open connection (RFC 9293, 3.5.1). */
+export function connectionTrouble(
+  run: Run,
+  { client }: Outage,
+  { startMs, endMs }: Period,
+): string | undefined {
+  const sent = run.events.filter(
+    ({ node, kind, atMs }) =>
+      node === client && kind.startsWith('connection-') && atMs > startMs && atMs < endMs,
+  );
+  if (
+    sent.length > 2 &&
+    sent.every(({ kind, text }) => kind === 'connection-closed' && text === sent[0]?.text)
+  )
+    return `${client} keeps trying to close its old connection instead of opening a new one`;
   const resetMs = lastEventMs(run, endMs - 1000, { kind: 'connection-reset', node: client });
   const attemptMs = lastEventMs(run, resetMs, { kind: 'connection-attempt', node: client });
   if (attemptMs < startMs || resetMs - attemptMs > 100) return undefined;
@@ -203,11 +216,17 @@ export function silentWait(run: Run, outage: Outage, time: Period, unexplainedMs
   const servesOthers = clientsStillWrite({ ...run, clients }, endMs - 1000);
   const part = unexplainedMs < endMs - startMs - 100 ? `${inSeconds(unexplainedMs)} of ` : '';
   const text = `lab cannot explain ${part}the next ${length}${isIdle ? `, in which ${server} ${servesOthers ? `serves other clients, but not ${outage.client}` : 'keeps the service'}` : ''}`;
-  const suspects = servesOthers
-    ? 'check routes, firewalls and ARP entries'
-    : joinNotes(possibly(citeLines(run, 'vrrp_strict', server)), blindSpotOf(run, outage, true));
+  const isLossy =
+    before(run, endMs - 1000, { kind: ['fault-injected', 'fault-lifted'], subject: 'loss' })?.kind ===
+    'fault-injected';
+  const suspects = isLossy
+    ? 'possibly the back-off of TCP after lost packets'
+    : servesOthers
+      ? 'check routes, firewalls and ARP entries'
+      : joinNotes(possibly(citeLines(run, 'vrrp_strict', server)), blindSpotOf(run, outage, true));
   const setting =
-    timerOfWait(run, startMs, endMs) ?? (isIdle ? (resetAttempt(run, outage, time) ?? suspects) : undefined);
+    timerOfWait(run, startMs, endMs) ??
+    (isIdle ? (connectionTrouble(run, outage, time) ?? suspects) : undefined);
   const unknown = { ...line, text, setting, isUnnoticed: isIdle };
   // If an operator command ran, the manager was idle and no problem was logged, quote progress messages, e.g. of a backup.
   const isAfterCommand = nextMs(run, startMs - longWaitMs, { kind: 'order' }) <= endMs;

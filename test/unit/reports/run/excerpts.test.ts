@@ -7,7 +7,7 @@ import { causes } from '../../../fixtures/gallery/causes.ts';
 
 const layout = { colour: false, width: 100 };
 const scriptsOf = (files: Record<string, string>) =>
-  quotableScripts(Object.entries(files).map(([file, text]) => ({ file, text, kind: 'copied' })));
+  quotableScripts(Object.entries(files).map(([file, text]) => ({ file, text, kind: 'verbatim' })));
 const excerpts = (name: string, files: Record<string, string>, most = 8) =>
   excerptLines(galleryRun(name), scriptsOf(files), most, 100);
 const filler = (lines: number) => 'echo a line that has nothing to do with it\n'.repeat(lines);
@@ -73,7 +73,7 @@ describe("excerpts of the user's files", () => {
 
   it('fits on the screen beside the story', () => {
     const scripts = scriptsOf({ 'start.sh': filler(9), nightly: filler(10), orders: filler(11) });
-    for (const name of Object.keys(causes).slice(-29))
+    for (const name of Object.keys(causes).slice(-33))
       expect(
         renderTerminal(galleryRun(name), layout, scripts).trimEnd().split('\n'),
         name,

@@ -58,6 +58,7 @@ describe('the gallery of real failures', () => {
     'both-boot-together': 'the servers are up and see each other',
     'switched-on-by-hand': 'an operator switches nfs01 on',
     'lossy-link': '10 % packet loss',
+    'stuck-closing': 'sv02 keeps trying to close its old connection',
   }))
     it(`explains ${name} with "${words}"`, () => {
       expect(renderExplanation(explain(galleryRun(name)), layout)).to.contain(words);

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { mean } from 'simple-statistics';
 import { meanOf, measures, readSeries, type SmallRecord } from '../../../../bench/advice/series.ts';
 import { trials, type Trial } from '../../../../lab/results/trials.ts';
-import { changesOf, trialSentence } from '../../../../reports/run/changes.ts';
+import { changesOf, testedOnSentence } from '../../../../reports/run/changes.ts';
 
 /** Returns how the runs contradict the advice that `lab` gives for those before the change. */
 function contradictions(
@@ -72,10 +72,10 @@ describe('advice', () => {
   it('says whether it was tested', () => {
     const [first] = readSeries({ stack: 'heartbeat-sarge', scenario: 'crash', set: [] }).flatMap(changesOf);
     const trial = first?.trial ?? null;
-    expect(trialSentence({ trial, change: 'deadtime=5' })).to.equal(
+    expect(testedOnSentence({ trial, change: 'deadtime=5' })).to.equal(
       'Tested on heartbeat-sarge: stall from 13.3 to 6.6 s.',
     );
-    expect(trialSentence({ trial, change: 'deadtime=30' })).to.include('with deadtime=5:');
-    expect(trialSentence({ trial: null, change: 'a faster thaw' })).to.equal('Not tested.');
+    expect(testedOnSentence({ trial, change: 'deadtime=30' })).to.include('with deadtime=5:');
+    expect(testedOnSentence({ trial: null, change: 'a faster thaw' })).to.equal('Not tested.');
   });
 });
