@@ -6,7 +6,7 @@ import { hasAddress, isPrimary, serversThat } from '../../results/state/cluster-
 import { busyMs, periodsOf, type StateChange } from '../../results/state/history.ts';
 import { obstaclesDuring } from '../../results/state/obstacles.ts';
 import { longWaitMs, type Wait } from '../../results/state/story/happening.ts';
-import { before, lastEventMs } from '../../results/state/story/find-events.ts';
+import { isForeignVolume, before, lastEventMs } from '../../results/state/story/find-events.ts';
 import { happeningsOf } from '../../results/state/story/happenings.ts';
 import {
   inFilesOf,
@@ -42,8 +42,8 @@ export function withProvenPhases(record: RunRecord): RunRecord {
         evidence: until?.text ?? '',
       }));
     // Each line of the story (a "happening") lists the periods in which it kept clients waiting.
-    const storyWaits = happenings.flatMap(({ waits = [], text, setting }) =>
-      waits
+    const storyWaits = happenings.flatMap(({ waits = [], text, setting, volume }) =>
+      (isForeignVolume(happeningsOf(record), window.worst, volume) ? [] : waits)
         .filter(({ client = window.worst }) => client === window.worst)
         .map((wait, n) => ({ ...wait, evidence: text, governedBy: n === 0 ? setting : undefined })),
     );

@@ -127,7 +127,7 @@ function eventOf(
   // If a fault or the end of the window cut the phase short, name that instead of the event that normally ends the phase.
   if (endEvent !== undefined && /^(?:fault-injected|node-lost|window-closed)$/.test(endEvent.kind))
     return endEvent.kind === 'window-closed' ? 'the window ends' : endEvent.text;
-  if (name === 'outage' && endEvent?.kind === 'replication-lost')
+  if (['outage', 'trouble'].includes(name) && endEvent?.kind === 'replication-lost')
     return `DRBD on ${endEvent.node ?? ''} is disconnected`;
   if (governedBy === 'the fault itself') return 'the fault ends';
   if (name === 'server-boot' && endEvent?.kind === 'peer-active')

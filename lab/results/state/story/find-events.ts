@@ -1,6 +1,6 @@
 import { reasonsIn, type Quote } from '../../log-lines.ts';
 import type { TimelineEvent } from '../../timeline.ts';
-import { isActive, serversThat, type ClusterState, type ServerState } from '../cluster-state.ts';
+import { isActive, isPrimary, serversThat, type ClusterState, type ServerState } from '../cluster-state.ts';
 import { longWaitMs, type Run } from './happening.ts';
 
 /** The values that the fields of an event must have. If a list is given, any of its values matches. */
@@ -65,6 +65,19 @@ export const clientsStillWrite = ({ clients }: Run, atMs: number): boolean =>
   clients.some(({ samples: { endMs, error } }) =>
     endMs.some((ms, n) => error[n] === null && ms > atMs - 500 && ms < atMs),
   );
+
+/** Returns true if a DRBD resource cannot hold a client's data, because it began the run on the server of another service. */
+export function isForeignVolume(run: Run, client: string | null, volume: string | undefined): boolean {
+  const [main, ...others] = new Set(run.clients.map(({ service }) => service));
+  if (volume === undefined || others.length === 0) return false;
+  const startMs = nextMs(run, 0, faultOrCommand);
+  // `service-holder` only reports the main service. The server of a second service follows by elimination.
+  const holder = before(run, startMs, { kind: 'service-holder' })?.node;
+  if (holder === undefined || serversThat(stateAt(run, startMs), isPrimary).length < 2) return false;
+  const isOnMainServer = serverAt(run, holder, startMs)?.replicas[volume]?.primary === true;
+  const usesMain = run.clients.find(({ name }) => name === client)?.service === main;
+  return usesMain ? !isOnMainServer : isOnMainServer && others.length === 1;
+}
 
 /** Returns when a server next stops running; Infinity if it does not. */
 export const nextDownMs = ({ history }: Run, node: string, atMs: number): number =>

@@ -18,6 +18,8 @@ export interface Happening {
   setting?: string | undefined;
   /** The resource that was slow or has failed. */
   resource?: string | undefined;
+  /** The DRBD resource whose state has changed. */
+  volume?: string | undefined;
   /** The related log lines, or the operator's command. */
   quotes?: Quote[];
   /** This happening makes the cluster stop the service. */

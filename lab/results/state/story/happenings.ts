@@ -38,7 +38,11 @@ function buildStory(record: RunRecord): RunWithStory {
   const eventLines = events.flatMap((event) => {
     const { kind, shows = '', node = 'a server', subject = 'a resource', atMs } = event;
     const teller = tellers.get(shows) ?? tellers.get(kind) ?? (event.drbd && drbdChange);
-    return (teller?.({ ...event, node, subject }, run) ?? []).map((each) => ({ atMs, ...each }));
+    return (teller?.({ ...event, node, subject }, run) ?? []).map((each) => ({
+      atMs,
+      volume: event.drbd && subject,
+      ...each,
+    }));
   });
   const boots = run.history.flatMap(({ event: { atMs }, before, state }) =>
     Object.entries(state.servers)

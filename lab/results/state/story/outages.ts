@@ -4,7 +4,7 @@ import { hasLoss, type Phase, type RunRecord, type Window } from '../../record.t
 import { limitOutsideWindows, gapsOf, gapsOfRun, type Gap } from '../../stalls-outside-windows.ts';
 import type { Period } from '../../timeline.ts';
 import { obstaclesDuring } from '../obstacles.ts';
-import { before, clientsStillWrite, nextMs } from './find-events.ts';
+import { before, clientsStillWrite, isForeignVolume, nextMs } from './find-events.ts';
 import { isTrouble, longWaitMs, type Happening, type Run, type Wait } from './happening.ts';
 import { happeningsOf } from './happenings.ts';
 import { connectionTrouble, silentWait } from './silent-waits.ts';
@@ -189,7 +189,7 @@ function waitsIn(gap: Gap, run: Run & { happenings: Happening[] }, phases: reado
     return because === undefined ? [] : [{ fromMs: startMs ?? 0, toMs: endMs ?? 0, because }];
   });
   const happeningWaits = run.happenings
-    .flatMap(({ waits = [] }) => waits)
+    .flatMap(({ waits = [], volume }) => (isForeignVolume(run, gap.client, volume) ? [] : waits))
     // A wait that outlasted the outage cannot have caused it, so drop such waits.
     .filter(
       ({ client = gap.client, toMs }) => client === gap.client && (gap.open || toMs <= gap.endMs + lateMs),

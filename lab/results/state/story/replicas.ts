@@ -46,7 +46,7 @@ const replicationLost: Teller = (event, run) => {
   const limitMs = isSlow
     ? 100 * value('timeout', 60) * (value('ko-count', 7) + 1)
     : 1000 * (value('ping-int', 10) + 1) + 100 * (value('ping-timeout', 5) - 5);
-  const fromMs = Math.max(atMs - limitMs, lastEventMs(run, atMs, { kind, node }));
+  const fromMs = Math.max(atMs - limitMs, lastEventMs(run, atMs, { kind, node, subject }));
   const because = `DRBD on ${node} waits for its peer, which ${isSlow ? 'does not complete a write' : 'is silent'}`;
   return [
     {
