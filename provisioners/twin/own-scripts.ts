@@ -80,7 +80,7 @@ function isProvided(input: Input, resource: Resource): boolean {
 const imagePrograms =
   words(`sh bash dash env perl python3 true false sleep echo test touch rm mkdir cp mv ln cat chown chmod kill logger
   date mount umount ip socat systemctl exportfs drbdadm nice timeout start-stop-daemon pkill pgrep killall fuser sync rmdir grep sed find
-  install tail head tee dd printf chgrp mktemp nohup stdbuf sort cut tr xargs tar gzip flock setsid ionice mountpoint su runuser`);
+  install tail head tee dd printf chgrp mktemp sort cut tr tar gzip mountpoint`);
 
 /** Matches the executable in an Exec line of a systemd unit, after prefixes such as `-` or `@`. */
 const unitProgramPattern =
