@@ -23,6 +23,19 @@ describe('the result of an audit', () => {
     expect(stdout).to.match(/apache +it moves to another node\n +database +it is restarted on the same node/);
   });
 
+  it('finds a service that is not restarted, even beyond the eight that it lists', async () => {
+    const services = Array.from(
+      { length: 10 },
+      (_, n) =>
+        `primitive app${n} systemd:app${n} op monitor interval=20s${n === 9 ? ' on-fail=stop' : ''}\n`,
+    );
+    const files = edited(filesOf('two-services'), 'crm.txt', /$/, services.join(''));
+    const findings = (await findingsOf(folderWith(files))).filter(({ id }) => id === 'not-restarted');
+    expect(findings.map(({ message }) => message)).to.deep.equal([
+      'If app9 fails, Pacemaker does not start it again.',
+    ]);
+  });
+
   it('ends with what was not checked', async () => {
     const { code, stdout } = await typed('audit', folderWith({ 'ha.cf': sound.heartbeat['ha.cf'] ?? '' }));
     expect(stdout).to.match(
