@@ -160,6 +160,6 @@ function judgeSchedule({ name, samples }: ClientResult, fromMs: number, toMs: nu
 }
 
 function firstDisturbance({ faults, windows }: RunRecord): number {
-  const injected = faults.flatMap((fault) => (fault.injectedMs === null ? [] : [fault.injectedMs]));
+  const injected = faults.flatMap((fault) => fault.injectedMs ?? []);
   return Math.min(...injected, ...windows.map((window) => window.startMs));
 }

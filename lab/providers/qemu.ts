@@ -47,17 +47,15 @@ export function qemuProvider(options: QemuOptions): Provider {
     capabilities: providerCapabilities.qemu,
     resumesUp: false,
     copyOptions: { time, virtualTime, packages },
-    ...(options.time === 'virtual'
-      ? {
-          expectedHost: async () => ({
-            accelerator: 'virtual',
-            host: {
-              qemu: (await qemuVersion()).number,
-              ...hardwareFacts({ ...defaultHardware, ...options.virtualTime }),
-            },
-          }),
-        }
-      : {}),
+    ...(time === 'virtual' && {
+      expectedHost: async () => ({
+        accelerator: 'virtual',
+        host: {
+          qemu: (await qemuVersion()).number,
+          ...hardwareFacts({ ...defaultHardware, ...virtualTime }),
+        },
+      }),
+    }),
     up: async (request, progress, signal) => {
       const attached = await attach(options, request);
       return attached ?? (await cloneFromBase(options, request, progress, signal));

@@ -118,13 +118,10 @@ function warningLines(warnings: readonly string[], width: number, paint: Paint):
   );
 }
 
-function differenceLines(differences: readonly Difference[], width: number): string[] {
-  return differences.flatMap((each) => hanging('  ', differenceText(each), width));
-}
-
-function differenceText({ name, a, b }: Difference): string {
-  const value = (each: Difference['a']): string => (each === null ? 'none' : String(each));
-  return `${name}: ${value(a)} -> ${value(b)}`;
+function differenceLines(differences: readonly Difference[], width: number, lead = '  '): string[] {
+  return differences.flatMap(({ name, a, b }) =>
+    hanging(lead, `${name}: ${String(a ?? 'none')} -> ${String(b ?? 'none')}`, width),
+  );
 }
 
 function nightBlocks(comparison: NightComparison, width: number, paint: Paint): string[][] {
@@ -177,9 +174,9 @@ function cellLines(cell: CellComparison, width: number, paint: Paint): string[] 
     ...phases,
     ...hanging('  ', `medians of ${cell.a.runs} and ${counted(cell.b.runs, 'run')}${largest}`, width),
     ...(errors.length === 0 ? [] : hanging('  errors: ', errors.join(', '), width)),
-    ...cell.settings.flatMap((each) => hanging('  setting ', differenceText(each), width)),
+    ...differenceLines(cell.settings, width, '  setting '),
     ...(cell.versions === null
       ? ['  versions differ, but the records with the details are missing']
-      : cell.versions.flatMap((each) => hanging('  version ', differenceText(each), width))),
+      : differenceLines(cell.versions, width, '  version ')),
   ];
 }

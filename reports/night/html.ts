@@ -6,7 +6,7 @@ import { formatDuration } from '../../lab/util/duration.ts';
 import { h, type Content, type Html } from '../shared/html.ts';
 import { noticeSection, regressionSection, runList } from './page/findings.ts';
 import { nightStyle } from './page/style.ts';
-import { cellWords, nightView, type CellView, type NightView } from './view.ts';
+import { verdictWords, nightView, type CellView, type NightView } from './view.ts';
 import { badge, chartHeight, renderPage, table, nonBreaking, wallTime } from '../shared/page.ts';
 import { sum } from '../../lab/results/figures.ts';
 import { assignments, shortSeconds, signedPercent } from '../shared/figures.ts';
@@ -92,7 +92,7 @@ function matrixCell(cell: CellView | undefined): Html {
   if (cell === undefined)
     return h`<td class="none" role="cell"><span aria-hidden="true">–</span><span class="unseen-text">not in this night</span></td>`;
   const { verdict, shift } = cell.judged;
-  const { word, sign } = cellWords[verdict];
+  const { word, sign } = verdictWords[verdict];
   const { pass } = cell.verdicts;
   const runs = cell.measured.length;
   const change = shift === null || cell.medianSeconds === null ? '' : signedPercent(shift.share);
@@ -169,7 +169,7 @@ function cellRow(cell: CellView, hasOwnSection: boolean): Html {
   const { id, judged, medianSeconds, beforeSeconds } = cell;
   const runsBefore = counted(judged.before.length, 'run');
   const columns: [string, Content][] = [
-    ['Verdict', badge(judged.verdict, cellWords[judged.verdict])],
+    ['Verdict', badge(judged.verdict, verdictWords[judged.verdict])],
     ['Tonight', medianSeconds === null ? '–' : shortSeconds(medianSeconds)],
     ['Before', beforeSeconds === null ? 'no history' : `${shortSeconds(beforeSeconds)} (${runsBefore})`],
     ['Change', judged.shift === null ? '–' : signedPercent(judged.shift.share)],

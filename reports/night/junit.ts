@@ -4,7 +4,7 @@ import { sum } from '../../lab/results/figures.ts';
 import { shortSeconds } from '../shared/figures.ts';
 import { errorList } from '../run/verdict.ts';
 import {
-  cellWords,
+  verdictWords,
   detailsOf,
   findingWords,
   nightView,
@@ -76,7 +76,7 @@ function errorOf(cell: CellView): Problem {
 function systemOutLines(cell: CellView): string[] {
   const runs = cell.measured.length;
   return [
-    `verdict: ${cellWords[cell.judged.verdict].word}; ${stallChange(cell)}`,
+    `verdict: ${verdictWords[cell.judged.verdict].word}; ${stallChange(cell)}`,
     ...(runs === 0 ? [] : [`${cell.verdicts.pass} of ${counted(runs, 'run')} passed`]),
     ...cell.findings.map(({ kind, weight, message }) => `${weight}, ${findingWords[kind]}: ${message}`),
     ...cell.leftOut.map(({ repeats, why }) => `skipped, ${counted(repeats, 'run')}: ${why}`),

@@ -2,7 +2,7 @@ import type { NightReport } from '../../lab/results/night-report.ts';
 import { shortSeconds, signedPercent } from '../shared/figures.ts';
 import { escapeMarkdown, tableLine } from '../shared/markdown.ts';
 import { counted } from '../../lab/util/counted.ts';
-import { cellWords, detailsOf, nightView, stallChange, type CellView, type NightView } from './view.ts';
+import { verdictWords, detailsOf, nightView, stallChange, type CellView, type NightView } from './view.ts';
 
 /** Limits each section, because GitHub accepts at most 1 MiB for a job summary. */
 const maxSectionLines = 200;
@@ -40,7 +40,7 @@ function matrix(view: NightView): string {
 }
 
 function matrixCell({ judged, medianSeconds }: CellView): string {
-  const { word, sign } = cellWords[judged.verdict];
+  const { word, sign } = verdictWords[judged.verdict];
   const text = judged.verdict === 'regressed' ? `**${sign} ${word}**` : `${sign} ${word}`;
   if (medianSeconds === null) return text;
   const change = judged.shift === null ? '' : `(${signedPercent(judged.shift.share)}) `;

@@ -12,10 +12,10 @@ import {
   type Paint,
   type Style,
 } from '../shared/terminal-text.ts';
-import { cellWords, detailsOf, nightView, stallChange, type CellView, type NightView } from './view.ts';
+import { verdictWords, detailsOf, nightView, stallChange, type CellView, type NightView } from './view.ts';
 
 const bad: Style = ['bold', 'red'];
-const styles: Readonly<Record<keyof typeof cellWords | 'incomplete', Style>> = {
+const styles: Readonly<Record<keyof typeof verdictWords, Style>> = {
   regressed: bad,
   improved: 'green',
   unchanged: 'green',
@@ -47,13 +47,13 @@ export function renderNightText(report: NightReport, options: Layout): string {
 function matrixLines(view: NightView, width: number, paint: Paint): string[] {
   if (view.cells.length === 0) return [];
   const inMatrix = (cell: CellView | undefined): string =>
-    cell === undefined ? '-' : `${figuresOf(cell)}${cellWords[cell.judged.verdict].sign}`;
+    cell === undefined ? '-' : `${figuresOf(cell)}${verdictWords[cell.judged.verdict].sign}`;
   const rows = view.rows.map((row) => [row, ...view.cellsInRow(row).map(inMatrix)]);
   const [head = '', ...lines] = aligned([['', ...view.scenarios], ...rows]);
   if (Math.max(head.length, ...lines.map((line) => line.length)) <= width) {
-    const { sign } = cellWords.regressed;
+    const { sign } = verdictWords.regressed;
     const verdicts = [...new Set(view.cells.map(({ judged }) => judged.verdict))];
-    const legend = verdicts.map((verdict) => `${cellWords[verdict].sign} ${cellWords[verdict].word}`);
+    const legend = verdicts.map((verdict) => `${verdictWords[verdict].sign} ${verdictWords[verdict].word}`);
     return [
       paint('dim', head),
       ...lines.map((line) => line.replaceAll(sign, paint(bad, sign))),
@@ -61,7 +61,7 @@ function matrixLines(view: NightView, width: number, paint: Paint): string[] {
     ];
   }
   return view.cells.flatMap((cell) => {
-    const { sign, word } = cellWords[cell.judged.verdict];
+    const { sign, word } = verdictWords[cell.judged.verdict];
     const found = hanging('  ', `${cell.cell.key}: ${figuresOf(cell)}${sign} ${word}`, width);
     return cell.judged.verdict === 'regressed' ? found.map((line) => paint(bad, line)) : found;
   });

@@ -77,7 +77,7 @@ export function nightView(report: NightReport): NightView {
   const scenarios = [...new Set(cells.map(({ cell }) => cell.scenario))];
   return {
     report,
-    verdictWord: nightWords[report.judgement.verdict],
+    verdictWord: verdictWords[report.judgement.verdict],
     rows: [...new Set(cells.map(({ row }) => row))],
     scenarios,
     cellsInRow: (row) =>
@@ -175,17 +175,13 @@ function notJudged(cell: string): CellJudgement {
 /** A verdict as a word, and as a symbol that can be read without colour. */
 type VerdictWord = Record<'word' | 'sign', string>;
 
-export const cellWords: Readonly<Record<CellJudgement['verdict'], VerdictWord>> = {
+export const verdictWords: Readonly<Record<(CellJudgement | Judgement)['verdict'], VerdictWord>> = {
   regressed: { word: 'regressed', sign: '✕' },
   improved: { word: 'improved', sign: '▼' },
   unchanged: { word: 'unchanged', sign: '=' },
   'first-night': { word: 'first night', sign: '◇' },
   'not-run': { word: 'not run', sign: '○' },
   unknown: { word: 'unknown', sign: '?' },
-};
-
-const nightWords: Readonly<Record<Judgement['verdict'], VerdictWord>> = {
-  ...cellWords,
   incomplete: { word: 'incomplete', sign: '?' },
 };
 

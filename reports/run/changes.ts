@@ -75,7 +75,7 @@ export function changesOf(record: AdviceInput): Change[] {
   for (const window of windows)
     for (const phase of phasesOf(window)) {
       const gain = bestGain(phase, window, record);
-      if (gain !== undefined) add(changeFrom(gain, phase, window.name));
+      if (gain !== undefined) add(changeFrom(gain.tuning, gain.savesSeconds, phase, window.name));
       else if (!hasCalculatedAdvice(phase) && deservesAdvice(phase, window))
         for (const advice of phase.shorten ?? [])
           add({
@@ -102,7 +102,7 @@ function errorChanges({ clients, settings, windows }: AdviceInput): Change[] {
   const tuning = clients.some(({ errors }) => 'EACCES' in errors) ? addressLast(settings) : undefined;
   const phase = windows.flatMap(({ phases }) => phases).find(({ name }) => name === 'export');
   if (tuning === undefined || phase === undefined) return [];
-  return [{ ...changeFrom({ tuning, savesSeconds: 0 }, phase, null), savesSeconds: null }];
+  return [{ ...changeFrom(tuning, 0, phase, null), savesSeconds: null }];
 }
 
 export function phasesWithoutAdvice(record: AdviceInput): PhasesWithoutAdvice {
@@ -139,10 +139,9 @@ const hasCalculatedAdvice = ({ setting = '' }: Phase): boolean =>
 interface Gain {
   tuning: Tuning;
   savesSeconds: number;
+  /** The gain that the shorter timer would give if the client retried immediately. */
+  idealSeconds: number;
 }
-
-/** `idealSeconds` is the gain that the shorter timer would give if the client retried immediately. */
-type PossibleGain = Gain & { idealSeconds: number };
 
 /** Changes that would save less than this are not suggested. */
 const minGainSeconds = 0.5;
@@ -157,7 +156,7 @@ function bestGain(phase: Phase, window: Window, record: AdviceInput): Gain | und
   return safest ?? highest(gains, ({ savesSeconds }) => savesSeconds);
 }
 
-function allGains(phase: Phase, window: Window, { settings, events, clients }: AdviceInput): PossibleGain[] {
+function allGains(phase: Phase, window: Window, { settings, events, clients }: AdviceInput): Gain[] {
   const seconds = phase.seconds ?? 0;
   const stallSeconds = window.stallSeconds ?? 0;
   // If data was lost, do not suggest a quicker takeover: it would make a split brain more likely.
@@ -195,7 +194,7 @@ const adviceDefaults = {
 };
 
 /** @param window the window whose stall becomes shorter; null if only file locks benefit */
-function changeFrom({ tuning, savesSeconds }: Gain, phase: Phase, window: string | null): Change {
+function changeFrom(tuning: Tuning, savesSeconds: number, phase: Phase, window: string | null): Change {
   const { setting, from, to, set, reason, risk, source } = tuning;
   return {
     ...aboutPhase(phase),
@@ -220,7 +219,7 @@ function lockChanges({ phases, seconds }: LockWait, { settings, windows }: Advic
   const changes: Change[] = [];
   const add = (tuning: Tuning | undefined, phase: Phase | undefined, savesSeconds: number): void => {
     if (tuning !== undefined && phase !== undefined && savesSeconds >= minGainSeconds)
-      changes.push(changeFrom({ tuning, savesSeconds }, phase, null));
+      changes.push(changeFrom(tuning, savesSeconds, phase, null));
   };
   const downAgain = phases.find(({ name }) => name === 'away-again');
   const graceSeconds = Number(settings['nfs.graceTime'] ?? 90);

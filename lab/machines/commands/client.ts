@@ -12,6 +12,7 @@ import {
 import { InfrastructureError, messageOf } from '../../util/errors.ts';
 import { hostClock, hostWork } from '../../util/lab-clock.ts';
 import { RemoteMachine, type CommandChannel, type Connection } from '../remote-machine.ts';
+import { withResolvers } from '../../util/concurrent.ts';
 
 interface RunningCommand {
   channel: CommandChannel;
@@ -36,22 +37,16 @@ function connectCommands(node: string, path: string, onClose: () => void): Conne
   const running = new Map<number, RunningCommand>();
   let lastNumber = 0;
   let cause = 'it has not booted, or is rebooting';
-  let onReady: () => void = () => undefined;
-  const ready = new Promise<void>((resolve, reject) => {
-    const cancel = hostClock.after(readyWithinMs, () => socket.destroy(new Error('no answer')));
-    onReady = () => {
-      cancel();
-      resolve();
-    };
-    socket.on('error', (error) => {
-      cause = messageOf(error);
-    });
-    socket.on('close', () => {
-      cancel();
-      reject(new InfrastructureError(`${node} is not accepting commands: ${cause}`));
-      for (const number of [...running.keys()]) close(number);
-      onClose();
-    });
+  const { promise: ready, resolve, reject } = withResolvers<undefined>();
+  const cancelTimeout = hostClock.after(readyWithinMs, () => socket.destroy(new Error('no answer')));
+  socket.on('error', (error) => {
+    cause = messageOf(error);
+  });
+  socket.on('close', () => {
+    cancelTimeout();
+    reject(new InfrastructureError(`${node} is not accepting commands: ${cause}`));
+    for (const number of [...running.keys()]) close(number);
+    onClose();
   });
   // The relay answers at once, whatever the guest does, so virtual time stays paused during this wait.
   hostWork(ready).catch(() => undefined);
@@ -69,7 +64,10 @@ function connectCommands(node: string, path: string, onClose: () => void): Conne
   };
   // From the relay: L ready, O stdout, R stderr, X exit status, A input acknowledged, C command closed.
   const handle = ({ kind, number, data }: Message): void => {
-    if (kind === 'L') onReady();
+    if (kind === 'L') {
+      cancelTimeout();
+      resolve(undefined);
+    }
     const entry = running.get(number);
     if (entry === undefined) return;
     const { channel } = entry;

@@ -1,5 +1,8 @@
 import type { Duplex } from 'node:stream';
 
+/** Name of the virtio-serial port on which a guest's command server receives commands. */
+export const commandPort = 'lab.commands';
+
 /**
  * The first byte of a message between the host and the guest's command server (server.pl).
  * To the guest: S start, I input, E end of input, H hang up, A acknowledge output, Q request a greeting, W accept the greeting.

@@ -42,10 +42,7 @@ export async function connectFabric(
   { timeoutMs = 5000 }: { timeoutMs?: number } = {},
 ): Promise<FabricConnection> {
   const socket = await open(directory, timeoutMs);
-  const pending = new Map<
-    number,
-    { resolve: (result: unknown) => void; reject: (error: LabError) => void }
-  >();
+  const pending = new Map<number, { resolve: (result: unknown) => void; reject: (error: Error) => void }>();
   const observers = new Map<number, (networkEvent: NetworkEvent) => void>();
   let lastId = 0;
   let ended: InfrastructureError | undefined;

@@ -43,10 +43,9 @@ export function createFenceQueue(
     const done = lastFencing.get(asker);
     return done !== undefined && done.action !== 'on' && done.atMs >= askedMs;
   };
-  const perform = async (
-    asker: string,
-    { action, node }: Exclude<FenceRequest, { action: 'list' }>,
-  ): Promise<string> => {
+  const perform = async (asker: string, request: FenceRequest): Promise<string> => {
+    if (request.action === 'list') return servers.join(' ');
+    const { action, node } = request;
     if (!servers.includes(node)) throw new UsageError(`there is no server ${node} in this lab`);
     if (action === 'status') return (await switchPower(node, action)).state;
     if (node === asker) throw new UsageError(`${asker} cannot fence itself`);
@@ -73,18 +72,6 @@ export function createFenceQueue(
       announce('failed', labClock.nowMs(), messageOf(error));
       throw error;
     }
-  };
-  const answer = async (
-    asker: string,
-    request: FenceRequest,
-    askedMs: number,
-  ): Promise<string | undefined> => {
-    if (wasFencedSince(asker, askedMs)) {
-      log(`${asker} was powered off before its turn came, so its request (${request.action}) is dropped`);
-      return undefined;
-    }
-    if (request.action === 'list') return servers.join(' ');
-    return await perform(asker, request);
   };
 
   return {
@@ -115,8 +102,11 @@ export function createFenceQueue(
         queue = queue.then(async () => {
           try {
             if (socket.destroyed) return;
-            const text = await answer(asker, request, askedMs);
-            if (text !== undefined) reply(id, `ok ${text}`);
+            if (wasFencedSince(asker, askedMs))
+              log(
+                `${asker} was powered off before its turn came, so its request (${request.action}) is dropped`,
+              );
+            else reply(id, `ok ${await perform(asker, request)}`);
           } catch (error) {
             fail(error);
           } finally {

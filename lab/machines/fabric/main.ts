@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream';
 import { join } from 'node:path';
 import { createCommandRelay } from '../commands/relay.ts';
 import { HostError, UsageError, messageOf } from '../../util/errors.ts';
-import { clockFile, logFile, pidFile, readFabricConfig, socketsOf, type FabricConfig } from './config.ts';
+import { clockFile, logFile, pidFile, readFabricConfig, socketsOf } from './config.ts';
 import { serveControl, type ControlState } from './control.ts';
 import { createFenceQueue } from './fence-channel.ts';
 import { identify, identityText, runningFabric } from './identity.ts';
@@ -57,7 +57,9 @@ async function main(configPath: string | undefined): Promise<void> {
       process.kill(process.pid, 'SIGKILL');
     for (const server of servers) server.close();
     for (const client of clients) client.destroy();
-    if (owns(directory, pidText)) await removeFiles(config);
+    if (owns(directory, pidText))
+      for (const name of [...socketsOf(config), clockFile, pidFile])
+        await rm(join(directory, name), { force: true });
     process.exit(0);
   };
   const endBecause = (why: string): void => void end(why);
@@ -87,13 +89,10 @@ async function main(configPath: string | undefined): Promise<void> {
     });
     servers.push(server);
   };
-  const listenForGuest = async (
-    name: string,
-    serve: (line: Duplex, socket: Socket) => void,
-  ): Promise<void> => {
+  const listenForGuest = async (name: string, serve: (line: Duplex) => void): Promise<void> => {
     const server = await listen(join(directory, name), (socket) => {
       if (!config.endsWithoutClients) trackClient(socket);
-      serve(time?.open(name, socket) ?? socket, socket);
+      serve(time?.open(name, socket) ?? socket);
     });
     servers.push(server);
   };
@@ -113,14 +112,14 @@ async function main(configPath: string | undefined): Promise<void> {
     await listenForClients(sockets.clients, relay.attachClient);
   }
   for (const sockets of config.serialLines ?? []) {
-    const cable = createSerialLine(log);
+    const plug = createSerialLine(log);
     for (const end of [0, 1] as const)
       await listenForGuest(sockets[end], (line) => {
-        cable.plug(end, line);
+        plug(end, line);
       });
   }
   for (const { node, socket: name } of config.gates ?? [])
-    await listenForGuest(name, (_line, socket) => time?.attach(node, socket));
+    await listenForGuest(name, (line) => time?.attach(node, line));
   await listenForClients(config.controlSocket, (socket) => {
     serveControl(shared, socket);
   });
@@ -166,11 +165,6 @@ async function claim(directory: string): Promise<string> {
 
 function owns(directory: string, pidText: string): boolean {
   return readOrEmpty(join(directory, pidFile)) === pidText;
-}
-
-async function removeFiles(config: FabricConfig): Promise<void> {
-  for (const name of [...socketsOf(config), clockFile, pidFile])
-    await rm(join(config.directory, name), { force: true });
 }
 
 try {

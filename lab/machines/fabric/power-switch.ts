@@ -1,7 +1,6 @@
 import { hostClock, labClock } from '../../util/lab-clock.ts';
 import { InfrastructureError } from '../../util/errors.ts';
 import type { PressPower } from './fence-channel.ts';
-import type { PowerState } from './fencing.ts';
 import { connectQmp, runState, type Qmp } from '../qmp.ts';
 import { pause } from '../../util/wait.ts';
 
@@ -29,7 +28,8 @@ export async function pressPower(
       await reset(qmp);
     }
     if (action === 'on' || action === 'reboot') await powerOn(qmp);
-    const state = await powerOf(qmp);
+    // `prelaunch` is the state of a machine that was reset while stopped (qapi/run-state.json). A paused machine still has power.
+    const state = ['prelaunch', 'shutdown'].includes(await runState(qmp)) ? 'off' : 'on';
     const atMs = labClock.nowMs();
     if (action !== 'status' && state !== (action === 'off' ? 'off' : 'on'))
       throw new InfrastructureError(`${node} is ${state} after ${action}`);
@@ -47,11 +47,6 @@ async function powerOn(qmp: Qmp): Promise<void> {
   const status = await runState(qmp);
   if (status === 'shutdown') await reset(qmp);
   if (status !== 'running') await qmp.command('cont');
-}
-
-/** `prelaunch` is the state of a machine that was reset while stopped (qapi/run-state.json). A paused machine still has power. */
-async function powerOf(qmp: Qmp): Promise<PowerState> {
-  return ['prelaunch', 'shutdown'].includes(await runState(qmp)) ? 'off' : 'on';
 }
 
 /**

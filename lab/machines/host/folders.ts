@@ -3,8 +3,7 @@ import { isAbsolute, join } from 'node:path';
 
 /** Where images, durations and logs are kept between labs: `$XDG_CACHE_HOME/lab`, else `~/.cache/lab`. */
 export function cacheFolder(env: NodeJS.ProcessEnv): string {
-  const configured = env['XDG_CACHE_HOME'];
-  return join(configured === undefined || configured === '' ? join(homedir(), '.cache') : configured, 'lab');
+  return join(env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'lab');
 }
 
 /** Returns the folder for per-user state, e.g. the list of all labs: `$XDG_STATE_HOME/lab`, else `~/.local/state/lab`. */

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import { z } from 'zod';
 import { fencePort } from '../../machines/fabric/fencing.ts';
-import { commandPort } from '../../machines/commands/port.ts';
+import { commandPort } from '../../machines/commands/protocol.ts';
 import type { Node, Topology } from '../../machines/topology.ts';
 import { savedState, socketNetdev } from '../../machines/host/qemu-versions.ts';
 import type { LabTime } from '../../provider.ts';
@@ -189,22 +189,16 @@ export function qemuArguments(spec: MachineSpec): string[] {
     ...['-qmp', 'chardev:qmp'],
     ...['-chardev', `socket,id=switch,path=${escapeCommas(files.switchQmp)},server=on,wait=off`],
     ...['-qmp', 'chardev:switch'],
-    ...channelArgs(spec, virtioOptions),
+    ...['-device', `virtio-serial-pci,id=channels,max_ports=3${virtioOptions}`],
+    ...['-chardev', fabricChardev('commands', spec.commandSocket)],
+    ...['-device', `virtserialport,bus=channels.0,nr=2,chardev=commands,name=${commandPort}`],
+    ...['-chardev', fabricChardev('fence', spec.fenceSocket)],
+    ...['-device', `virtserialport,bus=channels.0,nr=1,chardev=fence,name=${fencePort}`],
     ...(isVirtual ? virtualTimeArgs(spec) : ['-device', 'virtio-rng-pci', '-device', 'vmgenid,guid=auto']),
     ...['-pidfile', files.pidFile, '-daemonize'],
   );
   if (spec.loadsState === true) args.push('-incoming', savedState.loadFrom);
   return args;
-}
-
-function channelArgs({ commandSocket, fenceSocket }: MachineSpec, virtioOptions: string): string[] {
-  return [
-    ...['-device', `virtio-serial-pci,id=channels,max_ports=3${virtioOptions}`],
-    ...['-chardev', fabricChardev('commands', commandSocket)],
-    ...['-device', `virtserialport,bus=channels.0,nr=2,chardev=commands,name=${commandPort}`],
-    ...['-chardev', fabricChardev('fence', fenceSocket)],
-    ...['-device', `virtserialport,bus=channels.0,nr=1,chardev=fence,name=${fencePort}`],
-  ];
 }
 
 /** Returns the fabric's settings for a machine in virtual time: the sockets of its clock plugin, NICs and serial ports. */

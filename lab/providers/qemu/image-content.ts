@@ -1,4 +1,4 @@
-import { commandPort } from '../../machines/commands/port.ts';
+import { commandPort } from '../../machines/commands/protocol.ts';
 import { guestCommands, guestProgram } from '../../util/guest-program.ts';
 
 /** Volume label of the image's file system (16 bytes at most), by which a box finds its root on any controller. */
@@ -13,19 +13,16 @@ export const bootCode = { sector: '/boot/grub/boot.img', core: '/boot/grub/core.
 /** What QEMU boots: the unpacked kernel and a small ram disk. The build moves both files out of the image. */
 export const bootFiles = { kernel: '/boot/vmlinux', initrd: '/boot/initrd-qemu' } as const;
 
+const unusedModules = ['sound', 'net/bluetooth', 'net/mac80211', 'net/wireless'];
+const unusedDrivers = ['bluetooth', 'gpu', 'iio', 'infiniband', 'media', 'net/wireless', 'staging'];
 /** Patterns of unneeded files that dpkg does not install. The licences in /usr/share/doc are kept. */
 export const leftOut = [
   ...['/usr/share/doc/*/*', '/usr/share/locale/*', '/usr/share/man/*', '/usr/lib/uml/modules/*'],
-  ...['sound', 'net/bluetooth', 'net/mac80211', 'net/wireless'].map(modulesIn),
-  ...['bluetooth', 'gpu', 'iio', 'infiniband', 'media', 'net/wireless', 'staging'].map((name) =>
-    modulesIn(`drivers/${name}`),
-  ),
+  ...unusedModules.map((name) => `*/lib/modules/*/kernel/${name}/*`),
+  ...unusedDrivers.map((name) => `*/lib/modules/*/kernel/drivers/${name}/*`),
 ];
 
-function modulesIn(folder: string): string {
-  return `*/lib/modules/*/kernel/${folder}/*`;
-}
-
+const commandServer = '/usr/local/lib/lab/commands.pl';
 const usedSubsystems = ['block', 'net', 'pci', 'scsi', 'virtio', 'virtio-ports'];
 
 /** A file baked into the image. */
@@ -77,22 +74,9 @@ export function guestFiles(authorizedKey: string, hostKey: string): GuestFile[] 
     { path: 'root/.ssh/authorized_keys', mode: 0o600, content: `${authorizedKey}\n` },
     { path: 'etc/ssh/ssh_host_ed25519_key', mode: 0o600, content: hostKey },
     ...daemonSettings,
-    ...commandFiles(),
+    // The program that runs commands for the host. It starts only if its virtio port exists, so it never starts in a Vagrant box.
     {
-      // At boot, drivers are only loaded for devices that a cluster uses. Triggering udev for all devices takes seconds under emulation.
-      path: 'etc/systemd/system/systemd-udev-trigger.service.d/lab.conf',
-      mode: 0o644,
-      content: `[Service]\nExecStart=\nExecStart=-udevadm trigger --type=devices --action=add ${usedSubsystems.map((name) => `--subsystem-match=${name}`).join(' ')}\n`,
-    },
-  ];
-}
-
-/** The program that runs commands for the host. It starts only if its virtio port exists, so it never starts in a Vagrant box. */
-function commandFiles(): GuestFile[] {
-  const program = '/usr/local/lib/lab/commands.pl';
-  return [
-    {
-      path: program.slice(1),
+      path: commandServer.slice(1),
       mode: 0o644,
       content: guestProgram(new URL('../../machines/commands/server.pl', import.meta.url)),
     },
@@ -111,13 +95,19 @@ function commandFiles(): GuestFile[] {
         // This unit stops after the cluster software, so that lab can watch a node release the service during a shutdown.
         'Before=heartbeat.service pacemaker.service',
         '[Service]',
-        `ExecStart=/usr/bin/perl ${program} /dev/virtio-ports/${commandPort}`,
+        `ExecStart=/usr/bin/perl ${commandServer} /dev/virtio-ports/${commandPort}`,
         // As with sshd, the processes that the unit started keep running when the unit stops.
         'KillMode=process',
         'Restart=always',
         'TasksMax=infinity',
         '',
       ].join('\n'),
+    },
+    {
+      // At boot, drivers are only loaded for devices that a cluster uses. Triggering udev for all devices takes seconds under emulation.
+      path: 'etc/systemd/system/systemd-udev-trigger.service.d/lab.conf',
+      mode: 0o644,
+      content: `[Service]\nExecStart=\nExecStart=-udevadm trigger --type=devices --action=add ${usedSubsystems.map((name) => `--subsystem-match=${name}`).join(' ')}\n`,
     },
   ];
 }

@@ -66,13 +66,9 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
   const monitorOf = async (node: string): Promise<Qmp> => {
     const connected = monitors.get(node);
     if (connected !== undefined) return connected;
-    const opening = connecting.get(node) ?? connectMonitor(node);
+    const opening = connecting.get(node) ?? connectMonitor(node).finally(() => connecting.delete(node));
     connecting.set(node, opening);
-    try {
-      return await opening;
-    } finally {
-      connecting.delete(node);
-    }
+    return await opening;
   };
   const connectMonitor = async (node: string): Promise<Qmp> => {
     const spec = machineSpec(place, node);

@@ -26,7 +26,11 @@ export async function startMachine(spec: MachineSpec, incoming?: string): Promis
   });
   const qmp = await connectQmp(files.qmp, name);
   try {
-    await writeFile(portFile(files.qmp), String(await querySshPort(qmp, name)));
+    const usernet = String(await qmp.command('human-monitor-command', { 'command-line': 'info usernet' }));
+    const port = forwardedPort(usernet);
+    if (port === undefined)
+      throw new InfrastructureError(`${name}: QEMU forwards no port to its SSH server: ${usernet}`);
+    await writeFile(portFile(files.qmp), String(port));
     if (incoming !== undefined) await untilLoaded(qmp, name);
     return qmp;
   } catch (error) {
@@ -98,14 +102,6 @@ function portFile(qmpSocket: string): string {
 export async function sshPort(qmpSocket: string, name: string): Promise<number> {
   const port = Number(await readFile(portFile(qmpSocket), 'utf8').catch(() => ''));
   if (!Number.isInteger(port) || port <= 0) throw new InfrastructureError(`${name} is not running`);
-  return port;
-}
-
-async function querySshPort(qmp: Qmp, name: string): Promise<number> {
-  const text = String(await qmp.command('human-monitor-command', { 'command-line': 'info usernet' }));
-  const port = forwardedPort(text);
-  if (port === undefined)
-    throw new InfrastructureError(`${name}: QEMU forwards no port to its SSH server: ${text}`);
   return port;
 }
 

@@ -19,8 +19,7 @@ const maxBaseBytes = 42;
  * socket's path holds at most 107 bytes (unix(7)).
  */
 export function runtimeRoot(): string {
-  const configured = process.env['XDG_RUNTIME_DIR'];
-  const wanted = configured === undefined || configured === '' ? tmpdir() : configured;
+  const wanted = process.env['XDG_RUNTIME_DIR'] || tmpdir();
   const base = Buffer.byteLength(wanted) <= maxBaseBytes ? wanted : '/tmp';
   return join(base, `lab-${userInfo().uid}`);
 }

@@ -2,7 +2,7 @@ import { sum } from '../../../lab/results/figures.ts';
 import { exactSeconds, shortSeconds, signedPercent, signedSeconds } from '../../shared/figures.ts';
 import { counted } from '../../../lab/util/counted.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
-import { cellWords, findingWords, runName, type CellView, type NightView, type RunView } from '../view.ts';
+import { verdictWords, findingWords, runName, type CellView, type NightView, type RunView } from '../view.ts';
 import { errorList } from '../../run/verdict.ts';
 import { phaseColour, phaseLabel } from '../../../lab/results/phases.ts';
 import { phaseChanges, phaseMedians, type PhaseChange } from '../phases.ts';
@@ -24,7 +24,7 @@ function article(cell: CellView): Html {
   const { judged } = cell;
   const title = `${cell.id}-title`;
   return h`<article class="${`finding ${judged.verdict}`}" id="${cell.id}" tabindex="-1" aria-labelledby="${title}">
-<h3 id="${title}">${cell.cell.scenario} on ${cell.row} ${badge(judged.verdict, cellWords[judged.verdict])}</h3>
+<h3 id="${title}">${cell.cell.scenario} on ${cell.row} ${badge(judged.verdict, verdictWords[judged.verdict])}</h3>
 ${figures(cell)}
 <ul class="told">${cell.findings.map(
     ({ kind, weight, message, runs }) =>

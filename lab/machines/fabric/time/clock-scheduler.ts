@@ -1,4 +1,4 @@
-import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { LabClock } from '../../../util/lab-clock.ts';
 import { createHeap } from './heap.ts';
@@ -28,7 +28,7 @@ export interface ClockUsers {
 export interface ClockScheduler {
   readonly clock: LabClock;
   /** Attaches the connection to a machine's gate, the QEMU plugin that holds its clock. A new connection replaces the old one. */
-  attach: (node: string, socket: Socket) => void;
+  attach: (node: string, socket: Duplex) => void;
   /** Queues a frame or serial data, to reach the guest `afterNs` from now. */
   send(node: string, delivery: Omit<QueuedDelivery, 'dueNs'>, afterNs: number): void;
   /** Call this after `clockUsers` has changed, so that the scheduler queries it again. */
@@ -74,18 +74,15 @@ async function pollAgain(): Promise<void> {
   await nextTurn();
 }
 
-/** @param collect handles what the guests have sent, and returns whether there was anything */
-export function startClockScheduler({
-  quantumNs,
-  clockUsers,
-  collect,
-  log,
-}: {
+interface Options {
   quantumNs: number;
   clockUsers: ClockUsers;
+  /** Handles what the guests have sent, and returns whether there was anything. */
   collect: () => Promise<boolean>;
   log: (line: string) => void;
-}): ClockScheduler {
+}
+
+export function startClockScheduler({ quantumNs, clockUsers, collect, log }: Options): ClockScheduler {
   const guests = new Map<string, GuestClock>();
   // The queues are kept apart from `guests`, because data for a machine can arrive before its gate has connected.
   const queues = new Map<string, GuestClock['queue']>();

@@ -1,4 +1,4 @@
-import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { InfrastructureError } from '../../../util/errors.ts';
 
 /*
@@ -60,6 +60,8 @@ const reportBytes = 24;
 const instructionBytes = 16;
 const deliveryBytes = 16;
 
+type Request = Parameters<Gate['ask']> | ['serve'];
+
 interface Listeners {
   /** Called for unsolicited reports: the machine was paused, was resumed, or has reached the gate after starting or resuming. */
   onReport: (report: Report) => void;
@@ -68,22 +70,17 @@ interface Listeners {
   onEnd: () => void;
 }
 
-export function openGate(node: string, socket: Socket, { onReport, onSolo, onEnd }: Listeners): Gate {
-  let partial = Buffer.alloc(0);
+export function openGate(node: string, socket: Duplex, { onReport, onSolo, onEnd }: Listeners): Gate {
+  let partial: Buffer = Buffer.alloc(0);
   let pending:
     { number: number; resolve: (report: Report) => void; reject: (error: Error) => void } | undefined;
   let isServing = false;
   let lastNumber = 0;
   let ended: Error | undefined;
 
-  const send = (
-    instruction: Instruction,
-    untilNs = 0,
-    deliveries: readonly Delivery[] = [],
-    soloRounds = 0,
-  ): void => {
+  const send = (...request: Request): void => {
     lastNumber = (lastNumber % 0xffff_ffff) + 1;
-    socket.write(encode(instruction, lastNumber, untilNs, deliveries, soloRounds));
+    socket.write(encode(lastNumber, request));
   };
   const handle = (bytes: Buffer): void => {
     const { replyTo, soloRounds, ...report } = readReport(bytes);
@@ -100,7 +97,7 @@ export function openGate(node: string, socket: Socket, { onReport, onSolo, onEnd
       else onReport(report);
     }
   };
-  socket.on('data', (chunk) => {
+  socket.on('data', (chunk: Buffer) => {
     partial = partial.length === 0 ? chunk : Buffer.concat([partial, chunk]);
     while (partial.length >= reportBytes) {
       handle(partial);
@@ -145,11 +142,8 @@ function readReport(bytes: Buffer): Report & { replyTo: number; soloRounds: numb
 }
 
 function encode(
-  instruction: Instruction,
   number: number,
-  untilNs: number,
-  deliveries: readonly Delivery[],
-  soloRounds: number,
+  [instruction, untilNs = 0, deliveries = [], soloRounds = 0]: Request,
 ): Buffer {
   const size = deliveries.reduce((sum, { bytes }) => sum + deliveryBytes + bytes.length, instructionBytes);
   const encoded = Buffer.allocUnsafe(size);

@@ -1,4 +1,4 @@
-import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { openGate, type Delivery, type Gate, type Report } from './gate.ts';
 import type { Heap } from './heap.ts';
 
@@ -30,7 +30,7 @@ const maxDeliveries = 60_000;
 /** @param onChange called when the plugin reports unprompted, e.g. after a pause or a resume, and when QEMU exits */
 export function createGuestClock(
   name: string,
-  socket: Socket,
+  socket: Duplex,
   queue: Heap<QueuedDelivery>,
   nowNs: () => number,
   onChange: () => void,

@@ -31,13 +31,7 @@ interface Sleep {
 }
 
 /** `publishTime` writes the time to the file that participants read. `reschedule` makes the scheduler ask again how far time may run. */
-export function createParticipants({
-  publishTime,
-  reschedule,
-}: {
-  publishTime: () => void;
-  reschedule: () => void;
-}): Participants {
+export function createParticipants(publishTime: () => void, reschedule: () => void): Participants {
   const participants = new Map<Participant, Sleep | undefined>();
   /** Participants that may have unread messages. If one is busy now, its next `sleep` returns at once. */
   const notified = new Set<Participant>();

@@ -42,14 +42,12 @@ export function startVirtualTime(
       ]),
     ),
   );
-  const participants = createParticipants({
-    publishTime: () => {
-      bytes.writeBigInt64LE(BigInt(Math.round(scheduler.clock.nowMs() * 1e6)));
-      writeSync(file, bytes, 0, 8, 0);
-    },
-    reschedule: () => {
-      scheduler.noteChange();
-    },
+  const publishTime = (): void => {
+    bytes.writeBigInt64LE(BigInt(Math.round(scheduler.clock.nowMs() * 1e6)));
+    writeSync(file, bytes, 0, 8, 0);
+  };
+  const participants = createParticipants(publishTime, () => {
+    scheduler.noteChange();
   });
   const lines = createGuestLines(latencyNs, () => scheduler);
   const scheduler = startClockScheduler({ quantumNs, clockUsers: participants, collect: lines.collect, log });

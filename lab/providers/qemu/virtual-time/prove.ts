@@ -62,9 +62,8 @@ async function findProblem(plugin: string, version: number): Promise<string | un
           : `QEMU exits when run with the plugin: ${lastLines(stderr, 1)}`,
       messageOf,
     );
-    const qemuExited = qemu;
     const checked = once(server, 'connection').then(([socket]) => checkTestGuest(socket as Socket, work));
-    return await Promise.race([qemuExited, checked.catch(() => qemuExited)]);
+    return await Promise.race([qemu, checked.catch(() => qemu)]);
   } finally {
     stopQemu.abort();
     await qemu;

@@ -17,10 +17,10 @@ describe('a serial line', () => {
     directory = await temporaryFolder();
     sockets = [];
     plugged = [[], []];
-    const line = createSerialLine(() => undefined);
+    const plug = createSerialLine(() => undefined);
     const end = (at: 0 | 1): Promise<Server> =>
       listen(join(directory, String(at)), (socket) => {
-        line.plug(at, socket);
+        plug(at, socket);
         plugged[at].push(socket);
       });
     servers = [await end(0), await end(1)];

@@ -4,10 +4,10 @@ import { createParticipants } from '../../../../../lab/machines/fabric/time/part
 describe('the participants of virtual time', () => {
   const create = () => {
     const log: string[] = [];
-    const participants = createParticipants({
-      publishTime: () => log.push('publish'),
-      reschedule: () => log.push('reschedule'),
-    });
+    const participants = createParticipants(
+      () => log.push('publish'),
+      () => log.push('reschedule'),
+    );
     return { participants, log };
   };
   const settled = () => new Promise((resolve) => setImmediate(resolve));
