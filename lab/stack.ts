@@ -163,6 +163,8 @@ export interface Service {
 export interface MeasuredService {
   title: string;
   address: string;
+  /** The names by which events refer to parts of the service: its addresses, paths, and DRBD resources and devices. */
+  subjects?: readonly string[];
   clients: readonly string[];
   workload: Workload;
   budget(takeover: Takeover): Budget;

@@ -161,7 +161,13 @@ function measureWindow(
   const { name, title, startMs, endMs, without: ignoredClient } = window;
   const { stack, settings } = spec;
   const inWindow = eventsDuring(events, { startMs: startMs - 1000, endMs });
-  const additionalServices = stack.services?.(settings).slice(1) ?? [];
+  const [firstService, ...additionalServices] = stack.services?.(settings) ?? [];
+  // The phases describe the first service, so leave out the events that only concern other services.
+  const ownSubjects = [...(firstService?.subjects ?? []), ...lab.machines.map((machine) => machine.name)];
+  const otherSubjects = additionalServices.flatMap(({ subjects = [] }) => subjects);
+  const ownEvents = inWindow.filter(
+    ({ subject }) => !subject || ownSubjects.includes(subject) || !otherSubjects.includes(subject),
+  );
   const stalls = data.flatMap((writer): Window['stalls'] => {
     if (writer.client === ignoredClient) return [];
     const stall = longestStall(writer.samples, writer.intervalMs, { fromMs: startMs, toMs: endMs });
@@ -176,12 +182,12 @@ function measureWindow(
     worst === undefined
       ? []
       : explainStall(worst, {
-          events: inWindow,
+          events: ownEvents,
           history,
           governedBy: stack.waits?.(settings).governedBy ?? {},
           markersOf: (episode) =>
             withStaleArp(
-              markersOf(window, episode, inWindow, (seen) => stack.phases(seen, settings)),
+              markersOf(window, episode, ownEvents, (seen) => stack.phases(seen, settings)),
               episode,
               events,
             ),

@@ -92,6 +92,10 @@ function measuredServices(model: ClusterModel): MeasuredService[] {
   return model.services.map((service) => ({
     title: service.title,
     address: service.addresses[0],
+    subjects: model.volumes
+      .filter(({ minor }) => service.minors.includes(minor))
+      .flatMap(({ resource, minor }) => [resource, `drbd${minor}`])
+      .concat(service.addresses, service.mountPoint, service.path),
     clients: service.clientNames ?? [],
     workload: service.clients.workload,
     budget: (takeover) => takeoverBudget(model, takeover, service),

@@ -56,6 +56,8 @@ export function clientSentences(window: Window, clients: readonly ClientResult[]
     const length = `${client.name} stalled for ${stall.open ? 'at least ' : ''}${shortSeconds(stall.seconds)}`;
     const lessMs = (worst.seconds - stall.seconds) * 1000;
     const { intervalMs } = client.samples;
+    // `worst` is a client of the first service. A client of another service can stall for longer.
+    if (lessMs < -intervalMs) return `${length}.`;
     if (lessMs <= intervalMs) return `${length}, as long as ${worst.client}.`;
     return `${length}, ${shortSeconds(lessMs / 1000)} less than ${worst.client}: its stall began ${earlierOrLater(stall.startMs - worst.startMs)} and ended ${earlierOrLater(stall.endMs - worst.endMs)}.`;
   });

@@ -237,6 +237,28 @@ describe('the record of a run', () => {
     expect(outage({ outageMs: 5500 }, 'fault-lifted', true).windows[0]?.budget.seconds).to.equal(16);
   });
 
+  it('does not give the first service the phases of a takeover if only another service moved', () => {
+    const { material: made, remove } = material();
+    cleanups.push(remove);
+    const services = ['web', 'orders'].map((title) => ({ title, subjects: [title], clients: [] }));
+    const events = [
+      { ...event(18_000, 'replication-lost', 'nfs01'), subject: 'orders' },
+      { ...event(19_000, 'promoted', 'nfs01'), subject: 'orders' },
+      { ...event(20_000, 'replication-lost', 'nfs01'), subject: 'web' },
+    ];
+    const { phases } = buildRecord({
+      ...made,
+      spec: { ...made.spec, stack: { ...made.spec.stack, services: () => services as never } },
+      journal: { ...made.journal, events },
+      stage: {
+        ...made.stage,
+        windows: made.stage.windows.map((each) => ({ ...each, cause: 'none', from: 'nfs01' })),
+      },
+    });
+    expect(phases.map(({ name }) => name)).to.deep.equal(['outage', 'reconnect']);
+    expect(phases[0]?.endMs).to.equal(20_000);
+  });
+
   it('cuts the stall of a service that was to go, and stayed, where DRBD gave its peer up', () => {
     const stayed = (kind: string): string[] | undefined =>
       outage({ cause: 'node-lost' }, kind).windows[0]?.phases.map(({ name }) => name);

@@ -15,11 +15,17 @@ import {
   stateAt,
   matches,
 } from './find-events.ts';
-import { longWaitMs, type Teller } from './happening.ts';
+import { longWaitMs, type Run, type Teller } from './happening.ts';
 import { isOff, settingOf, settingsOf, citeLines, settingNames } from './name-settings.ts';
 
 /** DRBD events that are this close together are treated as one incident. */
 const sameMs = 1000;
+
+/** Returns "DRBD on nfs01", or "DRBD resource web on nfs01" if the cluster has several services. */
+function drbdOn({ clients }: Run, node: string, volume: string | undefined): string {
+  const hasSeveralServices = new Set(clients.map(({ service }) => service)).size > 1;
+  return hasSeveralServices && volume ? `DRBD resource ${volume} on ${node}` : `DRBD on ${node}`;
+}
 
 const replicationLost: Teller = (event, run) => {
   const { node, subject, atMs, drbd, kind } = event;
@@ -37,7 +43,9 @@ const replicationLost: Teller = (event, run) => {
   const isSilent = near.some((each) => each.kind === 'replication-silent' && each.node === node);
   const isByScenario = lastTriggerMs(run, atMs) > atMs - sameMs;
   if (!own.primary || !(isSlow || isSilent))
-    return [{ text: `DRBD on ${node} is disconnected`, category: isByScenario ? 'step' : 'detail' }];
+    return [
+      { text: `${drbdOn(run, node, subject)} is disconnected`, category: isByScenario ? 'step' : 'detail' },
+    ];
   const timers = isSlow ? { 'ko-count': 7, timeout: 60 } : { 'ping-int': 10 };
   const names = Object.entries(timers).map(
     ([name, defaultValue]) => settingOf(run, [`drbd.${name}`], String(defaultValue)) ?? `${name} of DRBD`,
@@ -47,10 +55,10 @@ const replicationLost: Teller = (event, run) => {
     ? 100 * value('timeout', 60) * (value('ko-count', 7) + 1)
     : 1000 * (value('ping-int', 10) + 1) + 100 * (value('ping-timeout', 5) - 5);
   const fromMs = Math.max(atMs - limitMs, lastEventMs(run, atMs, { kind, node, subject }));
-  const because = `DRBD on ${node} waits for its peer, which ${isSlow ? 'does not complete a write' : 'is silent'}`;
+  const because = `${drbdOn(run, node, subject)} waits for its peer, which ${isSlow ? 'does not complete a write' : 'is silent'}`;
   return [
     {
-      text: `DRBD on ${node} gives up on its peer`,
+      text: `${drbdOn(run, node, subject)} gives up on its peer`,
       category: isSlow ? 'trouble' : 'step',
       setting: [names.join(' × '), isSlow ? [] : (settingOf(run, ['drbd.ping-timeout']) ?? [])]
         .flat()
@@ -66,7 +74,7 @@ const diskFailed: Teller = ({ node, subject, atMs }, run) => {
   const isStop = (each: TimelineEvent): boolean =>
     each.node === node && each.subject === subject && each.drbd?.['change'] === 'destroy';
   if (nextMs(run, atMs, isStop) - atMs < sameMs) return [];
-  const text = `DRBD on ${node} loses its disk`;
+  const text = `${drbdOn(run, node, subject)} loses its disk`;
   // Blame the lost disk only for periods in which no server had usable data (`no-data`).
   const waits = obstaclesDuring(
     { startMs: atMs, endMs: run.events.at(-1)?.atMs ?? atMs },
@@ -113,7 +121,7 @@ export const drbdChange: Teller = (event, run) => {
   const toMs = nextMs(run, atMs, resumesWrites);
   if (toMs - atMs < longWaitMs) return [];
   const isFencing = reason.includes('fencing');
-  const text = `DRBD on ${node} suspends writes ${isFencing ? 'while its peer is not fenced' : `(${reason})`}`;
+  const text = `${drbdOn(run, node, subject)} suspends writes ${isFencing ? 'while its peer is not fenced' : `(${reason})`}`;
   const setting =
     settingOf(run, [isFencing ? 'drbd.fencing' : 'drbd.on-no-data-accessible']) ??
     (isFencing ? 'fencing resource-and-stonith' : undefined);
@@ -167,7 +175,7 @@ const promoted: Teller = ({ node, subject, atMs, drbd, source }, run) => {
       ? [{ text: `${node} ${what}`, category: 'step' }]
       : [];
   }
-  const text = `DRBD on ${node} becomes primary`;
+  const text = `${drbdOn(run, node, subject)} becomes primary`;
   const behindMs = change.before.servers[node]?.replicas[subject]?.behindSinceMs ?? Infinity;
   const hasOldData =
     promotesOldData(change) &&
@@ -191,15 +199,23 @@ const splitBrain: Teller = ({ node, atMs, shows }, run) => {
   return [{ text, category: 'trouble', setting, quotes: quotesOf(run, node, [atMs, atMs]) }];
 };
 
-const handlerCalled: Teller = ({ node, resource = '', atMs }, run) => {
+/** Returns the DRBD resource in a kernel message such as "drbd web: helper command: ...". */
+const volumeIn = ({ text }: TimelineEvent): string | undefined => /\bdrbd ([^\s:/]+)/.exec(text)?.[1];
+
+const handlerCalled: Teller = (event, run) => {
+  const { node, resource = '', atMs } = event;
+  const volume = volumeIn(event);
+  const isEnd = (each: TimelineEvent): boolean =>
+    matches(each, { shows: 'handler-ended', node, resource }) && volumeIn(each) === volume;
   // Search from 1 ms earlier, because the handler's start and end may be logged with the same timestamp.
-  const endedMs = nextMs(run, atMs - 1, { shows: 'handler-ended', node, resource });
+  const endedMs = nextMs(run, atMs - 1, isEnd);
   const toMs = Math.min(endedMs, nextDownMs(run, node, atMs));
   if (Math.min(toMs, run.events.at(-1)?.atMs ?? 0) - atMs < 2 * longWaitMs) return [];
-  const text = `DRBD on ${node} runs its handler ${resource}, which ${toMs < Infinity && toMs === endedMs ? `takes ${inSeconds(toMs - atMs)}` : 'does not return'}`;
+  const text = `${drbdOn(run, node, volume)} runs its handler ${resource}, which ${toMs < Infinity && toMs === endedMs ? `takes ${inSeconds(toMs - atMs)}` : 'does not return'}`;
   const quotes = quotesOf(run, node, [atMs, toMs - 1000], { resource });
   const setting = citeLines(run, resource, node) ?? `${resource} in DRBD's handlers section`;
-  return [{ text, category: 'trouble', setting, quotes, waits: [{ fromMs: atMs, toMs, because: text }] }];
+  const waits = [{ fromMs: atMs, toMs, because: text }];
+  return [{ text, category: 'trouble', setting, quotes, volume, waits }];
 };
 
 /** Reports a constraint placed by the fence-peer handler. It only keeps clients waiting once the allowed server has been demoted. */
@@ -235,7 +251,7 @@ export const replicaTellers: Record<string, Teller> = {
       (each) => matches(each, { kind: 'promoted', node, subject }) && each.drbd?.['change'] !== 'exists',
     );
     return source !== 'kernel' && atMs - promotedMs < longWaitMs
-      ? [{ text: `DRBD on ${node} becomes secondary again`, category: 'step' }]
+      ? [{ text: `${drbdOn(run, node, subject)} becomes secondary again`, category: 'step' }]
       : [];
   },
   'split-brain': splitBrain,
