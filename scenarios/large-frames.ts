@@ -1,7 +1,7 @@
 import { largeFrames } from '../lab/faults/large-frames.ts';
 import { named } from '../lab/util/did-you-mean.ts';
 import { skipIfNoReplicatedWrites } from './parts/skip-reasons.ts';
-import { whileStandbyHangs } from './parts/recovery.ts';
+import { blockWritesToStandby } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
 export const largeFramesScenario = usualScenario({
@@ -13,6 +13,6 @@ export const largeFramesScenario = usualScenario({
 
   async run(stage) {
     const { cidr } = named('network', stage.faultTargets().networks.replication, stage.topology.networks);
-    await whileStandbyHangs(stage, largeFrames(cidr, 1000), 90_000, 'loses large frames');
+    await blockWritesToStandby(stage, largeFrames(cidr, 1000), 90_000, 'loses large frames');
   },
 });

@@ -1,6 +1,6 @@
 import { diskStall } from '../lab/faults/disk-stall.ts';
 import { skipIfNoReplicatedWrites } from './parts/skip-reasons.ts';
-import { whileStandbyHangs } from './parts/recovery.ts';
+import { blockWritesToStandby } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
 export const standbyDiskStall = usualScenario({
@@ -11,6 +11,6 @@ export const standbyDiskStall = usualScenario({
 
   async run(stage) {
     const stall = diskStall(stage.faultTargets().replication.backingDisk);
-    await whileStandbyHangs(stage, stall, 60_000, 'cannot write to its disk');
+    await blockWritesToStandby(stage, stall, 60_000, 'cannot write to its disk');
   },
 });

@@ -45,6 +45,8 @@ export interface FaultTargets {
     stateCommand: string;
     /** How long the replication waits for a silent peer before it continues alone. */
     silenceMs: number;
+    /** True if writes then stay blocked until the peer is fenced (default: `fences`). */
+    waitsForFencing?: boolean | undefined;
     /** The backing disk of each replica: a device-mapper device with one linear target. Empty if the service stores no data. */
     backingDisk: string;
     /** Where the active server mounts the data. */

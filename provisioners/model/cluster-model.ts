@@ -104,6 +104,8 @@ export interface Volume {
   dataDisk: string;
   /** How long a primary waits for a silent peer (default: DRBD's own default). */
   silenceMs?: number;
+  /** True if DRBD blocks writes until a lost peer is fenced (default: true if the cluster has fencing). */
+  waitsForFencing?: boolean | undefined;
   /** How long a full resync takes. */
   resyncSeconds: number;
   /** Set if the resource has no `verify-alg`. lab then sets one before it compares the replicas. */

@@ -53,6 +53,7 @@ export function targetsOf({ manager, volumes, sharedDisk, services }: ClusterMod
       ...(otherDisks.length > 0 && { otherDisks: Object.fromEntries(otherDisks) }),
       stateCommand: 'cat /proc/drbd',
       silenceMs,
+      waitsForFencing: volume?.waitsForFencing,
       reattach: (node) => commandOn(node, `${node} reattaches its disk`, attachDisks),
       // DRBD 8.4 User's Guide, "Manual split brain recovery". The survivor is reconnected only if it is StandAlone.
       discard: (victim, survivor) => [

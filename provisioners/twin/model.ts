@@ -1,3 +1,4 @@
+import { differsBetweenFiles } from '../../lab/results/implied-settings.ts';
 import type { Resource } from '../../lab/own-cluster/cluster.ts';
 import { kindOf, isBelow, type ResourceKind } from '../../lab/own-cluster/resources.ts';
 import { placeText, valueOf } from '../../lab/own-cluster/source.ts';
@@ -70,6 +71,9 @@ function volumesOf({ storage, networks }: Design, settings: Settings): Volume[] 
         dataDisk: backingDisk(minor),
         // ping-timeout is in tenths of a second.
         silenceMs: 1000 * drbd('ping-int', 10) + 100 * drbd('ping-timeout', 5),
+        waitsForFencing:
+          settings['drbd.fencing'] === 'resource-and-stonith' ||
+          differsBetweenFiles(settings, 'drbd.fencing'),
         resyncSeconds: numberSetting(settings, 'drbd.size') / drbdDefaultResyncMib,
         lacksVerifyAlg: valueOf(options, 'verify-alg') === undefined,
       })),

@@ -97,7 +97,7 @@ function withoutStandbyMs(stage: Stage, standby: string): number {
 /** Returns true if DRBD may hold writes back until the cluster manager has dealt with a dead standby. */
 function mayWaitForFencing(stage: Stage): boolean {
   const targets = stage.faultTargets();
-  return (targets.fences || targets.fenceLevels !== undefined) && hasReplicas(targets);
+  return (targets.replication.waitsForFencing ?? targets.fences) && hasReplicas(targets);
 }
 
 /** Returns the window options for losing the standby: no takeover, but writes block until the active server gives up on it. */
@@ -186,7 +186,7 @@ export function duringFault(faultOf: (server: string, stage: Stage) => Temporary
 }
 
 /** Blocks writes to a standby that still answers heartbeats. Clients should wait no longer than for a dead standby. */
-export async function whileStandbyHangs(
+export async function blockWritesToStandby(
   stage: Stage,
   fault: Fault,
   forMs: number,

@@ -234,6 +234,25 @@ describe('the plan of a twin', () => {
     });
   });
 
+  it('knows which DRBD resource belongs to a service, and whether DRBD waits for fencing', async () => {
+    const path = folderWith(filesOf('two-services'));
+    const twin = twinOf(await readCluster(await collect(path), await tools()), {
+      name: 'web',
+      path,
+      options: {},
+    });
+    const settingsWith = (policy: string) => resolveSettings(twin, 'current', { 'drbd.fencing': policy });
+    const waits = (policy: string) =>
+      twin.anatomy('current', settingsWith(policy))?.replication.waitsForFencing;
+    expect(['resource-only', 'resource-and-stonith'].map(waits)).to.deep.equal([false, true]);
+    expect(
+      twin.services?.(settingsWith('resource-only')).map(({ subjects }) => subjects?.slice(0, 3)),
+    ).to.deep.equal([
+      ['web', 'drbd0', '192.0.2.100'],
+      ['orders', 'drbd1', '192.0.2.101'],
+    ]);
+  });
+
   it('finds and changes an option in each volume', async () => {
     const volumes = ['detach', 'call-local-io-error'].map(
       (value, n) => `volume ${n} { device minor ${4 + n}; disk /dev/vdc${4 + n}; meta-disk internal;

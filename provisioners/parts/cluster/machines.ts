@@ -46,7 +46,9 @@ export function volumeOf(
 ): Volume {
   const resyncSeconds =
     numberSetting(settings, 'drbd.size') / (numberSetting(settings, 'drbd.resyncRate') || defaultRateMib);
-  return { resource, minor, drbdPort, dataDisk, network, resyncSeconds };
+  const policy = settings['drbd.fencing'];
+  const waitsForFencing = policy === undefined ? undefined : policy === 'resource-and-stonith';
+  return { resource, minor, drbdPort, dataDisk, network, resyncSeconds, waitsForFencing };
 }
 
 /**

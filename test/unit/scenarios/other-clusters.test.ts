@@ -38,7 +38,7 @@ describe('scenarios on clusters that are no pair with DRBD and quick fencing', (
   });
 
   it('allow for slow fencing only if the standby is lost', async () => {
-    const slow = { fenceLevels: () => [{ devices: [], waitMs: 30_000 }] };
+    const slow = { fences: true, fenceLevels: () => [{ devices: [], waitMs: 30_000 }] };
     expect(await callsOf('standby-loss', slow)).to.include('outageMs=40500');
     expect(await callsOf('replication-cut', slow)).to.include('outageMs=10500');
   });

@@ -184,14 +184,17 @@ describe('the steps of every scenario', () => {
   });
 
   for (const name of ['standby-loss', 'standby-disk-stall', 'large-frames'])
-    for (const [fences, outageMs] of [
-      [false, 10_500],
-      [true, 60_000],
+    for (const [how, fences, waitsForFencing, outageMs] of [
+      ['without fencing', false, undefined, 10_500],
+      ['with fencing', true, undefined, 60_000],
+      ['with fencing that DRBD does not wait for', true, false, 10_500],
+      ['with a fence-peer handler alone', false, true, 60_000],
     ] as const)
-      it(`allow ${outageMs} ms in ${name} if detection takes a minute, ${fences ? 'with' : 'without'} fencing`, async () => {
+      it(`allow ${outageMs} ms in ${name} if detection takes a minute, ${how}`, async () => {
+        const replication = { ...fakeTargets.replication, waitsForFencing };
         const { stage, calls } = fakeStage({
           detectionMs: 60_000,
-          faultTargets: () => ({ ...fakeTargets, fences }),
+          faultTargets: () => ({ ...fakeTargets, fences, fenceLevels: () => [], replication }),
         });
         await scenarios.find((each) => each.name === name)?.run(stage);
         expect(calls.find((each) => each.startsWith('window'))).to.include(`outageMs=${outageMs}`);
