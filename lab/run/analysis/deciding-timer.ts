@@ -45,7 +45,7 @@ export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'p
     // timeo is in tenths of a second. Require only 90 % of it, because the timer may have started just before the stall.
     const hasTimeoPassed = cause.atMs - stall.startMs > 90 * mountTimeo;
     const governedBy = timerOf(cause, before, timeo, hasTimeoPassed);
-    // Overwrite `timer` with the neutral value 'retry', so that it cannot contradict the observed timer in `governedBy`.
+    // `governedBy` now names the observed cause, so replace the prediction in `timer` with 'retry', which means "some retry".
     return governedBy === undefined ? phase : { ...phase, governedBy, timer: 'retry' as const };
   });
   return { ...window, phases };
@@ -65,9 +65,9 @@ function timerOf(
     if (before?.kind === 'connection-attempt') return clientTimers.connecting;
     return before === undefined || timeo === undefined || !hasTimeoPassed
       ? undefined
-      : clientTimers.gaveUp(timeo);
+      : clientTimers.reconnectedAfterTimeo(timeo);
   }
   // Otherwise the client had waited silently for timeo. It then repeated its request, or sent a TCP keep-alive. lab does not record
   // keep-alives, only the server's RST in reply (`connection-refused`).
-  return timeo === undefined || !hasTimeoPassed ? undefined : clientTimers.silence(timeo);
+  return timeo === undefined || !hasTimeoPassed ? undefined : clientTimers.resentAfterTimeo(timeo);
 }

@@ -1,3 +1,4 @@
+import { clientTimers } from '../../results/client-timers.ts';
 import type { Window } from '../../results/record.ts';
 import type { ServiceStays } from '../../scenario.ts';
 import type { PhaseMarker } from '../../stack.ts';
@@ -18,7 +19,7 @@ export function outagePhases({ outageMs, outageEnds = 'fault-lifted', waitsFor }
     'service-started': [phase('server-boot'), phase('form', { governedBy: waitsFor }), phase('start')],
     'service-restarted': [phase('restart')],
   };
-  return [...until[outageEnds], phase('reconnect', { governedBy: 'the back-off of TCP', timer: 'retry' })];
+  return [...until[outageEnds], phase('reconnect', { governedBy: clientTimers.backOff, timer: 'retry' })];
 }
 
 /** Returns the phases of a stall that lasted until the server stopped waiting for its peer's replica; none for other stalls. */

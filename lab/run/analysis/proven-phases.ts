@@ -158,8 +158,12 @@ function withClientEvidence(phase: Phase, client: string | null, { events, clien
   // `timer` starts as the guess 'timeo'. If packets were captured and deciding-timer.ts left it unchanged, they did not confirm it.
   const isUnconfirmedGuess = timer === 'timeo' && segments.length > 0;
   const isTooBrief = timer === undefined && endMs - startMs < 500;
+  const hasRetried = during.some(
+    ({ kind, node }) => retryKinds.has(kind) || (kind === 'connection-closed' && node === client),
+  );
+  const lacksRetry = phase.governedBy === clientTimers.backOff && segments.length > 0 && !hasRetried;
   // In these cases, keep the phase, but do not name a setting as its cause.
-  const isUnproven = isServerError(lastError) || isTooBrief || isUnconfirmedGuess;
+  const isUnproven = isServerError(lastError) || isTooBrief || isUnconfirmedGuess || lacksRetry;
   return [
     isUnproven ? { ...withoutSetting(phase), includes: phase.includes, ...(timer && { timer }) } : phase,
   ];

@@ -13,8 +13,8 @@ export function tightBudget(
   { budget, phases }: Pick<Window, 'budget' | 'phases'>,
   timings: readonly Timing[],
 ): Window['budget'] {
-  // The 'write' phase waits for the server, so it is downtime too. If lab misses the end of a takeover step, that time is added
-  // to the next phase, which then counts as downtime even if it is a client phase.
+  // Every phase is downtime, except those that only wait for the client. Two client phases also wait for the server: 'write', and
+  // any phase that has absorbed an earlier takeover phase whose end was not observed.
   const isDowntime = ({ name, includes: mergedPhases }: Phase): boolean =>
     !isClientPhase(name) || name === 'write' || !mergedPhases.every(isClientPhase);
   const measured = sum(phases.filter(isDowntime).map(({ seconds }) => seconds ?? 0));

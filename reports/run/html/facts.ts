@@ -69,16 +69,17 @@ function lockOutcome({ locks }: RunRecord): Html {
 }
 
 function failedWritesTable({ clients }: RunRecord): Html {
-  const rows = clients.flatMap((client) =>
-    errorStretchesOf(client).map(({ error, fromMs, toMs, operations }) => [
-      client.name,
+  const rows = clients
+    .flatMap((client) => errorStretchesOf(client).map((stretch) => ({ ...stretch, name: client.name })))
+    .sort((a, b) => a.fromMs - b.fromMs)
+    .map(({ name, error, fromMs, toMs, operations }) => [
+      name,
       error,
       count(operations),
       moment(fromMs),
       moment(toMs),
       shortSeconds((toMs - fromMs) / 1000),
-    ]),
-  );
+    ]);
   if (rows.length === 0) return h``;
   return h`<h3>Failed writes</h3>
 ${table('Errors', ['Client', 'Error', 'Writes', 'First', 'Last', 'Duration'], rows.slice(0, maxErrorRows), { numeric: [2, 3, 4, 5] })}

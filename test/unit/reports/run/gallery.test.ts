@@ -3,6 +3,7 @@ import { expect } from 'chai';
 import { withDetails } from '../../../../lab/results/event-details.ts';
 import { reportsTrouble } from '../../../../lab/results/log-lines.ts';
 import { inFilesOf } from '../../../../lab/results/state/story/name-settings.ts';
+import { happeningsOf } from '../../../../lab/results/state/story/happenings.ts';
 import { outagesOf } from '../../../../lab/results/state/story/outages.ts';
 import { withProvenPhases } from '../../../../lab/run/analysis/proven-phases.ts';
 import { explain } from '../../../../reports/run/explain.ts';
@@ -281,6 +282,38 @@ describe('the gallery of real failures', () => {
     expect(verdictSentences({ ...record, events })[0])
       .to.match(/^Writes stall/)
       .and.not.contain('no other server');
+  });
+
+  it('names the DRBD resource of each service, and does not call their stalls equal', () => {
+    const run = galleryRun('first-service-stays');
+    expect(outagesOf(run)[0]?.story.map(({ text }) => text)).to.include.members([
+      'DRBD resource orders on left becomes primary',
+      'DRBD resource web on left gives up on its peer',
+    ]);
+    expect(JSON.stringify(explain(run))).to.contain('sv03 stalled for 12.5 s.');
+  });
+
+  it("does not take the end of another resource's handler for the end of a hanging one", () => {
+    const run = galleryRun('first-service-stays');
+    const isKept = ({ text }: { text: string }) => !text.includes('fence-peer orders exit');
+    const { happenings } = happeningsOf({
+      ...run,
+      events: run.events.filter(isKept),
+      logs: run.logs?.filter(isKept) ?? [],
+    });
+    expect(
+      happenings.filter(({ text }) => text.includes('runs its handler')).map(({ text }) => text),
+    ).to.deep.equal(['DRBD resource orders on left runs its handler fence-peer, which does not return']);
+  });
+
+  it('lists the failed writes of all clients, even if the first one alone would fill the table', () => {
+    const run = galleryRun('busy-mount');
+    const clients = run.clients.map(({ samples, ...client }) => {
+      const error = samples.error.map((_, n) => (n < 50 ? `E${n}-${client.name}` : null));
+      return { ...client, samples: { ...samples, error } };
+    });
+    const table = /<h3>Failed writes[^]*?<\/table>/.exec(renderHtml({ ...run, clients }))?.[0];
+    expect(table).to.contain('E0-sv01').and.contain('E0-sv02');
   });
 
   it('has the story on the page', () => {
