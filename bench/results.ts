@@ -115,7 +115,7 @@ does not apply, \`?\` that no stall could be measured, and "over 20" that it was
 
 ${resultsTable(results, builtIn, names)}
 
-A crash and a partition on the [examples](own-clusters.md#examples); for \`two-services\`, the second service's stalls may follow the first's:
+The next table covers the [examples](own-clusters.md#examples). If a cell has four stalls, the last two belong to a second service.
 
 ${resultsTable(results, examples, names)}
 `;

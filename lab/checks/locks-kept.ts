@@ -7,7 +7,7 @@ export const locksKept: Check = {
     if (locks?.outcome === 'none' && clients.some(({ workload }) => workload === 'nfs-append'))
       return {
         verdict: 'pass',
-        message: 'locks were not tested; to test them, choose NFS with twin.address',
+        message: 'locks were not tested; to test them, set twin.address to the address of the NFS service',
       };
     if (locks === null)
       // A lock test is only expected of NFS stacks, which are recognised by their setting nfs.mountOptions.

@@ -15,7 +15,7 @@ const latenessLimitMs = 1000;
 const minWrites = 10;
 /** The longest a machine may go without CPU time, in a stall or before the first fault. More would be blamed on the cluster. */
 const standstillLimitMs = 1000;
-/** No machine may wait for CPU time for more than this share of a stall. */
+/** No machine may wait for CPU time for more than this share of a stall. A wait below `standstillLimitMs` is always allowed. */
 const starvedShareLimit = 0.1;
 /** The limit for steal time (CPU time that a hypervisor withholds from this host) in any few seconds of a stall, from 0 to 1. */
 const stealInStallLimit = 0.25;
@@ -55,7 +55,7 @@ function judgeHost({ host }: RunRecord): Judgement {
 /** Checks that the machines got enough CPU time before the first fault and during the stalls. */
 function judgeLoad({ load, windows }: RunRecord, firstFaultMs: number): Judgement[] {
   if (load === null) return [];
-  // The main service has its longest stall in `worst`. Only stalls of other services have a budget of their own.
+  // Check the main service's slowest client (`worst`), and all clients of other services, whose stalls have a `budget` field.
   const stalls = windows.flatMap(({ name, worst, stalls: all }) =>
     all
       .filter(({ client, budget }) => client === worst || budget !== undefined)

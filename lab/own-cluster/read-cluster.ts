@@ -8,7 +8,7 @@ import {
   choosePacemakerSources,
 } from './choose-sources.ts';
 import type { OwnCluster, Configuration } from './cluster.ts';
-import { olderNames } from './formats/cib-pairs.ts';
+import { oldNameByNewName } from './formats/cib-pairs.ts';
 import { readCib } from './formats/cib.ts';
 import { readCorosync } from './formats/corosync.ts';
 import { plainCrmsh } from './formats/crmsh.ts';
@@ -41,14 +41,15 @@ export async function readCluster(
   { sources: given, others, unchecked, unread }: Collected,
   tools: Tools,
 ): Promise<OwnCluster> {
-  const plain = given.map((source) =>
+  // Set aside the `foreign` lines of each script, which are commands for programs other than crm and pcs.
+  const stripped = given.map((source) =>
     source.kind === 'crmsh' ? plainCrmsh(source) : { source, foreign: [] },
   );
-  const filled = plain.map(({ source }) => withoutPlaceholders(source));
-  const sources = filled.map(({ source }) => source);
+  const filledIn = stripped.map(({ source }) => withoutPlaceholders(source));
+  const sources = filledIn.map(({ source }) => source);
   const scripts = sources.filter(({ kind }) => kind === 'pcs').map(readPcsScript);
-  const placeholders = [...filled, ...scripts].flatMap((each) => each.placeholders);
-  const foreign = [...plain, ...scripts].map((script) => script.foreign);
+  const placeholders = [...filledIn, ...scripts].flatMap((each) => each.placeholders);
+  const foreign = [...stripped, ...scripts].map((script) => script.foreign);
   const report = {
     unread: [...unread],
     unchecked: [
@@ -110,7 +111,7 @@ async function readConfiguration(
         (source.kind === 'drbd' && source.file.startsWith(folder) && !backupPath.test(source.file)) ||
         (source.kind === first.kind && hasNonstandardName(first)) ||
         (isScript(source) && isScript(first));
-      // If it is unclear which of the two files is in use, report this file as unchecked rather than skipped.
+      // If it is unclear which of the two files is in use, the audit is incomplete (`unchecked`). A `skipped` file only gets a note.
       (isAmbiguous ? report.unchecked : skipped).push({
         text: `${first.file} is read instead of this file`,
         at: firstLineOf(source.file),
@@ -185,8 +186,9 @@ async function readConfiguration(
   const configuration = { folder, sources: given.filter((each) => !unused.has(each)), ...plain, cib, drbd };
   if (cib !== undefined && isOlderThan(configuration, 'Pacemaker', '3.0.2')) {
     for (const { name, at } of cib.properties)
-      if (olderNames.has(name)) skipped.push({ text: `Pacemaker ignores ${name} before release 3.0.2`, at });
-    cib.properties = cib.properties.filter(({ name }) => !olderNames.has(name));
+      if (oldNameByNewName.has(name))
+        skipped.push({ text: `Pacemaker ignores ${name} before release 3.0.2`, at });
+    cib.properties = cib.properties.filter(({ name }) => !oldNameByNewName.has(name));
   }
   return configuration;
 }

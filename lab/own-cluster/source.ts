@@ -44,7 +44,7 @@ export function linesOf({ file, text }: Pick<Source, 'file' | 'text'>): Line[] {
   return text.split('\n').map((each, n) => ({ text: each, at: { file, line: n + 1 } }));
 }
 
-/** Removes a comment that starts with a # outside of quotes. */
+/** Removes a comment that starts with a # outside of double quotes. */
 export function uncommented(line: string): string {
   return line.replace(/"[^"]*"|#.*/g, (found) => (found.startsWith('#') ? '' : found));
 }

@@ -16,8 +16,8 @@ export interface PhaseFacts {
   /** Number of its colour, 1 to 8. Phases that usually follow each other have different ones. */
   colour: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
   /**
-   * The earliest of these events ends the phase. The list is empty if no single event marks the end, which is then calculated.
-   * The field is omitted for phases that last until the end of the stall, and for the phases of a wait for a lock.
+   * The earliest of these events ends the phase. If the list is empty, the analysis derives the end from the cluster's state.
+   * Without a list, the phase lasts until the client stops waiting, unless the stack names an event.
    */
   ends?: readonly Ending[];
   /** The settings that can determine the length of the phase. The first one that the stack has is reported. */
@@ -119,7 +119,7 @@ const table = {
     ends: [['takeover-begun'], ['resource-starting']],
   },
 
-  // the new server starts the service
+  // the new server starts the service; with heartbeat, a step counts as finished when the next script starts
   address: {
     label: 'move address',
     endsWhen: 'the service address is up',

@@ -75,7 +75,7 @@ export async function startObservers(
       ...serversOf(lab.topology).map(({ name }) => addressWatch(name, addresses)),
     ];
     const notRunning = monitors.filter((each) => each.node === node && running.get(each)?.ended !== false);
-    // The reset or fault that ended the node's monitors is over, so discard the console output from that time.
+    // If monitors are being restarted, discard the old console output, so that an earlier reset is not mistaken for a new one.
     if (notRunning.some((each) => running.has(each))) await resets.forget(node);
     await Promise.all(
       notRunning.map(async (monitor) => {

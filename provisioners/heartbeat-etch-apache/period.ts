@@ -4,7 +4,7 @@ import { flagSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
 import { file, packages, run } from '../parts/guest/steps.ts';
 import { hasSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
-import { timeLine } from '../parts/heartbeat/heartbeat-steps.ts';
+import { timerDirective } from '../parts/heartbeat/heartbeat-steps.ts';
 import { drbdConfStep, initialSyncStep, introductionWith } from '../parts/period-edition.ts';
 import { section } from './article.ts';
 
@@ -168,7 +168,7 @@ function haCf(settings: Settings): string {
     '',
     `auto_failback ${flagSetting(settings, 'autoFailback') ? 'on' : 'off'}`,
     '',
-    ...['keepalive', 'warntime', 'deadtime', 'initdead'].map((name) => timeLine(settings, name)),
+    ...['keepalive', 'warntime', 'deadtime', 'initdead'].map((name) => timerDirective(settings, name)),
     '',
     ...(hasSerialLine(settings)
       ? ['baud 9600', 'bcast eth0', 'serial /dev/ttyS0']

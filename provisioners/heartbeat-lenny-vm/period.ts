@@ -3,7 +3,7 @@ import type { Settings } from '../../lab/stack.ts';
 import { flagSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
-import { timeLine } from '../parts/heartbeat/heartbeat-steps.ts';
+import { timerDirective } from '../parts/heartbeat/heartbeat-steps.ts';
 import { drbdConfStep, introductionWith } from '../parts/period-edition.ts';
 import { section } from './article.ts';
 import { heartbeatDefaults } from './settings.ts';
@@ -129,7 +129,7 @@ resource r0 {
 function heartbeat(settings: Settings): PlanSection {
   // The article sets no timers, so write one to ha.cf only if it differs from heartbeat's default.
   const times = Object.entries(heartbeatDefaults).flatMap(([name, defaultValue]) =>
-    settings[name] === defaultValue ? [] : timeLine(settings, name),
+    settings[name] === defaultValue ? [] : timerDirective(settings, name),
   );
   const haCf = (peer: string): string =>
     [

@@ -31,7 +31,7 @@ export function correctionSteps(
       "Debian's nfsnotify does not notify clients, so the twin may lose NFSv3 locks that your cluster would keep.",
     );
   if (!correctsAgents(settings)) return [];
-  const hint = `If you run Debian ${system.release}, use --set agents=packaged.`;
+  const hint = `If your servers run Debian ${system.release}, use --set agents=packaged to keep the bug.`;
   if (managerOf(configuration) === 'heartbeat')
     addCaveat(mainFile, `heartbeat's unit and scripts are corrected, so that it can restart itself. ${hint}`);
   const correct = (type: string, caveat: string, steps: PlanStep[]): PlanStep[] => {

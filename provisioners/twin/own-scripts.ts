@@ -38,12 +38,11 @@ export function unitOf({ services }: Layout, resource: Resource): string | undef
 const selfContainedTypes =
   /^(?:Dummy|Delay|Stateful|IPsrcaddr|SendArp|symlink|nfsnotify|nfs-mountd|nfs-idmapd|rpcbind|rpc-statd)(?:\.service)?$/;
 
-/** Of the `selfContainedTypes`, only Delay, IPsrcaddr and SendArp also exist as scripts for haresources. */
+/** Returns true if the twin can run the real agent, because the user or the image supplies it. */
 export function runsUnchanged(input: Input, resource: Resource): boolean {
-  return (
-    isProvided(input, resource) ||
-    (selfContainedTypes.test(resource.type) && !/^heartbeat:(?!Delay|IPsrcaddr|SendArp)/.test(resource.agent))
-  );
+  // Of the self-contained types, the image has haresources scripts only for these three.
+  const lacksHeartbeatScript = /^heartbeat:(?!Delay|IPsrcaddr|SendArp)/.test(resource.agent);
+  return isProvided(input, resource) || (selfContainedTypes.test(resource.type) && !lacksHeartbeatScript);
 }
 
 /** Returns whether this is an uncloned resource that the twin replaces with a dummy. One of these may later be chosen to run lab's test daemon. */
@@ -132,7 +131,8 @@ export function ownScriptSteps(layout: Layout): PlanStep[] {
           ];
         const resource = resourcesOf(configuration).find((each) => isScriptOf(each, source));
         if (resource === undefined) return [];
-        const missing = missingProgramOf(layout, source) ?? `${basename(source.file)} on every server`;
+        const missing =
+          missingProgramOf(layout, source) ?? `a copy of ${basename(source.file)} for each server`;
         const caveat =
           kindOf(resource) === 'other'
             ? `The twin does not seem to have ${missing}, so your ${resource.type} gets a stand-in. Supply what is missing, e.g. with twin.debs in lab.yaml, or add the resource to twin.keep to run it anyway.`

@@ -65,7 +65,7 @@ export function sectionsOf(design: Design, settings: Settings, secrets: Secrets)
       ],
     },
     storageSection(design, settings, [
-      ...prepared.flatMap(({ fill }) => fill),
+      ...prepared.flatMap(({ initialData }) => initialData),
       ...tickleFolders.map(({ folder }) => `mkdir -p ${folder}`),
     ]),
     manager.section(settings, secrets, servesCommand(design)),

@@ -16,8 +16,12 @@ import { sharedDisks } from './shared-disks.ts';
 import { backingDisk, diskCommands, minorsOf } from './storage.ts';
 import { tunedText } from './tuned-files.ts';
 
-/** @param fill commands that put the data of the services on the mounted file systems */
-export function storageSection(layout: Layout, settings: Settings, fill: readonly string[]): PlanSection {
+/** @param initialData commands that put the data of the services on the mounted file systems */
+export function storageSection(
+  layout: Layout,
+  settings: Settings,
+  initialData: readonly string[],
+): PlanSection {
   const { servers, nodes, storage } = layout;
   const isShared = storage.resources.length === 0;
   const diskMounts = storage.mounts
@@ -70,7 +74,7 @@ export function storageSection(layout: Layout, settings: Settings, fill: readonl
             `mount ${device} ${directory}`,
           ]),
           ...storage.mounts.filter(({ type }) => type === 'none').map(({ device }) => `mkdir -p ${device}`),
-          ...fill,
+          ...initialData,
           ...diskMounts.toReversed().map(({ directory }) => `umount ${directory}`),
           ...groups.map((group) => `vgchange -an ${group}`),
           'udevadm settle',

@@ -23,12 +23,11 @@ export function headlineOf({ kind, cause, causeId }: Violation): string {
 
 export function summaryOf({ tries, findings, seconds, isComplete, missingShards }: Hunt): string {
   const shards = missingShards ? ` Missing or unfinished shards: ${missingShards.join(', ')}.` : '';
-  // Count the distinct states of the cluster. Each try stores the state at its last step, and the states at some later moments.
+  // Count the distinct descriptions (`words`) of the servers' state, both at each try's last step and while the cluster reacted to
+  // that step (`moments`). `isMissed` marks a try in which a step could not be executed.
   const completedTries = tries.filter(({ outcome }) => !outcome.isMissed);
   const laterMoments = tries.flatMap(({ outcome }) => outcome.moments);
-  const states = new Set(
-    [...completedTries, ...laterMoments].map(({ servers: { words: description } }) => description),
-  );
+  const states = new Set([...completedTries, ...laterMoments].map(({ servers }) => servers.words));
   return `${counted(tries.length, 'try', 'tries')} in ${formatDuration(seconds)} reached ${counted(states.size, 'combination')} of server and replica states. ${findings.length === 0 ? 'No finding' : counted(findings.length, 'finding')}.${isComplete ? '' : ' The hunt is not complete.'}${shards}`;
 }
 

@@ -44,7 +44,7 @@ export const NightDocument = z.object({
       leftOut: z.array(z.object({ repeats: z.int(), why: z.string() })),
     }),
   ),
-  /** Records that cannot be read. */
+  /** Records that cannot be read, and cells whose shard is missing. */
   setAside: z.array(z.object({ run: z.string(), problem: z.string() })),
 });
 export type NightDocument = z.infer<typeof NightDocument>;

@@ -86,7 +86,7 @@ function distributionSection(summary: RepeatSummary, i: number): Html {
       ? ['0', '–', '–', '–', '–']
       : [found.count, ...[found.median, found.worst, found.spread, found.least].map(shortSeconds)];
   const tables = windows.map(({ name, stallSeconds, phases }) => {
-    const head = [capitalised(name), 'Runs', 'Median', 'Worst', 'Spread', 'Best'];
+    const head = [capitalised(name), 'Runs', 'Median', 'Worst', 'Spread (IQR)', 'Best'];
     const phaseRows = phases.map((phase) => [phaseLabel(phase.name), ...figures(phase.seconds)]);
     const rows = [['stall', ...figures(stallSeconds)], ...phaseRows];
     return table(`Stalls in ${name}`, head, rows, { numeric: [1, 2, 3, 4, 5] });

@@ -35,7 +35,16 @@ ${sweepCharts(sweep, name)}
 ${chartLegend}
 ${table(
   `Stall in ${name}`,
-  [...sweep.axes.map((axis) => axis.name), 'Median', 'Worst', 'Spread', 'Floor', 'Predicted', 'Band', 'Runs'],
+  [
+    ...sweep.axes.map((axis) => axis.name),
+    'Median',
+    'Worst',
+    'Spread (IQR)',
+    'Floor',
+    'Predicted',
+    'Band',
+    'Runs',
+  ],
   sweep.cells.map((cell) => cellRow(cell, name, sweep)),
   { numeric: [0, 1, 2, 3, 4, 5].map((i) => i + sweep.axes.length) },
 )}</section>`;

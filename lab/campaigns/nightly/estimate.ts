@@ -28,7 +28,7 @@ export const durationKeys = {
   provision: (stack: string): string => `nightly > provision ${stack}`,
   /** The overhead of a run: how long it took to restore the lab, read the data back and stop the lab. */
   around: (stack: string): string => `nightly > around a run of ${stack}`,
-  /** The wall-clock time of the last such run in virtual time. The duration in its record is virtual, so it cannot be used. */
+  /** The wall-clock time of the last such run in virtual time. The duration in its record is virtual, and so only a fallback. */
   virtualRun: (stack: string, scenario: string): string =>
     `nightly > run ${scenario} on ${stack} in virtual time`,
 };

@@ -100,7 +100,7 @@ async function replayOf(
   if (accelerator !== 'virtual')
     throw new UsageError(
       `${id} was not recorded in virtual time, so it cannot be repeated exactly`,
-      `record a run that can: ${recordCommand}`,
+      `record a run that can, with any --set and --max-stall of this one: ${recordCommand}`,
     );
   const found = file === undefined ? builtIn : await scenarioFrom(file, context.cwd);
   // Older versions named a scenario.yaml just "scenario". Keep that name: the delay of the first fault is derived from it.

@@ -37,6 +37,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .action(async (asked, _options, command) => {
       const options = command.optsWithGlobals();
       const results = resolve(context.cwd, options.out);
+      if (options.sweep === true && options.night === true)
+        throw new UsageError('--sweep cannot be combined with --night', 'run lab report once for each');
       const draw =
         options.sweep === true ? reportSweep : options.night === true ? regenerateNightReports : reportRuns;
       context.exitWith(await draw(context, options, results, asked));
@@ -133,7 +135,7 @@ async function reportSweep(
   const readable = await readRuns(context, folder, runs[at] ?? []);
   const judgedRuns = readable.map(({ record, directory }) => ({ record: judgedAgain(record), directory }));
   const records = judgedRuns.map(({ record }) => record);
-  // A record has the number of repeats, but not the other combinations of settings that were planned.
+  // Expect the planned number of repeats (`blow.of`) for each combination of settings. A combination without any record goes unnoticed.
   const combinations = new Set(records.map(({ settings }) => JSON.stringify(settings))).size;
   const missing =
     Math.max(runs[at]?.length ?? 0, combinations * (records[0]?.blow?.of ?? 1)) - records.length;

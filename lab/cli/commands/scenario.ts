@@ -17,12 +17,12 @@ import {
   withRunOptions,
 } from '../options.ts';
 import { print, tell } from '../output.ts';
-import { askedScenarios, ensureSuited, type AskedScenarios } from '../load/own-scenario.ts';
+import { selectScenarios, ensureSuited, type ScenarioSelection } from '../load/own-scenario.ts';
 import { exitCodeOf, printRuns } from '../results/print-run.ts';
 import { failedBatches, repeatCommand, type Batch } from '../results/failed-runs.ts';
 import { writeReports } from '../results/run-reports.ts';
 import { withProgress } from '../terminal/progress.ts';
-import { labRequest, type Asked } from '../labs/request.ts';
+import { labRequest, type ClusterOptions } from '../labs/request.ts';
 import { scenarios } from '../registry.ts';
 import { checkOwn } from '../load/check-own.ts';
 import { runBatch } from '../scenarios/run-batch.ts';
@@ -78,18 +78,24 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           'no scenario given',
           "e.g. 'lab scenario hard-halt --stack heartbeat-sarge'; see 'lab list scenarios'",
         );
-      const asked =
+      const selection =
         names.length === 0
           ? { named: [...scenarios], matched: [], stack: undefined }
-          : await askedScenarios(names, context.cwd);
+          : await selectScenarios(names, context.cwd);
       // LAB_STACK is only a default, so unlike --stack it does not conflict with a stack among the arguments.
       const stackFlag = command.getOptionValueSource('stack') === 'cli' ? options.stack : undefined;
-      const stack = oneStack(asked.stack, stackFlag) ?? options.stack;
-      const wanted = { scenarios: [...asked.named, ...asked.matched], onlyThese: names.length > 0 };
+      const stack = oneStack(selection.stack, stackFlag) ?? options.stack;
+      const rerunFilter = {
+        scenarios: [...selection.named, ...selection.matched],
+        onlyThese: names.length > 0,
+      };
       const { batches, skipped } =
         options.failed === true
-          ? await failedBatches(context, options, { ...wanted, out: options.out, stack, repeat })
-          : { batches: [await askedBatch(context, { ...options, stack }, asked, repeat)], skipped: 0 };
+          ? await failedBatches(context, options, { ...rerunFilter, out: options.out, stack, repeat })
+          : {
+              batches: [await batchFromArguments(context, { ...options, stack }, selection, repeat)],
+              skipped: 0,
+            };
       const planned = batches.flatMap(({ runs }) => runs.flatMap(({ repeats }) => repeats)).length;
       const isSingleRun = planned === 1;
       const records: RunRecord[] = [];
@@ -119,19 +125,19 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     });
 }
 
-async function askedBatch(
+async function batchFromArguments(
   context: CliContext,
-  options: GlobalOptions & Asked & { seed?: string | undefined; maxStall?: string | undefined },
-  asked: AskedScenarios,
+  options: GlobalOptions & ClusterOptions & { seed?: string | undefined; maxStall?: string | undefined },
+  selection: ScenarioSelection,
   repeat: number,
 ): Promise<Batch> {
   const seed = seedOf(options.seed, repeat);
   const request = await labRequest(context, options, options);
   const { spec } = request;
-  for (const scenario of asked.named) ensureSuited(scenario, spec);
-  const chosen = [...asked.named];
+  for (const scenario of selection.named) ensureSuited(scenario, spec);
+  const chosen = [...selection.named];
   // Skip scenarios that only matched a pattern and do not apply to this stack. `unsuited` returns the reason.
-  for (const scenario of asked.matched) {
+  for (const scenario of selection.matched) {
     const why = scenario.unsuited?.({ stack: spec.stack, edition: spec.edition, settings: spec.settings });
     if (why === undefined) chosen.push(scenario);
     else tell(context, `note: ${scenario.name} is skipped: ${why}`);

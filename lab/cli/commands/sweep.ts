@@ -32,7 +32,7 @@ import { printResult, tell } from '../output.ts';
 import { exitCodeOf } from '../results/print-run.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { prepareHost } from '../labs/ready-host.ts';
-import { labRequest, type Asked } from '../labs/request.ts';
+import { labRequest, type ClusterOptions } from '../labs/request.ts';
 import { scenarioFrom, ensureSuited } from '../load/own-scenario.ts';
 import { stackFrom } from '../load/own-stack.ts';
 import { writeSweepReports, printSweep } from '../results/run-reports.ts';
@@ -164,7 +164,7 @@ function estimateTotal(
 async function sweepLab(
   context: CliContext,
   options: GlobalOptions & { maxStall?: string | undefined },
-  asked: Asked,
+  asked: ClusterOptions,
 ): ReturnType<typeof labRequest> {
   const { edition, client, load } = asked;
   const known =

@@ -24,7 +24,7 @@ import { stackAt, stackFrom, type ChosenStack } from '../load/own-stack.ts';
 import { ensureFilesTrusted, ensureTrusted } from '../load/trusted-file.ts';
 
 /** Options that choose the stack and its settings. */
-export interface Asked extends ApplicationOptions {
+export interface ClusterOptions extends ApplicationOptions {
   /** Settings of a run that is being repeated. They override lab.yaml and `recommended=on`; unknown settings are ignored. */
   recorded?: LabDescription['settings'];
   stack?: string | undefined;
@@ -53,7 +53,7 @@ const editions: readonly Edition[] = ['period', 'current'];
  * Returns stack, edition and settings from the command line, the environment and lab.yaml, in this order of precedence.
  * @throws UsageError for an invalid value or an unknown name
  */
-export async function planRequest(context: CliContext, asked: Asked): Promise<PlanRequest> {
+export async function planRequest(context: CliContext, asked: ClusterOptions): Promise<PlanRequest> {
   const config = await readConfig(context.cwd);
   const chosen = await chosenStack(context, asked, config);
   if (chosen === undefined) throw noStack();
@@ -64,7 +64,7 @@ export async function planRequest(context: CliContext, asked: Asked): Promise<Pl
 export async function labRequest(
   context: CliContext,
   options: GlobalOptions & { maxStall?: string | undefined },
-  asked: Asked,
+  asked: ClusterOptions,
 ): Promise<RequestedLab & Given> {
   const config = await readConfig(context.cwd);
   ensureFilesTrusted(join(context.cwd, configFile), config.settings);
@@ -163,7 +163,7 @@ export function ensureNodeExists(spec: Pick<LabSpec, 'name' | 'stack' | 'edition
 /** Returns the stack that is named on the command line, in the environment or in lab.yaml. */
 async function chosenStack(
   context: CliContext,
-  asked: Asked,
+  asked: ClusterOptions,
   config: LabConfig,
 ): Promise<ChosenStack | undefined> {
   if (asked.stack !== undefined) return await stackFrom(asked.stack, context);
@@ -179,7 +179,7 @@ async function stackOfLab({ description, directory }: KnownLab, context: CliCont
   return { stack: await stackAt(ownStack.file, context), ownStack };
 }
 
-function requestsNoChange(asked: Asked, config: LabConfig, chosen: ChosenStack): boolean {
+function requestsNoChange(asked: ClusterOptions, config: LabConfig, chosen: ChosenStack): boolean {
   const configured = appliesTo(config, chosen) && (config.settings ?? config.edition) !== undefined;
   return (
     asked.edition === undefined && Object.keys(assignments(asked.set ?? [])).every(isPerRun) && !configured
@@ -191,7 +191,7 @@ function appliesTo(config: LabConfig, { stack, ownStack }: ChosenStack): boolean
   return config.stack === undefined || config.stack === stack.name || config.stack === ownStack?.file;
 }
 
-function resolveRequest(chosen: ChosenStack, asked: Asked, config: LabConfig): PlanRequest & Given {
+function resolveRequest(chosen: ChosenStack, asked: ClusterOptions, config: LabConfig): PlanRequest & Given {
   const { stack } = chosen;
   const stackConfig = appliesTo(config, chosen) ? config : undefined;
   const edition = checkedEdition(stack, asked.edition ?? stackConfig?.edition ?? 'current');

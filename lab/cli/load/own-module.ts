@@ -40,7 +40,7 @@ const require = requireOfLab(${JSON.stringify(pathToFileURL(file).href)});`,
     },
     plugins: [userModulesPlugin],
   }).catch((error: unknown) => {
-    throw new UsageError(describeBuildError(error as BuildFailure, file));
+    throw new UsageError(describeBuildError(error as Error, file));
   });
   // Source maps make stack traces show the user's own lines. Node applies them only to files, so the bundle is written to disk.
   process.setSourceMapsEnabled(true);
@@ -65,7 +65,7 @@ function withSourceMap(outputs: readonly OutputFile[], file: string): string {
   return `${text('.js')}\n//# sourceMappingURL=data:application/json;base64,${encoded}\n`;
 }
 
-function describeBuildError({ errors, message }: BuildFailure, file: string): string {
+function describeBuildError({ errors = [], message }: Error & Partial<BuildFailure>, file: string): string {
   const first = errors[0];
   if (first === undefined) return `${file}: ${message}`;
   const { file: place = file, line = 1 } = first.location ?? {};

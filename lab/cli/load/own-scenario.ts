@@ -50,7 +50,7 @@ function scenariosLike(pattern: string): Scenario[] {
   throw new UsageError(`no scenario matches '${pattern}'`, "see 'lab list scenarios'");
 }
 
-export interface AskedScenarios {
+export interface ScenarioSelection {
   /** Scenarios given by name or file. Each must apply to the cluster. */
   named: Scenario[];
   /** Scenarios matched by a pattern. They are skipped if they do not apply to the cluster. */
@@ -60,7 +60,7 @@ export interface AskedScenarios {
 }
 
 /** Reads the arguments of `lab scenario`: names, files, patterns, and perhaps the name of a stack. */
-export async function askedScenarios(words: readonly string[], cwd: string): Promise<AskedScenarios> {
+export async function selectScenarios(words: readonly string[], cwd: string): Promise<ScenarioSelection> {
   const [stack, ...more] = words.filter((word) => stackNames.includes(word));
   if (more.length > 0)
     throw new UsageError('scenarios run on one stack at a time', `e.g. --stack ${stack ?? ''}`);

@@ -8,7 +8,7 @@ export interface Platform {
   init: 'systemd' | 'sysv';
   /** Stops the kernel at once, without stopping services; the original HA articles use `halt -f`. */
   haltNowCommand: string;
-  /** The definition of the system image for the provider `qemu`. Absent if users must supply their own Vagrant box. */
+  /** The definition of the system image for the provider `qemu`. Absent if the system only runs from a Vagrant box. */
   image?: {
     distribution: 'debian';
     suite: string;
@@ -25,7 +25,7 @@ export interface Platform {
   box?: Box;
   /** The public box for VirtualBox, if it differs from `box`. */
   virtualboxBox?: Box;
-  /** True if Debian publishes a cloud image of this release. Each host then makes its own box from that image. */
+  /** True if Debian publishes a cloud image of this release. Any host can then make a box from that image. */
   cloudImage?: boolean;
   /** Devices that its kernel has drivers for; absent means virtio. */
   nicModel?: 'virtio' | 'e1000';

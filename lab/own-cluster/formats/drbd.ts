@@ -49,7 +49,7 @@ const Answer = z.object({ '8.4': Dump, '9': Dump });
 /** The name of a dummy resource. It is added if the files have no resource, because drbdadm would otherwise read nothing. */
 const dummyResource = 'lab-filler';
 /** drbdadm prints the current names of options, but the files may use these older ones. */
-const olderNames = new Map([
+const oldNameByNewName = new Map([
   ['fence-peer', 'outdate-peer'],
   ['resync-rate', 'rate'],
 ]);
@@ -82,8 +82,10 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
     return among.slice(Math.max(0, index));
   };
   const placeOf = (name: string, among: Line[]): Place =>
-    fromFirstMatch(`${wordPattern(name)}|${wordPattern(olderNames.get(name) ?? `no-${name}`)}`, among)[0]
-      ?.at ?? start;
+    fromFirstMatch(
+      `${wordPattern(name)}|${wordPattern(oldNameByNewName.get(name) ?? `no-${name}`)}`,
+      among,
+    )[0]?.at ?? start;
   const optionsOf = (parent: Element | undefined, among: Line[]): Option[] =>
     descendantsOf(parent, 'option').map(({ attributes: { name = '', value = 'yes' } }) => ({
       name,

@@ -13,7 +13,7 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
   const top = entriesOf(source);
   const skipped: Line[] = [];
   let ids = 0;
-  const skip: PcsParseContext['skip'] = (text, { at }) => void skipped.push({ text, at });
+  const warn: PcsParseContext['warn'] = (text, { at }) => void skipped.push({ text, at });
   const make: PcsParseContext['make'] = (tag, attributes, ...children) => {
     const given = Object.entries(attributes).flatMap(([name, value]) =>
       value === undefined ? [] : [[name, value] as const],
@@ -24,7 +24,7 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
     top.filter(({ text }) => title.test(text)).flatMap(({ below }) => below);
   const attributeSet = (tag: string, entries: readonly Entry[]): Element[] => {
     const rule = entries.flatMap(flattenEntry).find(({ text }) => text.startsWith('Rule:'));
-    if (rule !== undefined) skip('lab does not read options with a rule in the output of pcs', rule);
+    if (rule !== undefined) warn('lab does not read options with a rule in the output of pcs', rule);
     const pairs = Object.entries(pairsIn(entries.flatMap(flattenEntry)));
     return pairs.length === 0
       ? []
@@ -84,7 +84,7 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
     element('crm_config', {}, ...attributeSet('cluster_property_set', section(/^Cluster Properties:/))),
     element('nodes', {}, ...nodes.map((uname) => make('node', { uname }))),
     element('resources', {}, ...[...top, ...section(/^(?:Resources|Stonith Devices):/)].flatMap(resource)),
-    element('constraints', {}, ...constraintsIn({ section, make, skip })),
+    element('constraints', {}, ...constraintsIn({ section, make, warn })),
     ...(levels.length > 0 ? [element('fencing-topology', {}, ...levels)] : []),
     ...(tags.length > 0 ? [element('tags', {}, ...tags)] : []),
     element('rsc_defaults', {}, ...attributeSet('meta_attributes', section(/^Resources? Defaults:/))),
@@ -92,7 +92,7 @@ export function readPcsConfig(source: Source): { xml: string; skipped: Line[] } 
   );
   for (const each of section(/^Cluster Properties:/))
     if (/^placement-strategy\W+(?!default)\w/.test(each.text))
-      skip('The output of pcs does not show the capacities of the nodes', each);
+      warn('The output of pcs does not show the capacities of the nodes', each);
   if (!top.some(({ text }) => /^(?:Cluster Name|Stonith Devices|Cluster Properties):/.test(text)))
     skipped.push({
       text: "This output of 'pcs config' is incomplete: the fencing configuration is missing",

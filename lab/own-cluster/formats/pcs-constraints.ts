@@ -17,7 +17,7 @@ export interface PcsParseContext {
   /** Creates an XML element. Generates an id if none is given, and omits undefined attributes. */
   make: (tag: string, attributes: Record<string, string | undefined>, ...children: Element[]) => Element;
   /** Reports an entry that lab cannot read, or in which pcs omits information. */
-  skip: (text: string, entry: Entry) => void;
+  warn: (text: string, entry: Entry) => void;
 }
 
 const optionNames =
@@ -51,7 +51,7 @@ export function constraintsIn(context: PcsParseContext): Element[] {
   const read = (title: RegExp, readEntry: (entry: Entry) => Element[]): Element[] =>
     context.section(title).flatMap((entry) => {
       const found = readEntry(entry);
-      if (found.length === 0) context.skip('lab does not read this constraint in the output of pcs', entry);
+      if (found.length === 0) context.warn('lab does not read this constraint in the output of pcs', entry);
       return found;
     });
   const parser = (tag: string, pattern: RegExp, names: readonly string[]) => (entry: Entry) => {
@@ -102,7 +102,7 @@ function locations(entry: Entry, context: PcsParseContext): Element[] {
 }
 
 function ruleOf(entry: Entry, context: PcsParseContext): Element {
-  const { make, skip } = context;
+  const { make, warn } = context;
   const parts = entry.below.flatMap((each) => {
     if (each.text.startsWith('Rule:')) return ruleOf(each, context);
     const text = each.text.replace(/^Expression: |\s+\(id: ?\S+\)$/g, '');
@@ -117,17 +117,18 @@ function ruleOf(entry: Entry, context: PcsParseContext): Element {
         )
       )?.groups ?? {};
     if (attribute === undefined) {
-      skip('lab does not read this rule in the output of pcs', each);
+      warn('lab does not read this rule in the output of pcs', each);
       return [];
     }
+    // lab only knows the values of built-in attributes, such as #uname, and of ping attributes, which it simulates.
     if (!/^#|(?<![a-z])ping/.test(attribute))
-      skip(`The output of pcs does not show the values of the node attribute ${attribute}`, each);
+      warn(`The output of pcs does not show the values of the node attribute ${attribute}`, each);
     return make('expression', { attribute, operation, type, value });
   });
   return make('rule', optionsIn(entry.text), ...parts);
 }
 
-function setConstraints(tag: string, entry: Entry, { make, skip }: PcsParseContext): Element[] {
+function setConstraints(tag: string, entry: Entry, { make, warn }: PcsParseContext): Element[] {
   const set = (ids: readonly string[], options: string): Element =>
     make('resource_set', optionsIn(options), ...ids.map((id) => element('resource_ref', { id })));
   if (entry.text.startsWith('Resource Sets:'))
@@ -142,7 +143,7 @@ function setConstraints(tag: string, entry: Entry, { make, skip }: PcsParseConte
     .map((each) => {
       const ids = [...(each.below[0]?.text ?? '').matchAll(/'([^']+)'/g)].map(([, id = '']) => id);
       if (ids.length > 1 && optionsIn(asOneLine(each))['sequential'] !== 'false')
-        skip(
+        warn(
           'pcs prints the members of this set in alphabetical order, so their real order is unknown',
           each,
         );

@@ -76,7 +76,7 @@ function isUniform(topology: Topology): boolean {
   return new Set(sizes).size === 1;
 }
 
-/** Returns the lines that write a node's console to a file, if one is kept. `attach` is Ruby that finds its path in `console`. */
+/** Returns the Ruby lines that log a node's console, if requested. The code in `attach` gets the log's path in the variable `console`. */
 export function serialConsole(request: VagrantfileRequest, node: Node, attach: string): string[] {
   const directory = request.options?.consoleDirectory;
   if (directory === undefined) return [];

@@ -39,7 +39,7 @@ export function rubyStrings(values: readonly string[]): string {
 export function rubyComment(text: string, width = 98): string[] {
   const words = text
     .replace(/[\p{C}\p{Z}]+/gu, ' ')
-    .replaceAll('-*-', '- * -')
+    .replace(/-\*(?=-)/g, '- * ')
     .trim()
     .split(' ');
   const lines: string[] = [];

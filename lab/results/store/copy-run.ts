@@ -62,7 +62,7 @@ export async function copyRun(
     await mkdir(tempFolder);
     for (const folder of folders) await mkdir(join(tempFolder, folder));
     for (const file of files) await copyToDisk(join(from, run, file), join(tempFolder, file));
-    if (summary !== undefined) await writeFile(join(tempFolder, summaryFile), summary);
+    if (summary !== undefined) await writeFile(join(tempFolder, summaryFile), summary, { flush: true });
     if (await stat(join(into, run)).catch(() => undefined))
       throw new Error('a run with this id already exists');
     await renameWhenFree(tempFolder, join(into, run));

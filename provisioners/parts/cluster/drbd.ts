@@ -1,4 +1,4 @@
-/** How long a booting server waits for its peer if it was already degraded when it went down: 2 minutes, as in the articles. */
+/** The articles' degr-wfc-timeout, which applies if a booting server was already degraded when it went down. */
 export const degradedWaitSeconds = 120;
 /** How long a booting server waits if it was connected when it went down (wfc-timeout). This also caps degr-wfc-timeout. */
 export const peerWaitSeconds = 60;

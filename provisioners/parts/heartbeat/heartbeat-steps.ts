@@ -8,7 +8,7 @@ import { defaultBaud, hasSerialLine, serialPort } from './heartbeat-media.ts';
 import { safeguardLines } from './safeguards.ts';
 
 /** Returns the ha.cf line for a timer, e.g. `deadtime 10` or `keepalive 500ms`. warntime=0 stands for half of deadtime. */
-export function timeLine(settings: Settings, name: string): string {
+export function timerDirective(settings: Settings, name: string): string {
   const given = numberSetting(settings, name);
   const seconds = name === 'warntime' && given === 0 ? numberSetting(settings, 'deadtime') / 2 : given;
   return `${name} ${Number.isInteger(seconds) ? seconds : `${Math.round(seconds * 1000)}ms`}`;
@@ -21,7 +21,7 @@ export function timeLine(settings: Settings, name: string): string {
 export function haCfOf(machines: Topology, settings: Settings, medium: string, baud = defaultBaud): string {
   return [
     'logfacility local0',
-    ...['keepalive', 'deadtime', 'warntime', 'initdead'].map((name) => timeLine(settings, name)),
+    ...['keepalive', 'deadtime', 'warntime', 'initdead'].map((name) => timerDirective(settings, name)),
     medium,
     ...(hasSerialLine(settings) ? [`baud ${baud}`, `serial ${serialPort}`] : []),
     `auto_failback ${flagSetting(settings, 'autoFailback') ? 'on' : 'off'}`,

@@ -2,7 +2,7 @@ import type { PlanSection, PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { flagSetting, numberSetting } from '../../../lab/stack/settings.ts';
 import { file, packages, run } from '../guest/steps.ts';
-import { timeLine } from './heartbeat-steps.ts';
+import { timerDirective } from './heartbeat-steps.ts';
 
 /** For the historical edition (`period`): the commands and files that the articles of heartbeat-sarge and heartbeat-etch-iscsi have in common. */
 
@@ -137,7 +137,7 @@ export function heartbeatSection(
 
 /** Returns the articles' ha.cf, with their comments. A directive that the articles lack is added only if its setting differs from the stack's default. */
 function haCf(settings: Settings, end: readonly string[]): string {
-  const line = (name: string): string => timeLine(settings, name);
+  const line = (name: string): string => timerDirective(settings, name);
   return [
     'logfacility     local0',
     line('keepalive'),

@@ -75,7 +75,7 @@ export function nfsClientTerms(
   );
 }
 
-/** Predicts the time that clients add to a stall. The minimum is 0, because a retry may come just as the service returns. */
+/** Returns the longest delay that clients are expected to add to a stall, and whether it grows with the outage. */
 export function nfsClientTiming(mount: NfsMount, cause: Takeover['cause']): ReturnType<Clients['timing']> {
   const grace =
     mount.state === undefined

@@ -12,7 +12,7 @@ import { nfsClientTerms, nfsClientTiming, type NfsTimes, type NfsMount } from '.
 import { gracePhases, graceWatch } from './nfs-grace.ts';
 import { nfsTimeouts } from './nfs-options.ts';
 
-/** `startsAlone` revives only mountd. `systemctl restart` would also restart nfsd, which requires it, and drop all locks. */
+/** After a kill, start only mountd again (`startsAlone`). Restarting its unit would also restart nfsd, and drop all locks. */
 export const mountDaemon: Daemon = { process: 'rpc.mountd', service: 'nfs-mountd', startsAlone: true };
 
 export const nfsdPart: Part = {

@@ -1,6 +1,6 @@
 import { metaAttributes } from '../../../lab/own-cluster/audit/known-options.ts';
 import { sbdOf } from '../../../lab/own-cluster/fencing.ts';
-import { olderNames, setsOf } from '../../../lab/own-cluster/formats/cib-pairs.ts';
+import { oldNameByNewName, setsOf } from '../../../lab/own-cluster/formats/cib-pairs.ts';
 import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
 import { resourcesOf, outermostOf } from '../../../lab/own-cluster/resources.ts';
 import { isOn, optionOf } from '../../../lab/own-cluster/source.ts';
@@ -174,7 +174,7 @@ function applyChangedSettings(section: Section, changed: ReadonlyMap<string, str
 function useOlderNames({ properties }: Cib, config: Element): void {
   const pairs = setsOf(config, 'cluster_property_set').flatMap((set) => childrenOf(set, 'nvpair'));
   for (const { name } of properties) {
-    const older = olderNames.get(name);
+    const older = oldNameByNewName.get(name);
     const value = pairs.find((pair) => attribute(pair, 'name') === name)?.attributes['value'];
     if (older !== undefined && value !== undefined)
       setPairs(config, { [older]: value }, 'cluster_property_set');

@@ -11,7 +11,7 @@ export function postgresPrograms({ system }: Layout): string {
 }
 
 export function databasePort(resource: Resource): number {
-  const inOptions = /(?:--port=|-p )(\d+)/.exec(
+  const inOptions = /(?<![\w-])(?:--port[= ]|-[pP]|-c *port=) *(\d+)/.exec(
     valueOf(resource.params, 'additional_parameters', 'start_opt') ?? '',
   )?.[1];
   return Number(
@@ -87,7 +87,7 @@ function mariadb({ nodes }: Layout, folder: string, port: number): Preparation {
         },
       ),
     ],
-    fill: [
+    initialData: [
       `mariadb-install-db --user=mysql --datadir=${folder} --skip-test-db </dev/null`,
       `printf '${account}' | mariadbd --bootstrap --user=mysql`,
     ],
@@ -112,7 +112,7 @@ function postgresql(layout: Layout, folder: string, port: number): Preparation {
         'rm -r /etc/postgresql/*',
       ]),
     ],
-    fill: [
+    initialData: [
       `mkdir -p ${folder}; rm -rf ${folder}/lost+found; cp -a /var/lib/postgresql.new/. ${folder}`,
       `printf "${options.join('\\n')}\\n" >${folder}/postgresql.conf`,
       `printf 'local all all trust\\nhost all all all trust\\n' >${folder}/pg_hba.conf`,

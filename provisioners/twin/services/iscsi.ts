@@ -69,7 +69,7 @@ export function prepareIscsi(input: Input & { nodes: string[] }): Preparation {
         ? [run(input.nodes, 'Start tgt, now and at every boot', ['systemctl enable --now tgt.service'])]
         : []),
     ],
-    fill: lunsOf(input)
+    initialData: lunsOf(input)
       .filter(({ path }) => !path.startsWith('/dev/'))
       .map(({ path }) => `mkdir -p ${dirname(path)}; truncate -s ${2 * partMib}M ${path}`),
   };

@@ -35,7 +35,7 @@ export function prepareNfs(
   settings: Settings,
 ): Preparation {
   const [first] = resourcesOf(configuration, 'nfs', 'export');
-  if (first === undefined) return { steps: [], fill: [] };
+  if (first === undefined) return { steps: [], initialData: [] };
   const isManaged = resourcesOf(configuration, 'nfs').length > 0;
   if (!isManaged) addCaveat(first.at, 'No resource starts the NFS server, so all servers start it at boot.');
   const stateFolders = sourcesOf(configuration, 'nfs-state').map(({ text }) => shellQuote(text));
@@ -79,7 +79,7 @@ export function prepareNfs(
         `systemctl enable --no-reload --now rpcbind.socket${isManaged ? '' : ' nfs-server.service'}`,
       ]),
     ],
-    fill: [
+    initialData: [
       ...folders,
       ...exported.map((folder) => `mkdir -p -m 777 ${folder}/${recordsFolder}`),
       ...stateFolders.map((folder) => `mkdir -p ${folder}; cp -a /var/lib/nfs.new/. ${folder}`),

@@ -130,7 +130,7 @@ export function recordClientSetup(layout: Layout, clients: Client[], mountPoint:
         ...serverSteps(layout, port, folder),
         ...(protocol === 'http' ? proxySteps(layout, `${uploads}/`, `http://127.0.0.1:${port}/`) : []),
       ],
-      fill: [`mkdir -p ${folder}`],
+      initialData: [`mkdir -p ${folder}`],
     },
     model: (settings) => webClients(service, settings, timeoutSetting.name),
     records: recordsIn(folder),
@@ -146,7 +146,7 @@ export function standInClientSetup(layout: Layout, clients: Client[]): ClientSet
   );
   return {
     ...connectionClientSetup({ ...layout, options: { port: firstPort } }, clients, false),
-    preparation: { steps: serverSteps(layout, firstPort, '/nowhere'), fill: [] },
+    preparation: { steps: serverSteps(layout, firstPort, '/nowhere'), initialData: [] },
   };
 }
 

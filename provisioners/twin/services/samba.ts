@@ -52,7 +52,7 @@ export function sambaClientSetup(
           "printf 'lab\\nlab\\n' | smbpasswd -s -a root",
         ]),
       ],
-      fill: [`mkdir -p ${folder}`],
+      initialData: [`mkdir -p ${folder}`],
     },
     steps: (values) => [
       wait(

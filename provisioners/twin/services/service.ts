@@ -14,7 +14,7 @@ export const recordsFolder = 'lab';
 export interface Preparation {
   steps: PlanStep[];
   /** Commands that create the service's initial data. They run on the first server while its file systems are mounted. */
-  fill: string[];
+  initialData: string[];
 }
 
 /** Where the servers store the data that the clients write. A record is the data of one write. */

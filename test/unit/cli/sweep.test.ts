@@ -53,6 +53,12 @@ describe('lab report --sweep', () => {
       expect(JSON.parse(byName.stdout)).to.have.property('axes');
     }));
 
+  it('refuses --night instead of ignoring it', () =>
+    inFolder(async (folder) => {
+      const { stderr } = await runLab(folder, ['report', '--sweep', '--night']);
+      expect(stderr).to.contain('--sweep cannot be combined with --night');
+    }));
+
   it('suggests the name of a similar sweep', () =>
     inFolder(async (folder) => {
       await mkdir(join(folder, 'lab-results', 'sweep-a'), { recursive: true });

@@ -15,7 +15,7 @@ import {
   newErrors,
   notRun,
   outsidePrediction,
-  shortOverlaps,
+  brieflyTwoActive,
   failureRateFindings,
 } from './other-findings.ts';
 import { verdictSentence } from './sentence.ts';
@@ -60,12 +60,12 @@ function judgeCell(figures: CellFigures, significance: Significance, input: Judg
   const stalls = isVirtual
     ? virtualTimeFindings(figures, rules, suspects.length > 0)
     : stallFindings(figures, significance, rules);
-  const failLevel = rules.falseAlarmsPerNight / Math.max(1, night.cells.length);
+  const maxPValue = rules.falseAlarmsPerNight / Math.max(1, night.cells.length);
   const findings = [
     ...lostWrites(figures, rules),
     ...lostLocks(figures, rules),
-    ...shortOverlaps(figures),
-    ...failureRateFindings(figures, failLevel, rules),
+    ...brieflyTwoActive(figures),
+    ...failureRateFindings(figures, maxPValue, rules),
     ...newErrors(figures, rules),
     ...stalls.findings.map((finding) => downgradeIfCausedByLab(finding, onlyChangeOfLab(suspects))),
     ...failuresWithoutHistory(figures, rules.leastHistory),
@@ -123,13 +123,13 @@ export function extraRunsNeeded(input: NightRuns): { cell: string; repeats: numb
   const figures = figuresOf(input);
   const significance = significanceOf(figures, rules);
   return figures.flatMap(({ cell, series, isVirtual }) => {
-    // In virtual time, another run would give exactly the same result.
+    // Virtual time has no noise for extra runs to average out.
     if (isVirtual) return [];
     // Several attempts at one repeat count once.
     const extra = night.attempts.filter((each) => each.cell === cell.key && each.repeat > cell.repeats);
     const extraRepeatsDone = new Set(extra.map(({ repeat }) => repeat)).size;
     const repeats = Math.min(cell.repeats, rules.confirmRepeats - extraRepeatsDone);
-    // To save time, request extra runs only for the stall in the first window (usually the failover).
+    // To save time, request extra runs only for the stall in the first window, usually the failover. Its series has `window: null`.
     const first = series.find(({ window }) => window === null);
     if (repeats <= 0 || first === undefined || !isComparable(first, rules)) return [];
     return isSuspicious(first.now, first.before, significance, rules) ? { cell: cell.key, repeats } : [];

@@ -49,7 +49,7 @@ function lossFinding(runs: readonly RunSummary[], weight: Weight, suffix: string
 }
 
 /** Returns a notice if two servers were active so briefly that the older `lab` of the accepted runs would have ignored it. */
-export function shortOverlaps({ runs, history }: CellFigures): NightFinding[] {
+export function brieflyTwoActive({ runs, history }: CellFigures): NightFinding[] {
   const short = runs.filter((run) => wasOverlapIgnored(run, history));
   if (short.length === 0) return [];
   const ms = Math.round(Math.max(...short.map(({ overlapMs }) => overlapMs)));

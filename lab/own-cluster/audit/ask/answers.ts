@@ -41,7 +41,7 @@ export async function askPacemakerAndCorosync(configuration: Configuration, tool
  */
 export interface Simulation {
   node: string;
-  /** False if the data is replicated, and this node has no replica. */
+  /** Nodes without a DRBD replica, such as a quorum node, are simulated too. For them, this is false. */
   hasData: boolean;
   start: Activation[];
   loss: Activation[];

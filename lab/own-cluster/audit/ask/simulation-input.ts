@@ -1,5 +1,5 @@
 import type { Configuration, Resource } from '../../cluster.ts';
-import { olderNames } from '../../formats/cib-pairs.ts';
+import { oldNameByNewName } from '../../formats/cib-pairs.ts';
 import type { Cib } from '../../formats/cib.ts';
 import { isAmong, clusterMembersOf, nodeLists, ringAddresses } from '../../nodes.ts';
 import {
@@ -173,9 +173,9 @@ export function cibForSimulation(
   // entry gets a name that the scheduler ignores.
   for (const pair of descendantsOf(section('crm_config'), 'nvpair')) {
     const { name = '', value } = pair.attributes;
-    const isReplaced = cib.properties.some((each) => olderNames.get(each.name) === name);
+    const isReplaced = cib.properties.some((each) => oldNameByNewName.get(each.name) === name);
     if (cib.properties.some((each) => each.name === name))
-      pair.attributes['name'] = isReplaced ? `lab-${name}` : (olderNames.get(name) ?? name);
+      pair.attributes['name'] = isReplaced ? `lab-${name}` : (oldNameByNewName.get(name) ?? name);
     if (name === 'no-quorum-policy' && value === 'fence') pair.attributes['value'] = 'suicide';
   }
   // The scheduler refuses the obsolete class `heartbeat`. No agent runs in a simulation, so another class can replace it.

@@ -83,15 +83,16 @@ const linkWatchers = {
 const agentPattern = /(?:(?:^primitive|create) \S+ (?:\S+:)?| type=")([^\s"]+)/;
 
 /** Says why the cluster manager has not noticed an outage; undefined if one of its checks did fail. */
-function blindSpotOf(run: Run, { startMs, endMs }: Period, isHanging: boolean): string | undefined {
+function blindSpotOf(run: Run, { startMs, endMs }: Period, requestsHang: boolean): string | undefined {
   const manager = managerOf(run);
   const failedCheck = before(run, endMs, { shows: ['monitor-failed', 'monitor-result', 'check-failed'] });
   if (manager === undefined || failedCheck !== undefined) return undefined;
   if (before(run, endMs - 1000, managerActivity, { shows: 'unmanaged' })?.shows === 'unmanaged')
     return 'possibly maintenance mode, in which no monitor runs';
-  // Suspect a monitor whose interval exceeds the outage, but only if the logs mention its agent. A lost address implies IPaddr2.
+  // Suspect a monitor whose interval exceeds the outage, but only if the logs mention its agent.
   const clues = run.events
     .filter(({ atMs }) => Math.abs(atMs - startMs) < longWaitMs)
+    // The removal of an address counts as a mention of IPaddr2.
     .map(({ kind, text }) => (kind === 'address-removed' ? 'IPaddr2' : text))
     .join();
   const rareMonitors = settingNames(run, '*.monitor.interval').filter((name) => {
@@ -99,9 +100,9 @@ function blindSpotOf(run: Run, { startMs, endMs }: Period, isHanging: boolean): 
     const agent = agentPattern.exec(definitionOf(run, id)?.text ?? '')?.[1];
     return msOf(name, run.settings[name]) > endMs - startMs && agent !== undefined && clues.includes(agent);
   });
-  if (rareMonitors.length === 1 && !isHanging)
+  if (rareMonitors.length === 1 && !requestsHang)
     return `no monitor fails; possibly ${settingOf(run, rareMonitors) ?? ''}`;
-  const hasUnits = isHanging && citeLines(run, / systemd:/) !== undefined;
+  const hasUnits = requestsHang && citeLines(run, / systemd:/) !== undefined;
   return {
     heartbeat: 'heartbeat does not monitor resources',
     pacemaker: `no monitor fails${hasUnits ? '; a systemd monitor only checks that the unit is active' : ''}`,
@@ -129,8 +130,9 @@ function lastingFault(
   const isCause = cutsOffServer
     ? toMs > time.endMs - 1500 && outage.endMs > toMs && outage.endMs - toMs < toMs - atMs + longWaitMs
     : atMs > time.startMs - 1500 && Math.abs(toMs - time.endMs) < 1500;
+  const manager = managerOf(run);
   const setting = cutsOffServer
-    ? `see ${linkWatchers[managerOf(run) ?? 'keepalived']}`
+    ? manager && `see ${linkWatchers[manager]}`
     : subject === 'disk-stall' && node === server
       ? (settingOf(run, ['drbd.disk-timeout']) ?? 'without disk-timeout, DRBD waits for its disk for ever')
       : possibly(subject === 'slow-disk' ? settingOf(run, ['http.timeoutSeconds']) : undefined);
@@ -211,11 +213,11 @@ export function silentWait(run: Run, outage: Outage, time: Period, unexplainedMs
   const graceMs = unexplainedMs > 2 * longWaitMs ? longWaitMs : Number(isPartlyExplained) * 1000;
   const managerActs: Pattern = (each) => matches(each, managerActivity) && !each.kind.startsWith('link-');
   const nextActionMs = nextMs(run, endMs - unexplainedMs + graceMs, managerActs);
-  const isIdle = server !== undefined && other === undefined && nextActionMs > endMs - 1000;
+  const staysOnOneServer = server !== undefined && other === undefined && nextActionMs > endMs - 1000;
   const clients = run.clients.filter(({ service }) => service === outage.service);
   const servesOthers = clientsStillWrite({ ...run, clients }, endMs - 1000);
   const part = unexplainedMs < endMs - startMs - 100 ? `${inSeconds(unexplainedMs)} of ` : '';
-  const text = `lab cannot explain ${part}the next ${length}${isIdle ? `, in which ${server} ${servesOthers ? `serves other clients, but not ${outage.client}` : 'keeps the service'}` : ''}`;
+  const text = `lab cannot explain ${part}the next ${length}${staysOnOneServer ? `, in which ${server} ${servesOthers ? `serves other clients, but not ${outage.client}` : 'keeps the service'}` : ''}`;
   const isLossy =
     before(run, endMs - 1000, { kind: ['fault-injected', 'fault-lifted'], subject: 'loss' })?.kind ===
     'fault-injected';
@@ -226,8 +228,8 @@ export function silentWait(run: Run, outage: Outage, time: Period, unexplainedMs
       : joinNotes(possibly(citeLines(run, 'vrrp_strict', server)), blindSpotOf(run, outage, true));
   const setting =
     timerOfWait(run, startMs, endMs) ??
-    (isIdle ? (connectionTrouble(run, outage, time) ?? suspects) : undefined);
-  const unknown = { ...line, text, setting, isUnnoticed: isIdle };
+    (staysOnOneServer ? (connectionTrouble(run, outage, time) ?? suspects) : undefined);
+  const unknown = { ...line, text, setting, isUnnoticed: staysOnOneServer };
   // If an operator command ran, the manager was idle and no problem was logged, quote progress messages, e.g. of a backup.
   const isAfterCommand = nextMs(run, startMs - longWaitMs, { kind: 'order' }) <= endMs;
   if (isAfterCommand && quotes.length === 0 && nextMs(run, quoteRange[0], managerActivity) > endMs)
@@ -235,28 +237,35 @@ export function silentWait(run: Run, outage: Outage, time: Period, unexplainedMs
   const [primary] = serversThat(state, isPrimary);
   const [holder, ...further] = serversThat(state, hasAddress);
   const lacksData = holder && further.length === 0 && !serversThat(state, isPrimary).includes(holder);
-  const isQuiet = primary !== undefined && nextMs(run, startMs + 1000, managerActivity) > endMs - 1000;
-  if (lacksData && isQuiet) {
+  const hasIdlePrimary = primary !== undefined && nextMs(run, startMs + 1000, managerActivity) > endMs - 1000;
+  if (lacksData && hasIdlePrimary) {
     const apart = explained(`${holder} has the service address, but ${primary} has the data`);
     return { ...apart, setting: possibly(citeLines(run, /^colocation \S+ \d/)), isUnnoticed: true };
   }
   const removed = before(run, endMs - 1000, { kind: ['address-added', 'address-removed'] });
   // If the cluster manager was idle when the address disappeared, another program must have removed it.
   const hasVanished =
-    isQuiet && lastEventMs(run, startMs + 1000, managerActivity) < (removed?.atMs ?? 0) - longWaitMs;
+    hasIdlePrimary && lastEventMs(run, startMs + 1000, managerActivity) < (removed?.atMs ?? 0) - longWaitMs;
   // If the service is a virtual machine, the address belongs to that machine, and no server ever has it.
   const wasHeld = before(run, endMs, { kind: 'address-added' }) !== undefined;
-  if (removed?.kind === 'address-removed' && wasHeld && holder === undefined && (isIdle || hasVanished)) {
+  if (
+    removed?.kind === 'address-removed' &&
+    wasHeld &&
+    holder === undefined &&
+    (staysOnOneServer || hasVanished)
+  ) {
     const gone = explained(`no server has the service address ${removed.subject ?? ''}`);
     return { ...gone, setting: hasVanished ? blindSpotOf(run, outage, false) : undefined, isUnnoticed: true };
   }
-  if (!isIdle) return unknown;
+  if (!staysOnOneServer) return unknown;
 
   const noReaction = 'the cluster neither restarts nor moves the service';
   const failure = commonestFailure(run, server, outage.client, time);
   const fault = lastingFault(run, outage, time, server);
   if (failure !== undefined) {
-    const blindSpot = servesOthers ? `check the rules for ${outage.client}` : blindSpotOf(run, outage, false);
+    const blindSpot = servesOthers
+      ? `check the firewall and access rules for ${outage.client}`
+      : blindSpotOf(run, outage, false);
     const isExportError = /ESTALE|EACCES|EPERM|EROFS/.test(failure) && 'nfs.mountOptions' in run.settings;
     const suspect = isExportError
       ? `check ${citeLines(run, /^\/\S* \S*\(|[ :]exportfs .*directory=/, server) ?? `the export and its file system on ${server}`}`

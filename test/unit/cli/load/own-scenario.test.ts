@@ -3,7 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
-import { askedScenarios, loadScenario, scenarioFrom } from '../../../../lab/cli/load/own-scenario.ts';
+import { selectScenarios, loadScenario, scenarioFrom } from '../../../../lab/cli/load/own-scenario.ts';
 import { UsageError } from '../../../../lab/util/errors.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { fakeStage } from '../../../fakes/stage.ts';
@@ -50,7 +50,7 @@ const faulty: [string, string, RegExp][] = [
 
 describe('the arguments of lab scenario', () => {
   const asked = async (...words: string[]) => {
-    const { named, matched, stack } = await askedScenarios(words, '/');
+    const { named, matched, stack } = await selectScenarios(words, '/');
     return { named: named.map(({ name }) => name), matched: matched.map(({ name }) => name), stack };
   };
 

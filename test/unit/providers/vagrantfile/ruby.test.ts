@@ -61,6 +61,7 @@ describe('a Ruby comment', () => {
 
   it('gives Ruby no order between the marks of Emacs', () => {
     expect(rubyComment('a -*- frozen_string_literal: true -*- b')[0]).to.not.contain('-*-');
+    expect(rubyComment('a -*-*- b')).to.deep.equal(['# a - * - * - b']);
   });
 });
 
