@@ -14,10 +14,10 @@ const rows: readonly (readonly [string, string, string, string, ...string[]])[] 
   ['NFSv3', 'hard mount', sarge, 'crash', 'deadtime=5'],
   ['NFSv3', 'hard mount', sarge, 'crash'],
   ['NFSv3, grace of 30 s', 'hard mount', sarge, 'crash', 'nfs.graceTime=30', 'nfs.leaseTime=30'],
-  ['NFSv3', 'hard mount, `timeo=600`; server dies mid-write', sarge, 'crash-in-a-write'],
+  ['NFSv3', 'hard mount, `timeo=600`; server dies before replying', sarge, 'crash-in-a-write'],
   [
     'NFSv3',
-    'hard mount, `timeo=100`; server dies mid-write',
+    'hard mount, `timeo=100`; server dies before replying',
     sarge,
     'crash-in-a-write',
     'nfs.mountOptions=hard,proto=tcp,timeo=100',

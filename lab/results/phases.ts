@@ -16,8 +16,8 @@ export interface PhaseFacts {
   /** Number of its colour, 1 to 8. Phases that usually follow each other have different ones. */
   colour: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
   /**
-   * The earliest of these events ends the phase. If the list is empty, the analysis derives the end from the cluster's state.
-   * Without a list, the phase lasts until the client stops waiting, unless the stack names an event.
+   * The earliest of these events ends the phase. With `[]`, the end is derived from the cluster's state instead.
+   * If the field is omitted, the phase lasts until the stall ends, unless the stack passes its own `ends` to `phase()`.
    */
   ends?: readonly Ending[];
   /** The settings that can determine the length of the phase. The first one that the stack has is reported. */
@@ -258,7 +258,7 @@ const table = {
     ends: [],
   },
 
-  // the service runs, but the client still waits
+  // the service runs, but the client still waits; `arp` is not `ofClient`, because announcing the address is the cluster's job
   arp: {
     label: 'stale ARP entry',
     because: 'the clients keep the MAC address of the old server',

@@ -21,7 +21,7 @@ const units: Partial<Record<ResourceKind, string>> = {
   target: 'tgt',
 };
 
-/** Returns the unit of the daemon that stands in for the user's application. Its protocol is called 'records'. */
+/** Returns the unit of the daemon that stands in for the user's application. It stores the clients' records. */
 export function testDaemonUnit(serviceNumber: number): string {
   return `lab-records${serviceNumber}`;
 }
@@ -131,11 +131,14 @@ export function ownScriptSteps(layout: Layout): PlanStep[] {
           ];
         const resource = resourcesOf(configuration).find((each) => isScriptOf(each, source));
         if (resource === undefined) return [];
-        const missing =
-          missingProgramOf(layout, source) ?? `a copy of ${basename(source.file)} for each server`;
+        const missing = missingProgramOf(layout, source);
+        const advice =
+          missing === undefined
+            ? `Only some servers have your ${resource.type}, so it gets a stand-in. Add it to the files of each server.`
+            : `The twin does not seem to have ${missing}, so your ${resource.type} gets a stand-in. Supply what is missing, e.g. with twin.debs in lab.yaml, or add the resource to twin.keep to run it anyway.`;
         const caveat =
           kindOf(resource) === 'other'
-            ? `The twin does not seem to have ${missing}, so your ${resource.type} gets a stand-in. Supply what is missing, e.g. with twin.debs in lab.yaml, or add the resource to twin.keep to run it anyway.`
+            ? advice
             : `Debian's ${resource.type} runs instead of your copy; to run yours, add the resource to twin.keep in lab.yaml.`;
         layout.addCaveat(resource.at, caveat);
         return [];

@@ -1,8 +1,10 @@
 import { isIP } from 'node:net';
+import { basename } from 'node:path/posix';
 import type { OwnCluster, Configuration } from '../../lab/own-cluster/cluster.ts';
 import { sectionsOf } from '../../lab/own-cluster/formats/corosync.ts';
+import { pacemakerKinds } from '../../lab/own-cluster/input/file-kinds.ts';
 import { isSameNode, nodeLists, shortName } from '../../lab/own-cluster/nodes.ts';
-import { valueOf, type Option } from '../../lab/own-cluster/source.ts';
+import { firstLineOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
 
 export interface Server {
@@ -22,6 +24,8 @@ export type Servers = readonly [Server, Server, ...Server[]];
 
 /** With more servers, a run would need too much memory and time. */
 const maxServers = 5;
+/** The kinds of file that only one server has to supply. */
+const neededOnce = [...pacemakerKinds, 'versions', 'hostname'];
 
 export function serversOf({ configurations }: OwnCluster, input: Input): Servers {
   const { configuration } = input;
@@ -50,12 +54,18 @@ export function serversOf({ configurations }: OwnCluster, input: Input): Servers
     const own = configurations.find((files) =>
       hosts.every((other) => other === host || matchScore(files, other) < matchScore(files, host)),
     );
+    const serverFiles = own ?? configurations[n] ?? configuration;
+    for (const { file, kind } of serverFiles.sources) {
+      const owner = configurations.find(({ folder }) => file.startsWith(`${folder}/`)) ?? serverFiles;
+      const caveat = `The files of ${host} lack ${basename(file)}, so the twin gives it this one. Check that the real server has it.`;
+      if (owner !== serverFiles && !neededOnce.includes(kind)) input.addCaveat(firstLineOf(file), caveat);
+    }
     return {
       node: `${names[n] ?? ''}${new Set(names).size < names.length ? `-${n + 1}` : ''}`,
       host,
       member: plainWord(member, 'the node name', input.mainFile),
       entry,
-      configuration: own ?? configurations[n] ?? configuration,
+      configuration: serverFiles,
     };
   };
   return [serverAt(0), serverAt(1), ...hosts.slice(2).map((_, n) => serverAt(n + 2))];

@@ -17,11 +17,7 @@ import { backingDisk, diskCommands, minorsOf } from './storage.ts';
 import { tunedText } from './tuned-files.ts';
 
 /** @param initialData commands that put the data of the services on the mounted file systems */
-export function storageSection(
-  layout: Layout,
-  settings: Settings,
-  initialData: readonly string[],
-): PlanSection {
+export function storageSection(layout: Layout, settings: Settings, initialData: string[]): PlanSection {
   const { servers, nodes, storage } = layout;
   const isShared = storage.resources.length === 0;
   const diskMounts = storage.mounts

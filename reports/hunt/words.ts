@@ -17,17 +17,16 @@ const labels: Record<Violation['kind'], string> = {
 
 export function headlineOf({ kind, cause, causeId }: Violation): string {
   if (kind === 'two-active') return labels[kind];
-  // If the cause is unknown, `cause` is a phrase that lists the faults and continues the sentence.
+  // Without a `causeId`, `cause` only lists the faults, e.g. "after a power cut", so it follows the label without a colon.
   return causeId === undefined ? `${labels[kind]} ${cause}` : `${labels[kind]}: ${cause}`;
 }
 
 export function summaryOf({ tries, findings, seconds, isComplete, missingShards }: Hunt): string {
   const shards = missingShards ? ` Missing or unfinished shards: ${missingShards.join(', ')}.` : '';
-  // Count the distinct descriptions (`words`) of the servers' state, both at each try's last step and while the cluster reacted to
-  // that step (`moments`). `isMissed` marks a try in which a step could not be executed.
+  // Count the distinct server states seen at or after each try's last step. `isMissed` means that a step could not be executed.
   const completedTries = tries.filter(({ outcome }) => !outcome.isMissed);
-  const laterMoments = tries.flatMap(({ outcome }) => outcome.moments);
-  const states = new Set([...completedTries, ...laterMoments].map(({ servers }) => servers.words));
+  const statesAfterLastStep = tries.flatMap(({ outcome }) => outcome.moments);
+  const states = new Set([...completedTries, ...statesAfterLastStep].map(({ servers }) => servers.words));
   return `${counted(tries.length, 'try', 'tries')} in ${formatDuration(seconds)} reached ${counted(states.size, 'combination')} of server and replica states. ${findings.length === 0 ? 'No finding' : counted(findings.length, 'finding')}.${isComplete ? '' : ' The hunt is not complete.'}${shards}`;
 }
 

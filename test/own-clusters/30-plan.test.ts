@@ -53,6 +53,23 @@ describe('the plan of a twin', () => {
     for (const line of writing) expect(line).to.include(' || ');
   });
 
+  it('says what becomes of a unit that only one server has', async () => {
+    const shared = Object.entries(filesOf('sbd')).flatMap(([name, text]) =>
+      ['app1', 'app2'].map((server) => [`${server}/${name}`, text] as const),
+    );
+    const files = {
+      ...Object.fromEntries(shared),
+      'app2/etc/systemd/system/my-application.service': '[Service]\n',
+    };
+    expect(
+      (await typed('plan', folderWith(files))).stdout.match(/The files of \S+ lack [^,]+/g),
+    ).to.deep.equal(['The files of app1 lack my-application.service']);
+    const withOtherScript = folderWith({ ...files, 'app1/usr/local/bin/other': '#!/bin/sh\n' });
+    expect((await typed('plan', withOtherScript)).stdout).to.contain(
+      'Only some servers have your my-application',
+    );
+  });
+
   it('makes a script named *.service.sh executable, but not a unit or a drop-in', async () => {
     const modes = {
       'usr/local/bin/shop.service.sh': 0o755,

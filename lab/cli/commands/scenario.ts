@@ -85,17 +85,11 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       // LAB_STACK is only a default, so unlike --stack it does not conflict with a stack among the arguments.
       const stackFlag = command.getOptionValueSource('stack') === 'cli' ? options.stack : undefined;
       const stack = oneStack(selection.stack, stackFlag) ?? options.stack;
-      const rerunFilter = {
-        scenarios: [...selection.named, ...selection.matched],
-        onlyThese: names.length > 0,
-      };
+      const filter = { scenarios: [...selection.named, ...selection.matched], onlyThese: names.length > 0 };
       const { batches, skipped } =
         options.failed === true
-          ? await failedBatches(context, options, { ...rerunFilter, out: options.out, stack, repeat })
-          : {
-              batches: [await batchFromArguments(context, { ...options, stack }, selection, repeat)],
-              skipped: 0,
-            };
+          ? await failedBatches(context, options, { ...filter, out: options.out, stack, repeat })
+          : { batches: [await planBatch(context, { ...options, stack }, selection, repeat)], skipped: 0 };
       const planned = batches.flatMap(({ runs }) => runs.flatMap(({ repeats }) => repeats)).length;
       const isSingleRun = planned === 1;
       const records: RunRecord[] = [];
@@ -113,7 +107,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         printRuns(context, options, records, { asRepeats: repeat > 1 });
       }
       if (options.json !== true) {
-        const allPassed = `nothing to repeat: the newest runs ${stack === undefined ? '' : `of ${stack} `}in ${options.out} passed`;
+        const scope = [names.join(', '), stack].filter(Boolean).join(' on ');
+        const allPassed = `nothing to repeat: the newest runs ${scope && `of ${scope} `}in ${options.out} passed`;
         if (records.length === 0) print(context, skipped > 0 ? 'nothing was repeated' : allPassed);
         if (records.length > 1 && batches.flatMap(({ runs }) => runs).length > 1)
           print(context, tally(records));
@@ -125,7 +120,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     });
 }
 
-async function batchFromArguments(
+async function planBatch(
   context: CliContext,
   options: GlobalOptions & ClusterOptions & { seed?: string | undefined; maxStall?: string | undefined },
   selection: ScenarioSelection,

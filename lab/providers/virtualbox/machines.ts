@@ -30,8 +30,8 @@ export async function requireInfo(tools: VirtualBoxTools, id: string): Promise<M
 }
 
 /**
- * Repeats a command for up to `unlockTimeoutMs` while VirtualBox refuses it as `busy` or for `temporaryReason`. Waiting for the lock
- * beforehand would not be enough, because an exiting process keeps it slightly longer than any query shows.
+ * Repeats a command for up to `unlockTimeoutMs` while VirtualBox is busy; with 'locked', also while another process holds the
+ * machine's session lock. Polling first would not be enough, because VirtualBox reports the lock as free slightly too early.
  */
 export async function retryWhileRefused<T>(
   temporaryReason: 'busy' | 'locked',

@@ -45,7 +45,7 @@ export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'p
     // timeo is in tenths of a second. Require only 90 % of it, because the timer may have started just before the stall.
     const hasTimeoPassed = cause.atMs - stall.startMs > 90 * mountTimeo;
     const governedBy = timerOf(cause, before, timeo, hasTimeoPassed);
-    // `governedBy` now names the observed cause, so replace the prediction in `timer` with 'retry', which means "some retry".
+    // Set `timer` to the generic 'retry', so that later code does not rely on the prediction. The observed timer is in `governedBy`.
     return governedBy === undefined ? phase : { ...phase, governedBy, timer: 'retry' as const };
   });
   return { ...window, phases };

@@ -13,8 +13,8 @@ export function tightBudget(
   { budget, phases }: Pick<Window, 'budget' | 'phases'>,
   timings: readonly Timing[],
 ): Window['budget'] {
-  // Every phase is downtime, except those that only wait for the client. Two client phases also wait for the server: 'write', and
-  // any phase that has absorbed an earlier takeover phase whose end was not observed.
+  // Every phase is downtime, except those that only wait for the client. 'write' counts too, because it waits for the server. If the
+  // end of a takeover phase was not seen, that phase is included in the next one, which then counts as well.
   const isDowntime = ({ name, includes: mergedPhases }: Phase): boolean =>
     !isClientPhase(name) || name === 'write' || !mergedPhases.every(isClientPhase);
   const measured = sum(phases.filter(isDowntime).map(({ seconds }) => seconds ?? 0));

@@ -36,7 +36,7 @@ ${timeAxisLane(endMs)}
 <div class="cursor" hidden></div>
 </div>
 <output class="readout" id="readout" hidden></output>
-<figcaption>Each dot is a write: when it was due, and how long it took to be acknowledged.${
+<figcaption>Each dot is a write: when it was due, and how long it took.${
     isThinned
       ? ' There are too many to draw, so only the slowest and the fastest write of each time slice are shown.'
       : ''

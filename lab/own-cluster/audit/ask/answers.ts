@@ -36,12 +36,12 @@ export async function askPacemakerAndCorosync(configuration: Configuration, tool
 }
 
 /**
- * One simulation: the cluster starts while `node` is the only one with current data (`start`). After the other nodes have caught
+ * One simulation: the cluster starts while no node but `node` has current data (`start`). After the other nodes have caught
  * up, `node` fails (`loss`) and returns (`comeback`). Each list has the resources that are started or promoted in that step.
  */
 export interface Simulation {
   node: string;
-  /** Nodes without a DRBD replica, such as a quorum node, are simulated too. For them, this is false. */
+  /** False if `node` has no replica, e.g. a quorum node. It cannot start as primary, but its failure and return are still simulated. */
   hasData: boolean;
   start: Activation[];
   loss: Activation[];

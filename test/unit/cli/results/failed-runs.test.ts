@@ -223,6 +223,12 @@ describe('lab scenario --failed', () => {
       },
     ));
 
+  it('does not say that all runs passed if only the named scenario did', () =>
+    withRuns([{ verdict: 'pass' }, { verdict: 'fail', scenario: 'link-flap' }], async (folder) => {
+      const { stdout } = await runLab(folder, ['scenario', '--failed', 'hard-halt']);
+      expect(stdout).to.equal('nothing to repeat: the newest runs of hard-halt in lab-results passed\n');
+    }));
+
   it('says so if nothing failed', () =>
     withRuns([{ verdict: 'pass' }], async (folder) => {
       const { code, stdout } = await runLab(folder, ['scenario', '--failed']);
