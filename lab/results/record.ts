@@ -259,6 +259,8 @@ export const FaultDelay = z.strictObject({
 });
 export type FaultDelay = z.infer<typeof FaultDelay>;
 
+const cpuShare = { fromMs: z.number(), toMs: z.number(), share: z.number().nonnegative() };
+
 /** Signs of a busy host. Shares of CPU time are between 0 and 1. */
 export const Load = z.strictObject({
   /** Programs in the guests and in the fabric that wake up every `everyMs`. */
@@ -274,18 +276,9 @@ export const Load = z.strictObject({
   /** Delays beyond the limit of their watchdog. */
   late: z.array(z.strictObject({ of: z.string(), atMs: z.number(), lateMs: z.number().nonnegative() })),
   /** The share of CPU time that the hypervisor took from this host. */
-  steal: z.array(z.strictObject({ fromMs: z.number(), toMs: z.number(), share: z.number().nonnegative() })),
+  steal: z.array(z.strictObject({ ...cpuShare })),
   /** The share of CPU time that other programs used, and the share that was idle; null if unknown. */
-  others: z
-    .array(
-      z.strictObject({
-        fromMs: z.number(),
-        toMs: z.number(),
-        share: z.number().nonnegative(),
-        idle: z.number().nonnegative(),
-      }),
-    )
-    .nullable(),
+  others: z.array(z.strictObject({ ...cpuShare, idle: z.number().nonnegative() })).nullable(),
 });
 export type Load = z.infer<typeof Load>;
 

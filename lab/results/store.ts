@@ -16,7 +16,7 @@ export interface StoreContents {
 }
 
 /** Data that is stored with a run in addition to its record. */
-export interface RunExtras {
+interface RunExtras {
   /** Id of the night that the run belongs to; null for a manual run. */
   night: string | null;
   /** Texts to keep beside the record, by their path in the run's folder. */

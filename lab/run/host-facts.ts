@@ -22,7 +22,7 @@ export function hostFacts(lab: Lab): () => Record<string, string> {
     const loadAverages = loadavg().map((average) => average.toFixed(2));
     const load = {
       loadAverage: loadAverages.join(' '),
-      busy: share(after.busy - before.busy),
+      busy: share(total - (after.idle - before.idle)),
       steal: share(after.steal - before.steal),
     };
     return {
@@ -39,10 +39,10 @@ export function hostFacts(lab: Lab): () => Record<string, string> {
 }
 
 /** Returns the ticks of all CPUs since boot, or zeros if they are not available (proc(5), /proc/stat). */
-export function processorTimes(): { total: number; busy: number; steal: number } {
+export function processorTimes(): { total: number; idle: number; steal: number } {
   const [line = ''] = readOrEmpty('/proc/stat').split('\n');
   const times = line.split(/\s+/).slice(1, 9).map(Number);
   const total = times.reduce((sum, time) => sum + time, 0);
   const idle = (times[3] ?? 0) + (times[4] ?? 0);
-  return { total, busy: total - idle, steal: times[7] ?? 0 };
+  return { total, idle, steal: times[7] ?? 0 };
 }

@@ -38,8 +38,7 @@ export async function startHostLoad(
   const others: NonNullable<Load['others']> = [];
   const readTicks = async (): Promise<Ticks & { atMs: number }> => {
     const processes = ticksOf([process.pid, ...((await lab.hostProcesses?.()) ?? [])]);
-    const { total, busy, steal: stolen } = processorTimes();
-    return { total, idle: total - busy, steal: stolen, own: processes, atMs: journal.nowMs() };
+    return { ...processorTimes(), own: processes, atMs: journal.nowMs() };
   };
   let before = await readTicks();
   const takeSample = async (): Promise<void> => {

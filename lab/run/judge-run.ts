@@ -7,7 +7,7 @@ import { noFailedOperation } from '../checks/no-failed-operation.ts';
 import { noKernelCrash } from '../checks/no-kernel-crash.ts';
 import { stallWhenOwed } from '../checks/stall-when-owed.ts';
 import { stallWithinBudget } from '../checks/stall-within-budget.ts';
-import type { CheckResult, RunRecord } from '../results/record.ts';
+import { lossOf, type CheckResult, type RunRecord } from '../results/record.ts';
 import { stallsOutside } from '../results/stalls-outside-windows.ts';
 import { lacksReplicas } from '../results/twin-facts.ts';
 import type { Scenario } from '../scenario.ts';
@@ -80,7 +80,7 @@ function judgeServices(record: RunRecord, results: readonly CheckResult[]): Chec
     const longest = Math.max(0, ...stalls.map(({ seconds }) => seconds));
     const loss = clients.some(({ lost }) => lost === null)
       ? 'loss unknown'
-      : `${clients.reduce((sum, { lost, damaged }) => sum + (lost ?? 0) + (damaged ?? 0), 0)} writes lost`;
+      : `${clients.reduce((sum, client) => sum + lossOf(client), 0)} writes lost`;
     const seeAlso = own.flatMap(({ name, verdict }) => (verdict === 'pass' ? [] : `; see ${name}`));
     return {
       name: `service ${title}`,

@@ -1,6 +1,6 @@
 import type { NetworkEvent } from '../machines/fabric/network-event.ts';
 import type { Lab } from '../provider.ts';
-import { addressOf } from '../machines/topology.ts';
+import { clientsOf, addressOf } from '../machines/topology.ts';
 import type { Journal } from './journal.ts';
 import type { EventKind } from '../results/event-kinds.ts';
 import { inSeconds } from '../results/figures.ts';
@@ -8,22 +8,32 @@ import type { TimelineEvent } from '../results/timeline.ts';
 
 /** Within this time, identical segments count as one. */
 const repeatedWithinMs = 1000;
+/** An event without a timestamp is dated by its arrival on the host, with this uncertainty. */
+export const arrivalUncertaintyMs = 50;
 
 /** Returns a function that records frames as events. @param addresses the service addresses */
 export function networkEventRecorder(
   lab: Lab,
   journal: Journal,
   addresses: readonly string[],
-  observer: () => { source: 'fabric' | 'capture'; uncertaintyMs: number },
 ): (seen: NetworkEvent) => void {
+  const source = lab.network.observer === 'fabric' ? 'fabric' : 'capture';
   const nodeAt = nodesByAddress(lab);
   const isRepeated = repeatDetector();
   return (seen) => {
     if (seen.kind === 'tcp' && seen.again !== true && seen.silentMs === undefined && isRepeated(seen)) return;
-    const { source, uncertaintyMs } = observer();
     const event = eventOfFrame(seen, addresses, nodeAt);
-    if (event !== undefined) journal.note({ source, ...event }, seen.atMs, uncertaintyMs);
+    if (event !== undefined) journal.note({ source, ...event }, seen.atMs, networkEventUncertaintyMs(lab));
   };
+}
+
+/** Returns 0 for the fabric, which uses the host's clock. For captures, returns the largest clock uncertainty of any client. */
+function networkEventUncertaintyMs(lab: Lab): number {
+  if (lab.network.observer === 'fabric') return 0;
+  const known = clientsOf(lab.topology).map(
+    ({ name }) => lab.machine(name).wallClock.uncertaintyMs ?? arrivalUncertaintyMs,
+  );
+  return Math.max(...known);
 }
 
 function nodesByAddress({ topology }: Lab): ReadonlyMap<string, string> {

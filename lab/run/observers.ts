@@ -5,10 +5,10 @@ import type { Machine, RunningCommand } from '../machines/machine.ts';
 import type { Lab } from '../provider.ts';
 import type { Monitor, Service } from '../stack.ts';
 import { together } from '../util/concurrent.ts';
-import { clientsOf, serversOf } from '../machines/topology.ts';
+import { serversOf } from '../machines/topology.ts';
 import { addressWatch } from '../stack/address-watch.ts';
 import type { Journal } from './journal.ts';
-import { networkEventRecorder } from './network-events.ts';
+import { arrivalUncertaintyMs, networkEventRecorder } from './network-events.ts';
 import type { LabSpec } from './spec.ts';
 import type { EventKind } from '../results/event-kinds.ts';
 import { watchSelfResets } from './consoles.ts';
@@ -25,8 +25,6 @@ export interface Observers {
 
 const maxLines = 100_000;
 const calibrateEveryMs = 2000;
-/** An event without a timestamp is dated by its arrival on the host, with this uncertainty. */
-const arrivalUncertaintyMs = 50;
 
 export async function startObservers(
   lab: Lab,
@@ -42,15 +40,12 @@ export async function startObservers(
   const rejoining = new Map<string, Promise<unknown>>();
   let stopped = false;
   const stopper = new AbortController();
-  const source = lab.network.observer === 'fabric' ? 'fabric' : 'capture';
   // Captured frames carry guest timestamps, so calibrate the guests' clocks before the first frame arrives.
-  if (source === 'capture') await Promise.all(lab.machines.map((machine) => machine.calibrate(8)));
+  if (lab.network.observer !== 'fabric')
+    await Promise.all(lab.machines.map((machine) => machine.calibrate(8)));
   const resets = await watchSelfResets(lab, journal);
   const addresses = [service.address, ...(service.furtherAddresses ?? [])];
-  const noteNetworkEvent = networkEventRecorder(lab, journal, addresses, () => ({
-    source,
-    uncertaintyMs: networkEventUncertaintyMs(lab),
-  }));
+  const noteNetworkEvent = networkEventRecorder(lab, journal, addresses);
   const observation = await lab.network.observe(
     {
       arp: true,
@@ -201,13 +196,4 @@ function noteLine(journal: Journal, machine: Machine, monitor: Monitor, line: st
   journal.noteDatedBy({ ...event, node: machine.name }, () =>
     guestMs === undefined ? arrival : (machine.wallClock.toHost(guestMs, hostMs) ?? arrival),
   );
-}
-
-/** Returns 0 for the fabric, which uses the host's clock. For captures, returns the largest clock uncertainty of any client. */
-function networkEventUncertaintyMs(lab: Lab): number {
-  if (lab.network.observer === 'fabric') return 0;
-  const known = clientsOf(lab.topology).map(
-    ({ name }) => lab.machine(name).wallClock.uncertaintyMs ?? arrivalUncertaintyMs,
-  );
-  return Math.max(...known);
 }

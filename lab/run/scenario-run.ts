@@ -76,10 +76,7 @@ export async function runOnLab(
   if (reason !== undefined) return await saveRecord(emptyRecord(spec, scenario, reason), options);
   let lab: Lab;
   let failedLogs: ReadonlyMap<string, string> = new Map();
-  const onFailedLogs = (files: ReadonlyMap<string, string>): Promise<void> => {
-    failedLogs = files;
-    return Promise.resolve();
-  };
+  const onFailedLogs = (files: typeof failedLogs): void => void (failedLogs = files);
   try {
     ({ lab } = await bringUp(spec, progress, signal, { pristine: true, onFailedLogs }));
   } catch (error) {

@@ -8,6 +8,7 @@ import { linkOf } from '../machines/topology.ts';
 import { waitFor, type PollResult } from '../util/wait.ts';
 import type { LabSpec } from './spec.ts';
 import type { StageLog } from './stage-log.ts';
+import { withResolvers } from '../util/concurrent.ts';
 
 /** The part of the scenario's API (`Stage`) that queries and controls the cluster. */
 export type StageCluster = Pick<
@@ -196,13 +197,11 @@ function describe(holders: readonly string[]): string {
 
 /** Returns the result of `work`, or throws as soon as `signal` aborts. `work` is not cancelled, so it must be read-only. */
 async function orInterrupted<T>(work: Promise<T>, signal: AbortSignal): Promise<T> {
-  let interrupt: () => void = () => undefined;
-  const interrupted = new Promise<never>((_, reject) => {
-    interrupt = () => {
-      reject(new InterruptedError());
-    };
-    signal.addEventListener('abort', interrupt, { once: true });
-  });
+  const { promise: interrupted, reject } = withResolvers<never>();
+  const interrupt = (): void => {
+    reject(new InterruptedError());
+  };
+  signal.addEventListener('abort', interrupt, { once: true });
   try {
     return await Promise.race([work, interrupted]);
   } finally {

@@ -35,7 +35,7 @@ interface UpOptions {
   /** Restores the lab from its snapshot, even if it is running and healthy. */
   pristine?: boolean;
   /** Called with the console output and log files of a lab that did not become healthy. */
-  onFailedLogs?: (files: ReadonlyMap<string, string>) => Promise<void>;
+  onFailedLogs?: (files: ReadonlyMap<string, string>) => Promise<void> | void;
 }
 
 interface Startup {

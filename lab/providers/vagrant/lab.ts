@@ -10,7 +10,7 @@ import { makeFolder } from '../../util/make-folder.ts';
 import { isFencedOff, hasFenceServerIfNeeded, startFencing, untilFencingWorks } from './fencing/client.ts';
 import { fencingFiles, type FenceConfig } from './fencing/files.ts';
 import { guestNetwork } from './guest-network.ts';
-import type { Hypervisor, MachineId } from './hypervisor.ts';
+import { hasPower, type Hypervisor, type MachineId } from './hypervisor.ts';
 import type { VagrantState } from './state.ts';
 import { withResolvers } from '../../util/concurrent.ts';
 
@@ -66,7 +66,7 @@ export function openVagrantLab(setup: VagrantSetup, { checkEveryMs }: { checkEve
   const unexpectedStateOf = async ({ node, id }: MachineId): Promise<string | undefined> => {
     if (switchedOffByLab.has(node.name)) return undefined;
     const power = await hypervisor.state(id);
-    return power === 'running' || power === 'paused' || switchedOffByLab.has(node.name) ? undefined : power;
+    return hasPower(power) || switchedOffByLab.has(node.name) ? undefined : power;
   };
   const checkMachines = async (): Promise<void> => {
     for (const each of machineIds) {
@@ -80,20 +80,16 @@ export function openVagrantLab(setup: VagrantSetup, { checkEveryMs }: { checkEve
     if (switchedOffByLab.size < names.length && !(await hasFenceServerIfNeeded(directory)))
       reportBroken('the fence server has ended', `see ${fencingFiles(directory).log}`);
   };
-  const timer =
-    checkEveryMs !== undefined
-      ? setInterval(() => {
-          if (isChecking) return;
-          isChecking = true;
-          checkMachines()
-            .catch((error: unknown) => {
-              reportBroken(`${hypervisor.name} does not answer: ${messageOf(error)}`);
-            })
-            .finally(() => {
-              isChecking = false;
-            });
-        }, checkEveryMs).unref()
-      : undefined;
+  const checkUnlessBusy = (): void => {
+    if (isChecking) return;
+    isChecking = true;
+    checkMachines()
+      .catch((error: unknown) => {
+        reportBroken(`${hypervisor.name} does not answer: ${messageOf(error)}`);
+      })
+      .finally(() => (isChecking = false));
+  };
+  const timer = checkEveryMs === undefined ? undefined : setInterval(checkUnlessBusy, checkEveryMs).unref();
   const network = guestNetwork(
     {
       topology,

@@ -90,15 +90,14 @@ async function allowRootLogin(context: MakeContext): Promise<void> {
     }),
     signal,
   );
-  const state: VagrantState = {
+  await writeState(directory, {
     schema: 1,
     provider: hypervisor.name,
     box: box.version === undefined ? box.name : `${box.name} ${box.version}`,
     versions: { vagrant: await vagrantVersion(directory) },
     privateKey: key.privateKey,
     nodes: Object.fromEntries(nodes),
-  };
-  await writeState(directory, state);
+  });
 }
 
 /** Logs in as Vagrant's user to install the lab's key for root, and reads the node's host key and MAC addresses. */

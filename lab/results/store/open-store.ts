@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { HostError, messageOf, explainSystemError, hostFailure } from '../../util/errors.ts';
 import { holdLock } from '../../util/file-lock.ts';
 import type { RunRecord } from '../record.ts';
-import type { RunExtras, Store, StoreContents } from '../store.ts';
+import type { Store, StoreContents } from '../store.ts';
 import { summaryOf } from '../summarise.ts';
 import { appendToIndex, readIndex, summaryFrom, writeIndex } from './index-file.ts';
 import { linkLatest } from './latest-link.ts';
@@ -33,7 +33,16 @@ export function openStore(folder: string): Store {
       return await readRecordFile(file);
     },
     makeReady: () => makeReady(folder),
-    keep: (record, extras = {}) => keep(folder, record, extras),
+    keep: async (record, { night = null, files = new Map<string, string>() } = {}) => {
+      const directory = await writeRun(folder, record, files);
+      await linkLatest(folder, record.id);
+      try {
+        await add(folder, record, night);
+        return { directory };
+      } catch (error) {
+        return { directory, note: `the run is saved, but not yet in the index: ${messageOf(error)}` };
+      }
+    },
     add: (record, night = null) => explainSystemError(failure, add(folder, record, night)),
     rebuild: () => rebuild(folder),
     prune: (retention, { remove }) =>
@@ -90,21 +99,6 @@ async function persist(folder: string, found: Reconciled, { whole }: { whole: bo
 
 function contentsOf({ entries, setAside }: Reconciled, notes: string[] = []): StoreContents {
   return { runs: entries.map(summaryFrom), setAside, notes };
-}
-
-async function keep(
-  folder: string,
-  record: RunRecord,
-  { night = null, files = new Map() }: Partial<RunExtras>,
-): Promise<{ directory: string; note?: string }> {
-  const directory = await writeRun(folder, record, files);
-  await linkLatest(folder, record.id);
-  try {
-    await add(folder, record, night);
-    return { directory };
-  } catch (error) {
-    return { directory, note: `the run is saved, but not yet in the index: ${messageOf(error)}` };
-  }
 }
 
 async function add(folder: string, record: RunRecord, night: string | null): Promise<void> {

@@ -93,11 +93,10 @@ export async function reconcile(
   for (const { summary, storedSequence, hasValidFile } of notInIndex) {
     last = Math.max(last + 1, storedSequence ?? 0);
     const entry = { sequence: last, ...summary };
-    entries.push(entry);
     fresh.push(entry);
     if (!hasValidFile || storedSequence !== last) needSummaryFile.push(entry);
   }
-  return { entries, needSummaryFile, fresh, setAside, damaged };
+  return { entries: [...entries, ...fresh], needSummaryFile, fresh, setAside, damaged };
 }
 
 async function inspectFolder(

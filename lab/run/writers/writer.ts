@@ -53,9 +53,6 @@ export async function startWriterProgram(
   const runs: ProgramRun[] = [];
   /** The numbers of the acknowledged writes. The HTTP writer prints `A <number>` after a PUT, which counts even if its read-back fails. */
   const confirmed = new Set<number>();
-  let successfulOperations = 0;
-  let lastAcknowledgedMs: number | undefined;
-  let behindMs: number | undefined;
   let running: RunningCommand | undefined;
   let hasExited = false;
   let isExitExpected = false;
@@ -74,10 +71,10 @@ export async function startWriterProgram(
       run.samples.push(sample);
       if (sample.error !== null) return;
       confirmed.add(sample.sequence);
-      successfulOperations += 1;
-      lastAcknowledgedMs = hostMs - zeroMs;
+      writer.acknowledged += 1;
+      writer.lastAcknowledgedMs = hostMs - zeroMs;
       const due = machine.monotonicClock.toHost(sample.dueMs);
-      behindMs = due === undefined ? undefined : hostMs - due.hostMs;
+      writer.behindMs = due === undefined ? undefined : hostMs - due.hostMs;
     });
     runs.push(run);
     running = started;
@@ -86,24 +83,17 @@ export async function startWriterProgram(
       if (running === started) hasExited = true;
     });
   };
-  await begin();
 
-  return {
+  const writer = {
     client,
-    get acknowledged() {
-      return successfulOperations;
-    },
-    get lastAcknowledgedMs() {
-      return lastAcknowledgedMs;
-    },
+    acknowledged: 0,
+    lastAcknowledgedMs: undefined as number | undefined,
     get usualLatencyMs() {
       const samples = runs.flatMap((run) => run.samples).filter(({ error }) => error === null);
       const latencies = samples.slice(-latestSamples).map(({ dueMs, endMs }) => endMs - dueMs);
       return latencies.sort((a, b) => a - b)[Math.floor(latencies.length / 2)];
     },
-    get behindMs() {
-      return behindMs;
-    },
+    behindMs: undefined as number | undefined,
     get firstDueMs() {
       const [run] = runs;
       const sample = run?.samples[0];
@@ -120,7 +110,7 @@ export async function startWriterProgram(
     get away() {
       return hasExited && isExitExpected;
     },
-    writeToStdin: (text) => {
+    writeToStdin: (text: string) => {
       if (!hasExited) running?.write(text);
     },
     // Called just before a fault takes the client down.
@@ -150,6 +140,8 @@ export async function startWriterProgram(
       return isStuck ? { ...data, abandonedMs: labClock.nowMs() - zeroMs } : data;
     },
   };
+  await begin();
+  return writer;
 }
 
 function onRunClock({ samples, clock }: ProgramRun, client: string, zeroMs: number): Sample[] {

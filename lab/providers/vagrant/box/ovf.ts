@@ -13,57 +13,49 @@ const kinds = { processor: 3, memory: 4, nic: 10, disk: 17, otherStorage: 20 } a
 
 /**
  * An OVF 1.0 descriptor (DMTF DSP0243) as VirtualBox imports it: one processor, an AHCI controller with the disk, a NIC on NAT.
- * Keep the properties of each item in alphabetical order: the schema requires it.
+ * The schema requires the properties of each item in alphabetical order.
  */
 export function ovfDescriptor({ name, disk, diskBytes, memoryMib }: OvfMachine): string {
-  const item = (properties: Readonly<Record<string, string | number>>): string =>
+  const item = (caption: string, properties: Readonly<Record<string, string | number>>): string =>
     [
       '      <Item>',
-      ...Object.entries(properties).map(([key, value]) => `        <rasd:${key}>${value}</rasd:${key}>`),
+      ...Object.entries({ ...properties, Caption: caption, ElementName: caption })
+        .sort(([a], [b]) => (a < b ? -1 : 1))
+        .map(([key, value]) => `        <rasd:${key}>${value}</rasd:${key}>`),
       '      </Item>',
     ].join('\n');
   const items = [
-    item({
-      Caption: '1 virtual CPU',
+    item('1 virtual CPU', {
       Description: 'Number of virtual CPUs',
-      ElementName: '1 virtual CPU',
       InstanceID: 1,
       ResourceType: kinds.processor,
       VirtualQuantity: 1,
     }),
-    item({
+    item(`${memoryMib} MB of memory`, {
       AllocationUnits: 'MegaBytes',
-      Caption: `${memoryMib} MB of memory`,
       Description: 'Memory Size',
-      ElementName: `${memoryMib} MB of memory`,
       InstanceID: 2,
       ResourceType: kinds.memory,
       VirtualQuantity: memoryMib,
     }),
-    item({
+    item('sataController0', {
       Address: 0,
-      Caption: 'sataController0',
       Description: 'SATA Controller',
-      ElementName: 'sataController0',
       InstanceID: 3,
       ResourceSubType: 'AHCI',
       ResourceType: kinds.otherStorage,
     }),
-    item({
+    item('disk1', {
       AddressOnParent: 0,
-      Caption: 'disk1',
       Description: 'Disk Image',
-      ElementName: 'disk1',
       HostResource: '/disk/vmdisk1',
       InstanceID: 4,
       Parent: 3,
       ResourceType: kinds.disk,
     }),
-    item({
+    item("Ethernet adapter on 'NAT'", {
       AutomaticAllocation: 'true',
-      Caption: "Ethernet adapter on 'NAT'",
       Connection: 'NAT',
-      ElementName: "Ethernet adapter on 'NAT'",
       InstanceID: 5,
       ResourceSubType: 'E1000',
       ResourceType: kinds.nic,

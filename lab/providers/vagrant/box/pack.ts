@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, createWriteStream } from 'node:fs';
-import { open, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { readFile, rm, stat, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
@@ -66,14 +66,8 @@ async function makeDisk({ image, hostName, work }: Packing, signal: AbortSignal)
   const core = await readFile(join(work, 'core.img'));
   const { size: partitionBytes } = await stat(join(work, partition));
   const diskBytes = Math.ceil((partitionBytes + firstSector * sectorBytes) / gib) * gib;
-  const start = beforeFirstPartition(bootSector, core, partitionBytes);
-  const handle = await open(join(work, disk), 'w');
-  try {
-    await handle.truncate(diskBytes);
-    await handle.write(start, 0, start.length, 0);
-  } finally {
-    await handle.close();
-  }
+  await writeFile(join(work, disk), beforeFirstPartition(bootSector, core, partitionBytes));
+  await truncate(join(work, disk), diskBytes);
   const seek = `seek=${(firstSector * sectorBytes) / mib}`;
   const operands = [`if=${partition}`, `of=${disk}`, 'bs=1M', seek, 'conv=sparse,notrunc', 'status=none'];
   await runTool(['dd', ...operands], { cwd: work, signal });

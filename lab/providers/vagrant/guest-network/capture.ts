@@ -40,17 +40,15 @@ export async function startCapture(request: CaptureRequest): Promise<Capture> {
   const reportMissed = (count: number, why: string): void => {
     if (!isStopped()) onMissed(count, `${machine.name} ${nic}: ${why}`);
   };
-  const keepOpen = async (): Promise<void> => {
-    while (!isStopped()) {
-      if (running === undefined) {
-        await pause(retryEveryMs, stopped.signal);
-        running = await openStream(request, reportMissed);
-        if (isStopped()) await running.stop(stopWithinMs);
-      } else {
-        await running.ended;
-        running = undefined;
-        reportMissed(1, 'the capture ended');
-      }
+  const reopenOrAwaitEnd = async (): Promise<void> => {
+    if (running === undefined) {
+      await pause(retryEveryMs, stopped.signal);
+      running = await openStream(request, reportMissed);
+      if (isStopped()) await running.stop(stopWithinMs);
+    } else {
+      await running.ended;
+      running = undefined;
+      reportMissed(1, 'the capture ended');
     }
   };
 
@@ -61,7 +59,7 @@ export async function startCapture(request: CaptureRequest): Promise<Capture> {
     reportMissed(1, messageOf(error));
   }
   void (async () => {
-    while (!isStopped()) await keepOpen().catch(() => undefined);
+    while (!isStopped()) await reopenOrAwaitEnd().catch(() => undefined);
   })();
   return {
     get listening() {
