@@ -1,6 +1,7 @@
 import { Topology, type Node } from '../../lab/machines/topology.ts';
 import { debianEtch } from '../../lab/machines/platforms/debian-etch.ts';
 import { bondedServer } from './layout.ts';
+import { nic } from '../parts/cluster/machines.ts';
 import type { Article } from '../parts/period-edition.ts';
 
 /**
@@ -22,10 +23,7 @@ const machines = Topology.parse({
 
 function periodServer(name: string, address: string, replication: string): Node {
   const bonded = bondedServer(name, 'storage', address);
-  return {
-    ...bonded,
-    nics: [...bonded.nics, { name: 'eth4', network: 'replication', address: replication }],
-  };
+  return { ...bonded, nics: [...bonded.nics, nic('eth4', 'replication', replication)] };
 }
 
 export const article: Article = {

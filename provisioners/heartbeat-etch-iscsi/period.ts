@@ -4,14 +4,7 @@ import { flagSetting, textSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
 import { bondModes } from '../parts/guest/bonding.ts';
 import { run, file, packages } from '../parts/guest/steps.ts';
-import {
-  drbdInstallSection,
-  heartbeatSection,
-  nfsStateSteps,
-  nfsSteps,
-  timeSection,
-  howtoDrbdConf,
-} from '../parts/heartbeat/nfs-howto-period.ts';
+import * as howto from '../parts/heartbeat/nfs-howto-period.ts';
 import { drbdConfStep, initialSyncStep, introductionWith } from '../parts/period-edition.ts';
 import { section } from './article.ts';
 import { layout } from './layout.ts';
@@ -43,15 +36,15 @@ export function periodPlan(settings: Settings): PlanContent {
         steps: [],
       },
       base,
-      timeSection(servers, section.time),
+      howto.timeSection(servers, section.time),
       {
         title: 'The NFS server',
         articleSection: section.nfs,
-        steps: nfsSteps(servers, '192.168.178.0'),
+        steps: howto.nfsSteps(servers, '192.168.178.0'),
       },
-      drbdInstallSection(section.drbdInstall, drbdSources, drbdConfStep(servers, settings, drbdConf)),
+      howto.drbdInstallSection(section.drbdInstall, drbdSources, drbdConfStep(servers, settings, drbdConf)),
       drbdSetup,
-      heartbeatSection(servers, section.heartbeat, settings, {
+      howto.heartbeatSection(servers, section.heartbeat, settings, {
         haCfEnd: ['bcast bond0', 'node MASTER SLAVE'],
         haresources: `MASTER  IPaddr::192.168.178.174/24/bond0 drbddisk::r0   Filesystem::/dev/drbd0::/data::ext3 nfs-kernel-server${target}\n`,
       }),
@@ -120,7 +113,7 @@ const drbdSources = run(
 
 /** Returns drbd.conf. It is the one from the heartbeat-sarge article, with the whitespace changed to match this article. */
 function drbdConf(protocol: string, rateMib: number): string {
-  const text = howtoDrbdConf(protocol, rateMib, '/dev/dm-0', [
+  const text = howto.howtoDrbdConf(protocol, rateMib, '/dev/dm-0', [
     { name: 'MASTER', label: 'MASTER', address: '192.168.2.1' },
     { name: 'SLAVE', label: 'SLAVE', address: '192.168.2.2' },
   ]);
@@ -137,7 +130,7 @@ const drbdSetup: PlanSection = {
     run(['master'], 'Connect the servers (they already are)', ['drbdadm -- connect all']),
     run(servers, 'Check the progress of the sync', ['cat /proc/drbd']),
     initialSyncStep(servers, 24, 'This takes hours, depending on the size of the volume.'),
-    ...nfsStateSteps(['master', 'slave']),
+    ...howto.nfsStateSteps(['master', 'slave']),
   ],
 };
 

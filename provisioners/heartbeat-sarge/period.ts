@@ -4,14 +4,7 @@ import { textSetting } from '../../lab/stack/settings.ts';
 import type { PlanContent } from '../model/plan.ts';
 import { packages, run } from '../parts/guest/steps.ts';
 import { defaultBaud, hasSerialLine, serialPort } from '../parts/heartbeat/heartbeat-media.ts';
-import {
-  drbdInstallSection,
-  heartbeatSection,
-  nfsStateSteps,
-  nfsSteps,
-  timeSection,
-  howtoDrbdConf,
-} from '../parts/heartbeat/nfs-howto-period.ts';
+import * as howto from '../parts/heartbeat/nfs-howto-period.ts';
 import { drbdConfStep, initialSyncStep, introductionWith } from '../parts/period-edition.ts';
 import { section } from './article.ts';
 
@@ -28,20 +21,20 @@ export function periodPlan(settings: Settings): PlanContent {
     sections: [
       { title: 'My setup', articleSection: section.setup, steps: [] },
       base,
-      timeSection(servers, section.time),
+      howto.timeSection(servers, section.time),
       {
         title: 'Installing the NFS server',
         articleSection: section.nfs,
-        steps: nfsSteps(servers, '192.168.0.0'),
+        steps: howto.nfsSteps(servers, '192.168.0.0'),
       },
-      drbdInstallSection(section.drbdInstall, drbdSources, drbdConfStep(servers, settings, drbdConf)),
+      howto.drbdInstallSection(section.drbdInstall, drbdSources, drbdConfStep(servers, settings, drbdConf)),
       drbdSetup,
       {
         title: 'Some further NFS configuration',
         articleSection: section.nfsState,
-        steps: nfsStateSteps(['server1', 'server2']),
+        steps: howto.nfsStateSteps(['server1', 'server2']),
       },
-      heartbeatSection(servers, section.heartbeat, settings, {
+      howto.heartbeatSection(servers, section.heartbeat, settings, {
         haCfEnd: [...serialLine, 'bcast   eth0', 'node server1 server2'],
         haresources:
           'server1  IPaddr::192.168.0.174/24/eth0 drbddisk::r0 Filesystem::/dev/drbd0::/data::ext3 nfs-kernel-server\n',
@@ -74,7 +67,7 @@ const drbdSources = packages(servers, [
 ]);
 
 function drbdConf(protocol: string, rateMib: number): string {
-  return howtoDrbdConf(protocol, rateMib, '/dev/sda8', [
+  return howto.howtoDrbdConf(protocol, rateMib, '/dev/sda8', [
     { name: 'server1', label: 'server 1', address: '192.168.0.172' },
     { name: 'server2', label: 'server 2', address: '192.168.0.173' },
   ]);

@@ -7,14 +7,7 @@ import { file, run, wait } from '../parts/guest/steps.ts';
 import { fenceAgentSteps, fences } from '../parts/pacemaker/fencing.ts';
 import { section } from './article.ts';
 import { periodFiles } from './period-files.ts';
-import {
-  cloneNfsCommands,
-  drbdCommand,
-  fenceCommands,
-  groupAddCommand,
-  groupCommands,
-  propertyCommands,
-} from './period-resources.ts';
+import * as pcs from './period-resources.ts';
 
 const all = ['sv01', 'sv02', 'nfs01', 'nfs02'];
 const servers = ['nfs01', 'nfs02'];
@@ -164,11 +157,11 @@ function pacemaker(settings: Settings): PlanSection {
     title: 'Pacemaker',
     articleSection: section.pacemaker,
     steps: [
-      run(['nfs01'], 'Set properties and defaults', propertyCommands(settings)),
+      run(['nfs01'], 'Set properties and defaults', pcs.propertyCommands(settings)),
       run(['nfs01'], 'Write the configuration into a file', ['sudo pcs cluster cib output.cib']),
-      run(['nfs01'], 'Add DRBD', [drbdCommand(settings)]),
-      run(['nfs01'], 'Add file system, address, NFS server and export', groupCommands(settings)),
-      run(['nfs01'], 'Make a group of them', [groupAddCommand(settings)]),
+      run(['nfs01'], 'Add DRBD', [pcs.drbdCommand(settings)]),
+      run(['nfs01'], 'Add file system, address, NFS server and export', pcs.groupCommands(settings)),
+      run(['nfs01'], 'Make a group of them', [pcs.groupAddCommand(settings)]),
       run(['nfs01'], 'Tie the group to the master', [
         'sudo pcs -f output.cib constraint colocation add master drbd-master with group-nfs INFINITY',
         'sudo pcs -f output.cib constraint order promote drbd-master then start group-nfs',
@@ -176,7 +169,7 @@ function pacemaker(settings: Settings): PlanSection {
       ...(fences(settings)
         ? [
             ...fenceAgentSteps(servers),
-            run(['nfs01'], 'Add a fence device for each server', fenceCommands(servers)),
+            run(['nfs01'], 'Add a fence device for each server', pcs.fenceCommands(servers)),
           ]
         : []),
       run(['nfs01'], 'Apply it', ['sudo pcs cluster cib-push output.cib']),
@@ -202,7 +195,7 @@ function clients(settings: Settings): PlanSection {
 }
 
 function cloned(settings: Settings): PlanSection {
-  const commands = cloneNfsCommands(settings);
+  const commands = pcs.cloneNfsCommands(settings);
   return {
     title: 'An NFS server on both nodes',
     articleSection: section.cloned,

@@ -160,28 +160,20 @@ interface TemporaryFault {
   window: Pick<ServiceStays, 'name' | 'title' | 'outageMs' | 'minOutageMs'>;
 }
 
-/** Injects a fault on the active server for a while, and expects the service to stay there. */
-export async function measureDuringFault(
-  stage: Stage,
-  server: string,
-  { fault, forMs, window }: TemporaryFault,
-): Promise<void> {
-  await stage.baseline(3000);
-  await stage.window({ ...window, from: server, cause: 'none' }, async () => {
-    const { elapsedMs } = await stage.inject(fault, server);
-    await stage.observe(Math.max(0, forMs - elapsedMs));
-    await stage.heal(fault, server);
-    await writersRecover(stage);
-  });
-  await stage.redundant();
-  await stage.serviceOn(server);
-}
-
-/** Returns the `run` of a scenario that consists of `measureDuringFault` on the active server. */
+/** Returns the `run` of a scenario that injects a fault on the active server for a while, and expects the service to stay there. */
 export function duringFault(faultOf: (server: string, stage: Stage) => TemporaryFault): Scenario['run'] {
   return async (stage) => {
     const server = await stage.active();
-    await measureDuringFault(stage, server, faultOf(server, stage));
+    const { fault, forMs, window } = faultOf(server, stage);
+    await stage.baseline(3000);
+    await stage.window({ ...window, from: server, cause: 'none' }, async () => {
+      const { elapsedMs } = await stage.inject(fault, server);
+      await stage.observe(Math.max(0, forMs - elapsedMs));
+      await stage.heal(fault, server);
+      await writersRecover(stage);
+    });
+    await stage.redundant();
+    await stage.serviceOn(server);
   };
 }
 

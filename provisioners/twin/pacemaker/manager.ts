@@ -207,29 +207,20 @@ const hasVoteCommand = "corosync-qdevice-tool -s | grep -q '^State:.*Connected'"
 /** Checks the quorum device and SBD. A failover may need them, but Pacemaker does not report them. */
 function supportHealth(layout: Layout): HealthCheck | undefined {
   const { configuration, nodes } = layout;
-  const all: [applies: boolean, what: string, failure: string, command: string][] = [
-    [
-      quorumDeviceOf(configuration) !== undefined,
-      'reaches the quorum device',
-      'does not reach the quorum device',
-      hasVoteCommand,
-    ],
-    [
-      sbdOf(configuration) !== undefined,
-      'runs SBD',
-      'does not run SBD, or cannot read its disks',
-      [
-        'systemctl -q is-active sbd.service',
-        ...sbdDisks(layout).map(({ path }) => `sbd -d ${path} dump >/dev/null`),
-      ].join(' && '),
-    ],
-  ];
-  const conditions = all.filter(([applies]) => applies);
+  const sbdCommand = [
+    'systemctl -q is-active sbd.service',
+    ...sbdDisks(layout).map(({ path }) => `sbd -d ${path} dump >/dev/null`),
+  ].join(' && ');
+  const conditions: [what: string, failure: string, command: string][] = [];
+  if (quorumDeviceOf(configuration) !== undefined)
+    conditions.push(['reaches the quorum device', 'does not reach the quorum device', hasVoteCommand]);
+  if (sbdOf(configuration) !== undefined)
+    conditions.push(['runs SBD', 'does not run SBD, or cannot read its disks', sbdCommand]);
   if (conditions.length === 0) return undefined;
   return async (lab, { signal }) =>
     await Promise.all(
       nodes.flatMap((node) =>
-        conditions.map(([, what, failure, command]) =>
+        conditions.map(([what, failure, command]) =>
           checkThat(`${node} ${what}`, `${node} ${failure}`, async () => {
             const { status, stdout, stderr } = await lab
               .machine(node)
