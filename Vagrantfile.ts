@@ -1,7 +1,7 @@
 import { addressOf } from './lab/machines/topology.ts';
 import { baseBoxLines, boxSource, defaultBootTimeoutSeconds } from './lab/providers/vagrantfile/box.ts';
 import { dialects } from './lab/providers/vagrantfile/dialects.ts';
-import { block, rubyComment, rubyString } from './lab/providers/vagrantfile/ruby.ts';
+import { block, hashComment, rubyString } from './lab/providers/vagrantfile/ruby.ts';
 import { addressOptions, nicsInOrder } from './lab/providers/vagrantfile/machine.ts';
 import { networkName } from './lab/providers/vagrantfile/names.ts';
 import { oldSshPreamble, oldSshSettings } from './lab/providers/vagrantfile/old-ssh.ts';
@@ -46,13 +46,13 @@ function draftOf(request: VagrantfileRequest): Draft {
     `config.vm.box = ${rubyString(request.box.name)}`,
     ...boxSource(request),
     ...baseBoxLines(request),
-    ...rubyComment('Keep the version of the box, so that results stay comparable.'),
+    ...hashComment('Keep the version of the box, so that results stay comparable.'),
     'config.vm.box_check_update = false',
     '',
     `config.vm.boot_timeout = ${options.bootTimeoutSeconds ?? defaultBootTimeoutSeconds}`,
-    ...rubyComment('No folders are shared with the host.'),
+    ...hashComment('No folders are shared with the host.'),
     'config.vm.synced_folder ".", "/vagrant", disabled: true',
-    ...rubyComment("At the first boot, each machine gets its own key instead of Vagrant's well-known one."),
+    ...hashComment("At the first boot, each machine gets its own key instead of Vagrant's well-known one."),
     'config.ssh.insert_key = true',
     ...oldSshSettings(request.platform),
     '',
@@ -76,15 +76,15 @@ function draftOf(request: VagrantfileRequest): Draft {
 
 function headerComment({ lab, topology, platform, provider }: VagrantfileRequest): string[] {
   return [
-    ...rubyComment(
+    ...hashComment(
       `Lab ${lab}: ${topology.nodes.length} machines with ${platform.title}, under ${providerTitles[provider]}.`,
     ),
     '#',
     ...topology.networks.flatMap(({ name, cidr, purpose }) =>
-      rubyComment(`Network ${name}, ${cidr}: ${purpose}.`),
+      hashComment(`Network ${name}, ${cidr}: ${purpose}.`),
     ),
     ...topology.serviceAddresses.flatMap(({ address, network }) =>
-      rubyComment(
+      hashComment(
         `Address ${addressOf(address)} on ${network} is the service address. The cluster sets it on the active server.`,
       ),
     ),

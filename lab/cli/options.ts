@@ -60,29 +60,27 @@ export const jobsOption = new Option(
   .env('LAB_JOBS')
   .argParser((text) => countOf('--jobs', text, 1, 1000));
 
-type RunOptions = Partial<Record<'client' | 'load' | 'repeat', string> & { jobs: number }>;
+type RunOptions = Partial<
+  Record<'client' | 'load' | 'repeat' | 'seed' | 'maxStall', string> & { jobs: number }
+>;
 
 /** Adds the options of the commands that run scenarios. */
 export function withRunOptions<Args extends unknown[], Options extends OptionValues>(
   command: Command<Args, Options, GlobalOptions>,
+  defaultSeedHelp = 'random with --repeat, else no delay',
 ) {
   // Not chained, to avoid nesting commander's inferred types on a generic command.
   command.option('--client <command>', 'also repeat this command on the clients');
   command.option('--load <kind>', 'also write on the clients: files or stream');
   command.option('--repeat <n>', 'run each scenario n times');
   command.addOption(jobsOption);
+  command.option('--seed <n>', `seed for the timing of the faults (default: ${defaultSeedHelp})`);
+  command.option(
+    '--max-stall <seconds>',
+    'longest stall that passes (default: calculated from the settings)',
+  );
   return command as Command<Args, Options & RunOptions, GlobalOptions>;
 }
-
-export const seedOption = new Option(
-  '--seed <n>',
-  'seed for the timing of the faults (default: random with --repeat, else no delay)',
-);
-
-export const maxStallOption = new Option(
-  '--max-stall <seconds>',
-  'longest stall that passes (default: calculated from the settings)',
-);
 
 /** Parses the value of --max-stall, in seconds. */
 export function maxStallOf(text: string | undefined): number | undefined {
@@ -159,7 +157,7 @@ export function parseSecondsToMs(option: string, text: string): number {
   const seconds = Number(text);
   if (seconds > 0 && seconds <= 86_400) return seconds * 1000;
   throw new UsageError(
-    `${option} must be a number of seconds up to 86400, not ${inQuotes(text)}`,
+    `${option} must be a positive number of seconds up to 86400, not ${inQuotes(text)}`,
     `e.g. ${option} 60`,
   );
 }

@@ -42,8 +42,6 @@ export function haltProvenWithin(provenWithinMs: number): Fault {
     },
 
     // A halted machine still has power, so `power(node, 'on')` resets it.
-    heal: async ({ lab, node }) => {
-      await lab.power(node, 'on');
-    },
+    heal: ({ lab, node }) => lab.power(node, 'on'),
   };
 }

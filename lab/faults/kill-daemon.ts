@@ -6,7 +6,7 @@ import { faultFolder } from './parts/reversible-command.ts';
 
 /** Every process of a daemon gets a signal at once: KILL ends it, STOP makes it hang. */
 export function killDaemon(
-  { process: name, service, startsAlone }: Daemon,
+  { process: name, service, startsAlone: useStartNotRestart }: Daemon,
   signal: 'KILL' | 'STOP' = 'KILL',
   limits?: FaultTimeLimits,
 ): Fault {
@@ -15,7 +15,7 @@ export function killDaemon(
   const process = shellQuote(name);
   const stateOf = `sed -n 's/^State:[^A-Za-z]*\\(.\\).*/\\1/p' /proc/$pid/status`;
   const expected = signal === 'KILL' ? ['gone', 'Z', 'X'] : ['T'];
-  const start = `systemctl ${startsAlone === true ? 'start' : 'restart'} --no-block ${shellQuote(service)}`;
+  const start = `systemctl ${useStartNotRestart === true ? 'start' : 'restart'} --no-block ${shellQuote(service)}`;
   return guestFault(
     {
       name: 'kill-daemon',

@@ -1,19 +1,14 @@
 import type { Duplex, Readable, Writable } from 'node:stream';
 import { labClock } from '../util/lab-clock.ts';
 import { ClockTrack } from './clock.ts';
-import {
-  CommandError,
-  InterruptedError,
-  InfrastructureError,
-  TimeoutError,
-  messageOf,
-} from '../util/errors.ts';
+import { CommandError, InterruptedError, InfrastructureError, TimeoutError } from '../util/errors.ts';
 import type { ExecOptions, ExecResult, Machine, RunningCommand } from './machine.ts';
 import { shellQuote } from '../util/shell-quote.ts';
 import { startClockAgent, type ClockAgent } from './clock-agent.ts';
 import { lineSplitter } from '../util/line-splitter.ts';
 import { WallClock } from './wall-clock.ts';
 import { withResolvers } from '../util/concurrent.ts';
+import { within } from '../util/wait.ts';
 
 /** The input and output of a running command. It emits `exit` with the status, and then `close`. */
 export interface CommandChannel extends Duplex {
@@ -124,38 +119,32 @@ export class RemoteMachine implements Machine {
 
   async stream(command: string, onLine: (line: string, hostMs: number) => void): Promise<RunningCommand> {
     const { promise: ended, resolve: finish } = withResolvers<number | null>();
-    const channel = await new Promise<CommandChannel>((resolve, reject) => {
-      let isSettled = false;
-      const cancelTimeout = labClock.after(streamOpensWithinMs, () => {
-        isSettled = true;
-        const quoted = JSON.stringify(command.slice(0, 200));
-        reject(new TimeoutError(`${this.name} to start ${quoted}`, streamOpensWithinMs, 'no answer'));
+    const { promise: opening, resolve, reject } = withResolvers<CommandChannel>();
+    let isSettled = false;
+    this.open(command, (opened) => {
+      if (isSettled) {
+        abandon(opened);
+        return;
+      }
+      let status: number | null = null;
+      opened.on(
+        'data',
+        lineSplitter((line) => {
+          onLine(line, labClock.nowMs());
+        }),
+      );
+      opened.stderr.on('data', () => undefined);
+      opened.on('exit', (code: number | null) => {
+        status = code;
       });
-      this.open(command, (opened) => {
-        cancelTimeout();
-        if (isSettled) {
-          abandon(opened);
-          return;
-        }
-        let status: number | null = null;
-        opened.on(
-          'data',
-          lineSplitter((line) => {
-            onLine(line, labClock.nowMs());
-          }),
-        );
-        opened.stderr.on('data', () => undefined);
-        opened.on('exit', (code: number | null) => {
-          status = code;
-        });
-        opened.on('close', () => {
-          finish(status);
-        });
-        resolve(opened);
-      }).catch((error: unknown) => {
-        cancelTimeout();
-        reject(error instanceof Error ? error : new Error(messageOf(error)));
+      opened.on('close', () => {
+        finish(status);
       });
+      resolve(opened);
+    }).catch(reject);
+    const awaited = `${this.name} to start ${JSON.stringify(command.slice(0, 200))}`;
+    const channel = await within(awaited, streamOpensWithinMs, opening).finally(() => {
+      isSettled = true;
     });
     return {
       ended,
@@ -194,8 +183,9 @@ export class RemoteMachine implements Machine {
 
   async calibrate(readings: number): Promise<void> {
     const starting = (this.agent ??= startClockAgent(this));
+    let agent: ClockAgent | undefined;
     try {
-      const agent = await starting;
+      agent = await starting;
       for (let i = 0; i < readings; i++) {
         const { sentMs, receivedMs, wallMs, monotonicMs } = await agent.read();
         this.wallClock.add({ sentMs, receivedMs, guestMs: wallMs });
@@ -204,12 +194,7 @@ export class RemoteMachine implements Machine {
     } catch (error) {
       // Discard the agent: after a timeout, its late answer could be mistaken for the answer to the next request.
       if (this.agent === starting) this.agent = undefined;
-      starting.then(
-        (agent) => {
-          agent.end();
-        },
-        () => undefined,
-      );
+      agent?.end();
       throw error;
     }
   }

@@ -1,5 +1,6 @@
 import { Duplex } from 'node:stream';
 import ssh2, { type Algorithms } from 'ssh2';
+import { withResolvers } from '../util/concurrent.ts';
 import { InfrastructureError, messageOf } from '../util/errors.ts';
 import { RemoteMachine, type Connection, type CommandChannel } from './remote-machine.ts';
 
@@ -56,27 +57,22 @@ export async function openTerminal(name: string, endpoint: SshEndpoint, command:
   const shortTimeouts = { readyTimeout: 10_000, keepaliveInterval: 2000, keepaliveCountMax: 4 };
   const getEndpoint = (): Promise<SshEndpoint> => Promise.resolve(endpoint);
   await handshake(name, client, getEndpoint, () => true, shortTimeouts);
-  return await new Promise((resolve, reject) => {
-    run(
-      name,
-      client,
-      command,
-      (channel) => {
-        // An ssh2 channel closes only after the peer confirms, and the peer may be down. This wrapper closes at once.
-        const terminal = new Duplex({
-          read: () => undefined,
-          write: (chunk: Buffer, _encoding, done) => void channel.write(chunk, done),
-        });
-        channel.on('data', (chunk: Buffer) => terminal.push(chunk));
-        for (const each of [channel, client]) each.once('close', () => terminal.destroy());
-        resolve(terminal.once('close', () => client.destroy()));
-      },
-      { pty: true },
-    ).catch((error: unknown) => {
-      client.destroy();
-      reject(error instanceof Error ? error : new Error(messageOf(error)));
+  const { promise: opened, resolve } = withResolvers<Duplex>();
+  const attach = (channel: CommandChannel): void => {
+    // An ssh2 channel closes only after the peer confirms, and the peer may be down. This wrapper closes at once.
+    const terminal = new Duplex({
+      read: () => undefined,
+      write: (chunk: Buffer, _encoding, done) => void channel.write(chunk, done),
     });
+    channel.on('data', (chunk: Buffer) => terminal.push(chunk));
+    for (const each of [channel, client]) each.once('close', () => terminal.destroy());
+    resolve(terminal.once('close', () => client.destroy()));
+  };
+  await run(name, client, command, attach, { pty: true }).catch((error: unknown) => {
+    client.destroy();
+    throw error;
   });
+  return await opened;
 }
 
 function connect(name: string, endpoint: () => Promise<SshEndpoint>, onClose: () => void): Connection {

@@ -21,6 +21,7 @@ export interface OwnCluster {
   unchecked: Line[];
   /** The given files that are not cluster configuration, e.g. logs. */
   others: Collected['others'];
+  secrets?: Collected['secrets'];
 }
 
 /** The configuration of one server. A field whose file was not given is undefined (`sbd`, `exports`, `nfsConf`: empty). */

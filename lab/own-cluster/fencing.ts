@@ -4,7 +4,8 @@ import { sectionsOf } from './formats/corosync.ts';
 import { locationsOf, metaOf, resourcesOf } from './resources.ts';
 import { isOff, isOn, optionOf, secondsOf, valueOf, type Option, type Place } from './source.ts';
 import { hasPlaceholder } from './input/placeholders.ts';
-import { attribute, type Element } from './tools/element.ts';
+import { attribute, descendantsOf, type Element } from './tools/element.ts';
+import { unlessThrows } from '../util/errors.ts';
 
 export interface Sbd {
   at: Place;
@@ -24,6 +25,13 @@ export function isSbdDevice({ type }: Resource): boolean {
 
 export function isFencingOff({ cib }: Configuration): boolean {
   return isOff(propertyOf(cib?.properties ?? [], 'fencing-enabled')?.value);
+}
+
+/** Returns the property priority-fencing-delay; undefined if no resource has a priority, because Pacemaker then never waits. */
+export function priorityDelayOf(configuration: Configuration): Option | undefined {
+  const priorities = resourcesOf(configuration).map((each) => metaOf(configuration, each, 'priority'));
+  const hasPriority = priorities.some((each) => (each?.value ?? '0') !== '0');
+  return hasPriority ? optionOf(configuration.cib?.properties, 'priority-fencing-delay') : undefined;
 }
 
 /** Returns the property stonith-watchdog-timeout (or its newer name); undefined if Pacemaker does not rely on a watchdog. */
@@ -71,11 +79,27 @@ export function isUnreliableFenceAgent(type: string): boolean {
   );
 }
 
-/** Returns the devices with which Pacemaker can fence a node, judging by their parameters and location bans. */
+/** Returns the ids of the devices in each fencing level of a node, in the order in which Pacemaker tries the levels. */
+export function fencingLevelsOf({ cib }: Configuration, node: string): string[][] {
+  const isNode = (name: string) => name.toLowerCase() === node.toLowerCase();
+  const matches = (pattern: string) => pattern !== '' && unlessThrows(() => new RegExp(pattern).test(node));
+  return descendantsOf(cib?.configuration, 'fencing-level')
+    .filter((each) => isNode(attribute(each, 'target')) || matches(attribute(each, 'target-pattern')))
+    .toSorted((a, b) => Number(attribute(a, 'index')) - Number(attribute(b, 'index')))
+    .map((each) => attribute(each, 'devices').split(','));
+}
+
+/** Parses a delay of a fence device: one duration for all nodes, or one per node, e.g. `nfs1:0s;nfs2:5s`. */
+export function delaySecondsFor(node: string, value = '0'): number {
+  const own = value.split(/[;\s]/).find((each) => !each.includes(':') || each.startsWith(`${node}:`));
+  return secondsOf(own?.replace(/.*:/, '') ?? '0');
+}
+
+/** Returns the devices with which Pacemaker can fence a node, judging by their parameters, location bans and fencing levels. */
 export function devicesThatCanFence(configuration: Configuration, node: string, nodes: string[]): Resource[] {
   const others = nodes.filter((each) => each !== node);
   const locations = locationsOf(configuration);
-  return resourcesOf(configuration, 'fence').filter((device) => {
+  const able = resourcesOf(configuration, 'fence').filter((device) => {
     const { type, params } = device;
     const ids = [device, ...device.parents].map(({ id }) => id);
     const hostsIn = (name: string): string[] =>
@@ -98,6 +122,10 @@ export function devicesThatCanFence(configuration: Configuration, node: string, 
       !others.every(isBanned)
     );
   });
+  // If a node has levels, Pacemaker uses no other device, and a level succeeds only if all its devices do.
+  const levels = fencingLevelsOf(configuration, node);
+  const working = levels.filter((ids) => ids.every((id) => able.some((each) => each.id === id))).flat();
+  return able.filter(({ id }) => levels.length === 0 || working.includes(id));
 }
 
 /** Returns true if a location constraint always bans its resource from a node. Of rules, only comparisons of node names count. */

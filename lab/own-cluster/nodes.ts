@@ -1,5 +1,5 @@
 import { isIP } from 'node:net';
-import type { Configuration } from './cluster.ts';
+import type { Configuration, OwnCluster } from './cluster.ts';
 import { sectionsOf } from './formats/corosync.ts';
 import type { Host } from './formats/drbd.ts';
 import { wordsOf } from './formats/heartbeat.ts';
@@ -13,12 +13,12 @@ export interface NamedNode {
   at: Place;
 }
 
+const asNode = ({ name, address, at }: Host): NamedNode => ({ name, addresses: [address], at });
+
 /** Returns every list of nodes in the files. DRBD's lists come first, because they must have the exact host names. */
 export function nodeLists({ drbd, haCf, corosync, cib }: Configuration): NamedNode[][] {
   return [
-    ...(drbd?.resources ?? []).map(({ hosts }) =>
-      hosts.map(({ name, address, at }) => ({ name, addresses: [address], at })),
-    ),
+    ...(drbd?.resources ?? []).map(({ hosts }) => hosts.map(asNode)),
     wordsOf(haCf, 'node').map(({ value, at }) => ({ name: value, addresses: [], at })),
     cib?.nodes ?? [],
     corosyncNodes(corosync),
@@ -44,6 +44,14 @@ export function clusterMembersOf({ haCf, corosync, cib }: Configuration): NamedN
   return lists.toSorted((a, b) => b.length - a.length)[0] ?? [];
 }
 
+/** Returns true if a server defines no DRBD resource of its own, while two others do. It then presumably only votes. */
+export function isWitness(server: Configuration, { configurations }: OwnCluster): boolean {
+  const withDisk = configurations.filter(({ drbd, folder }) =>
+    drbd?.resources.some(({ at }) => at.file.startsWith(`${folder}/`)),
+  );
+  return withDisk.length > 1 && !withDisk.includes(server);
+}
+
 export function corosyncNodes(corosync: Configuration['corosync']): NamedNode[] {
   return sectionsOf(corosync, 'nodelist.node').flatMap(({ options }) => {
     const name = optionOf(options, 'name');
@@ -57,17 +65,18 @@ export function ringAddresses({ corosync }: Configuration): string[] {
   return sectionsOf(corosync, 'nodelist.node').flatMap(({ options }) => valueOf(options, 'ring0_addr') ?? []);
 }
 
-/** Returns true if a DRBD host is one of these nodes. */
-export function isAmong(members: readonly NamedNode[], { name, address, at }: Host): boolean {
-  return members.some((each) => isSameMachine(each, { name, addresses: [address], at }));
+/** Returns the members that may be the same machine as `host`, which is one of the `hosts` of a DRBD resource. */
+export function membersOn(members: readonly NamedNode[], host: Host, hosts: readonly Host[]): NamedNode[] {
+  const lists = [members, hosts].map((nodes) => nodes.map(({ name }) => name));
+  return members.filter((each) => isSameMachine(each, asNode(host), lists));
 }
 
 /** Compares addresses as well as names, because a node's name in the cluster may differ from its host name. */
-export function isSameMachine(one: NamedNode, other: NamedNode): boolean {
+export function isSameMachine(one: NamedNode, other: NamedNode, lists: string[][] = []): boolean {
   return (
-    isSameNode(one.name, other.name) ||
-    one.addresses.some((each) => other.addresses.includes(each) || isSameNode(each, other.name)) ||
-    other.addresses.some((each) => isSameNode(each, one.name))
+    isSameNode(one.name, other.name, lists) ||
+    one.addresses.some((each) => other.addresses.includes(each) || isSameNode(each, other.name, lists)) ||
+    other.addresses.some((each) => isSameNode(each, one.name, lists))
   );
 }
 
@@ -76,8 +85,13 @@ export function shortName(host: string): string {
   return host.toLowerCase().replace(/\..*/, '');
 }
 
-/** Returns true if two names refer to the same machine. A name on an additional network often has a suffix, such as alpha-ring0. */
-export function isSameNode(one: string, other: string): boolean {
+/**
+ * Returns true if two names refer to the same machine. A name on an additional network often has a suffix, such as alpha-ring0.
+ * But if one of the `lists` of nodes has both names, such as nas and nas-backup, or nas.east and nas.west, they are two machines.
+ */
+export function isSameNode(one: string, other: string, lists: string[][] = []): boolean {
   const [a, b] = [shortName(one), shortName(other)];
+  if (lists.some((names) => names.includes(one) && names.includes(other))) return one === other;
+  if (lists.some((names) => [a, b].every((name) => names.map(shortName).includes(name)))) return a === b;
   return a === b || a.startsWith(`${b}-`) || b.startsWith(`${a}-`);
 }

@@ -38,7 +38,7 @@ type Report = Pick<OwnCluster, 'unread' | 'skipped' | 'unchecked'>;
  * @throws UsageError if nothing can be read, or the files do not describe one cluster
  */
 export async function readCluster(
-  { sources: given, others, unchecked, unread }: Collected,
+  { sources: given, others, unchecked, unread, secrets }: Collected,
   tools: Tools,
 ): Promise<OwnCluster> {
   // Set aside the `foreign` lines of each script, which are commands for programs other than crm and pcs.
@@ -80,7 +80,7 @@ export async function readCluster(
       ...placeholders.filter((one) => !isHarmlessPlaceholder(one, sources)),
     ].some(({ at }) => sources.some(({ file, kind }) => file === at.file && kind === each.source.kind));
   ensureOneCluster([first, ...further], placeholders.length > 0);
-  return { configurations: [first, ...further], placeholders, others, ...report };
+  return { configurations: [first, ...further], placeholders, others, secrets, ...report };
 }
 
 /** Returns true if the only placeholders in a line are addresses or accounts, which the scheduler ignores. */

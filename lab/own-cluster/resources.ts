@@ -100,7 +100,7 @@ function graphOf(configuration: Configuration): Graph {
     if (value !== undefined) map.get(key)?.push(value);
   };
   const colocate = (one: Resource, other: Resource | undefined): void => {
-    if (other === undefined || isCloned(one) || isCloned(other)) return;
+    if (other === undefined || isInPlainClone(one) || isInPlainClone(other)) return;
     add(beside, one, other);
     add(beside, other, one);
   };
@@ -133,7 +133,7 @@ export function membersOf(configuration: Configuration, id: string): Resource[] 
 }
 
 /** Returns true if a resource is in a clone that is not promotable. */
-export function isCloned({ parents }: Resource): boolean {
+export function isInPlainClone({ parents }: Resource): boolean {
   return parents.some(({ kind }) => kind === 'clone');
 }
 
@@ -201,7 +201,7 @@ export function isPromotable({ parents }: Resource): boolean {
 }
 
 /** Returns true if a resource is in no clone, promotable or not. */
-export function isUncloned({ parents }: Resource): boolean {
+export function isInNoClone({ parents }: Resource): boolean {
   return parents.every(({ kind }) => kind === 'group');
 }
 

@@ -48,7 +48,7 @@ export const Phase = z.strictObject({
   governedBy: z.string().optional(),
   /** The name of that setting. */
   setting: z.string().optional(),
-  /** What makes the client reconnect: its own `retry`; `timeo` (a retry or the NFS mount's timeo); or a `reset` by the server. */
+  /** What makes the client reconnect: its `retry` timer, or a `reset` by the server. `timeo` marks NFS clients, which wait for TCP or for the mount's timeout. */
   timer: z.enum(['retry', 'timeo', 'reset']).optional(),
   /** Ways to shorten the phase; absent if none is known. */
   shorten: z.array(Advice).optional(),
@@ -139,7 +139,7 @@ export const ReadBack = z.strictObject({
   examples: z.array(z.int()),
   /** All lost or damaged sequence numbers, as `[first, last]` ranges. Absent in older records. */
   missing: z.array(z.tuple([z.int(), z.int()])).optional(),
-  /** True if the reader is an outdated replica. The writes that it lacks may still arrive, so they do not count as lost. */
+  /** True if the reader is a replica that is not UpToDate. The writes that it lacks may still arrive, so they do not count as lost. */
   cutOff: z.boolean().optional(),
 });
 export type ReadBack = z.infer<typeof ReadBack>;
@@ -158,7 +158,7 @@ export const ClientResult = z.strictObject({
   acknowledged: z.int().nonnegative(),
   /** The number of failed writes for each error, e.g. `EIO` or `HTTP503`. */
   errors: z.record(z.string(), z.int().positive()),
-  /** Acknowledged writes that at least one reader did not find, ignoring outdated replicas; null if they could not be read back. */
+  /** Acknowledged writes that at least one reader did not find, ignoring replicas that are not UpToDate; null if they could not be read back. */
   lost: z.int().nonnegative().nullable(),
   /** Like `lost`, but for writes that were found altered. */
   damaged: z.int().nonnegative().nullable(),
@@ -199,13 +199,13 @@ export type FaultResult = z.infer<typeof FaultResult>;
 export const HoldingPeriod = z.strictObject({
   /**
    * How that was seen. `address`: the node had the service address, or in older records sent frames with it. `announcement`:
-   * it announced the address by ARP. `service`: it sent data from the port of the service. `replica`: it was primary in DRBD.
+   * it announced the address by ARP. `service`: it sent data from the port of the service. `replica`: it was primary in DRBD, or mounted a shared disk.
    */
   of: z.enum(['address', 'announcement', 'service', 'replica']),
   node: z.string(),
   /** The MAC address that was announced. A node may have several. */
   mac: z.string().optional(),
-  /** The address or the DRBD resource, if there are several. */
+  /** The address, DRBD resource or mount point, if there are several. */
   subject: z.string().optional(),
   fromMs: z.number(),
   toMs: z.number(),
@@ -273,7 +273,7 @@ export const Load = z.strictObject({
       worstLateMs: z.number().nonnegative(),
     }),
   ),
-  /** Delays beyond the limit of their watchdog. */
+  /** Each time that one of these timing probes woke up later than its reporting threshold. */
   late: z.array(z.strictObject({ of: z.string(), atMs: z.number(), lateMs: z.number().nonnegative() })),
   /** The share of CPU time that the hypervisor took from this host. */
   steal: z.array(z.strictObject({ ...cpuShare })),
@@ -338,7 +338,7 @@ export const RunRecord = z.strictObject({
   /** When the clock of the run was 0. */
   startedAt: z.string(),
   durationMs: z.number().nonnegative(),
-  /** All settings of the stack. Without `system`, the guest system is Debian 12. */
+  /** All settings of the stack. If they have no `system` key, the guests ran Debian 12. */
   settings: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
   /** The random wait before the first fault; null if there was none. */
   blow: FaultDelay.nullable(),
@@ -370,7 +370,7 @@ export const RunRecord = z.strictObject({
    * The host: `os`, `cpu`, `cores`, `memoryMib`. Its load: `loadAverage`, `busy`, `steal`. Versions: `node`, `qemu`,
    * `libvirt`, `virtualbox`, `vagrant`, `box`. `image` is the hash of the definition of the system image, and `imageBuild`
    * names its build. `frames` says whether the fabric or the guests saw the network. In virtual time, `mips` and `flushMs` are
-   * the modelled hardware, and `observer` is the version of the commands that run in the guests.
+   * the modelled hardware, and `observer` is the version of lab's monitoring commands, which affect the guests' timing.
    */
   host: z.record(z.string(), z.string()),
   /** null if the host's load was not monitored, as in virtual time. */

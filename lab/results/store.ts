@@ -64,7 +64,7 @@ export interface Store {
   rebuild(): Promise<StoreContents>;
   /**
    * Returns what would be removed; with `remove`, removes it.
-   * @throws HostError if the accepted runs are unknown or a run cannot be removed
+   * @throws HostError if baseline.json cannot be read or a run cannot be removed
    */
   prune(retention: Retention, options: { remove: boolean }): Promise<Pruning>;
 }

@@ -36,12 +36,10 @@ async function recordCrashOrHalt(
       event.kind === 'node-lost' && event.subject === node && zeroMs + event.atMs >= (lastMs ?? 0) - silentMs,
   );
   const lostMs = lastMs !== null && labClock.nowMs() - lastMs > silentMs && !isRecorded ? lastMs : undefined;
+  // Unless the node has just gone silent, the crash may have happened at any time in the run.
+  const uncertaintyMs = lostMs === undefined ? journal.nowMs() : silentMs;
   if (crash !== undefined && !events.some((event) => event.kind === 'kernel-crashed' && event.node === node))
-    journal.note(
-      { source: 'console', node, kind: 'kernel-crashed', text: crash },
-      lostMs,
-      lostMs === undefined ? journal.nowMs() : silentMs,
-    );
+    journal.note({ source: 'console', node, kind: 'kernel-crashed', text: crash }, lostMs, uncertaintyMs);
   if (lostMs === undefined) return;
   if (halt !== undefined)
     journal.note({ source: 'console', node, kind: 'halted-itself', text: halt }, lostMs, silentMs);
@@ -82,7 +80,8 @@ export async function watchSelfResets(lab: Lab, journal: Journal): Promise<SelfR
       if (message !== undefined) await forget(node);
       return message?.startsWith('reboot') === true && isRebootInjected(node) ? undefined : message;
     },
-    // Use the new kernel's boot time as the time of the reset. That is a little late, so it cannot hide two active servers.
+    // Use the new kernel's boot time as the time of the reset. It is slightly after the real reset, so the node counts as active
+    // for too long rather than too briefly, and no overlap with another server is missed.
     note: async (node, message) => {
       const { stdout } = await lab.machine(node).exec('cat /proc/uptime');
       const text = `${node} reset itself (${message})`;

@@ -136,12 +136,8 @@ export async function withLock<T>(directory: string, purpose: string, work: () =
   await makeFolder(directory, { mode: 0o700 }).catch(async (error: unknown) => {
     throw await inaccessible(dirname(directory), error);
   });
-  const lock = await holdLock(lockFile(directory), purpose, { what: `lab ${basename(directory)}` });
-  try {
-    return await work();
-  } finally {
-    await lock.release();
-  }
+  await using _lock = await holdLock(lockFile(directory), purpose, { what: `lab ${basename(directory)}` });
+  return await work();
 }
 
 /** Returns the error for a folder that cannot be accessed. It names the owner, because the usual cause is a lab started with sudo. */

@@ -36,30 +36,26 @@ export async function cachedBuild<T>(
   const cached = await spec.find();
   if (cached !== undefined) return cached;
   return await progress.step(title, async (inner) => {
-    const lock = await holdLock(join(folder, `${id}.lock`), `${activity} ${what}`, { waitMs, signal });
+    await using _lock = await holdLock(join(folder, `${id}.lock`), `${activity} ${what}`, { waitMs, signal });
+    const builtMeanwhile = await spec.find();
+    if (builtMeanwhile !== undefined) return builtMeanwhile;
+    const prefix = `${activity}-${id}-`;
+    for (const entry of await readdir(folder))
+      if (entry.startsWith(prefix)) await rm(join(folder, entry), { recursive: true, force: true });
+    const work = await mkdtemp(join(folder, prefix));
     try {
-      const builtMeanwhile = await spec.find();
-      if (builtMeanwhile !== undefined) return builtMeanwhile;
-      const prefix = `${activity}-${id}-`;
-      for (const entry of await readdir(folder))
-        if (entry.startsWith(prefix)) await rm(join(folder, entry), { recursive: true, force: true });
-      const work = await mkdtemp(join(folder, prefix));
-      try {
-        const out = join(work, 'out');
-        await mkdir(out);
-        await spec.build({ work, out }, inner);
-        await rm(join(folder, target), { recursive: true, force: true });
-        await rename(out, join(folder, target));
-      } finally {
-        await rm(work, { recursive: true, force: true });
-      }
-      const built = await spec.find();
-      if (built === undefined)
-        throw new InfrastructureError(`${what} in ${join(folder, target)} is incomplete`);
-      return built;
+      const out = join(work, 'out');
+      await mkdir(out);
+      await spec.build({ work, out }, inner);
+      await rm(join(folder, target), { recursive: true, force: true });
+      await rename(out, join(folder, target));
     } finally {
-      await lock.release();
+      await rm(work, { recursive: true, force: true });
     }
+    const built = await spec.find();
+    if (built === undefined)
+      throw new InfrastructureError(`${what} in ${join(folder, target)} is incomplete`);
+    return built;
   });
 }
 

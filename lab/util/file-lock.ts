@@ -43,12 +43,12 @@ export async function holdLock(
   file: string,
   purpose: string,
   { what = file, waitMs = 400, signal }: { what?: string; waitMs?: number; signal?: AbortSignal } = {},
-): Promise<Lock> {
+): Promise<Lock & AsyncDisposable> {
   const mine = await newClaim(file);
   const deadline = performance.now() + waitMs;
   for (;;) {
     const taken = await tryToHold(file, mine, purpose);
-    if ('release' in taken) return taken;
+    if ('release' in taken) return { ...taken, [Symbol.asyncDispose]: () => taken.release() };
     if (performance.now() >= deadline)
       throw new HostError(`${what} is in use by ${taken.process} (${taken.purpose})`, taken.hint);
     // Two processes that see each other both give up their claim; a random pause keeps them from colliding again.
@@ -103,12 +103,8 @@ async function tryToHold(file: string, mine: Claim, purpose: string): Promise<Lo
 
 /** Creates the claim file. Write errors are ignored, because locking needs only the file name; so `lab prune` works on a full disk. */
 async function writeClaim(file: string, purpose: string): Promise<void> {
-  const claim = await open(file, 'wx', 0o600);
-  try {
-    await claim.writeFile(purpose).catch(() => undefined);
-  } finally {
-    await claim.close();
-  }
+  await using claim = await open(file, 'wx', 0o600);
+  await claim.writeFile(purpose).catch(() => undefined);
 }
 
 /** Returns the first running process with a claim other than `mine`. Deletes the stale claims and sockets of ended processes. */

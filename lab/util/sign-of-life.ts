@@ -43,10 +43,6 @@ export async function checkLiveness(path: string): Promise<'alive' | 'ended' | '
 /** Calls `work` with a short path to the socket, through /proc/self/fd, because socket paths are limited to 107 bytes (unix(7)). */
 async function withAddress<T>(path: string, work: (short: string) => Promise<T>): Promise<T> {
   if (process.platform === 'win32') return await work(`\\\\.\\pipe\\lab-${basename(path)}`);
-  const folder = await open(dirname(path), 'r');
-  try {
-    return await work(`/proc/self/fd/${folder.fd}/${basename(path)}`);
-  } finally {
-    await folder.close();
-  }
+  await using folder = await open(dirname(path), 'r');
+  return await work(`/proc/self/fd/${folder.fd}/${basename(path)}`);
 }

@@ -43,7 +43,7 @@ export interface Manager {
   files: readonly string[];
   /** Checks the manager's status on a server. Put the membership condition first: `allMembers` ignores the others. */
   status(server: string, others: readonly string[]): Reading<Health>;
-  /** Lists what endangers the next takeover although the server is a member, such as a ban or a dead link. */
+  /** Lists what endangers the next takeover although the server is a member, such as a ban or a dead Corosync link. */
   obstacles?(server: string): Reading<Health>;
   networks: Pick<FaultTargets['networks'], 'heartbeat' | 'serialLine' | 'quorum'>;
   targets: Pick<
@@ -86,7 +86,7 @@ export type Delay = Timer | Budget['terms'][number];
 
 export type Timer = Timing['timers'][number] & {
   phase: PhaseName;
-  /** The terms that this timer adds to the budget (default: one term of `mostSeconds`). */
+  /** The terms that this timer adds to the budget (default: one term, the timer's maximum duration). */
   allowed?: Budget['terms'];
 };
 
@@ -140,7 +140,7 @@ export interface ServiceModel {
   minors: readonly number[];
   /** Where the active server mounts the service's data; empty if the service has no file system. */
   mountPoint: string;
-  /** A server counts as active if it has all these parts and is DRBD Primary. The parts must not depend on settings. */
+  /** A server counts as active if it has all these parts and is DRBD Primary. A part that a setting has disabled stays in the list, but is ignored. */
   parts: readonly Part[];
   /** An additional health check of the active server. */
   whileActive?: ((server: string) => Reading<Health>) | undefined;
@@ -197,7 +197,7 @@ export interface Reading<T> {
 
 /**
  * Something that the active server has, e.g. an address. `read` returns whether this server has it (`here`) and a description for messages
- * (`found`), or undefined if the part does not belong to the service.
+ * (`found`), or undefined if the server's configuration does not use the part.
  */
 export interface Part extends Reading<{ here: boolean; found: string } | undefined> {
   /** Set if a standby may have this part too. */

@@ -1,4 +1,5 @@
 import { audit } from '../../lab/own-cluster/audit/audit.ts';
+import { differentSecrets } from '../../lab/own-cluster/audit/servers-differ.ts';
 import { keepsFromStarting } from '../../lab/own-cluster/audit/finding.ts';
 import type { Topology } from '../../lab/machines/topology.ts';
 import type { OwnCluster, Configuration } from '../../lab/own-cluster/cluster.ts';
@@ -50,6 +51,8 @@ export function designOf(given: OwnCluster, options: TwinOptions, addCaveat: Inp
     throw new NoTwinError(parseError.at, parseError.reason, parseError.hint ?? '');
   for (const { text, at } of given.unchecked)
     addCaveat(at, `${text}, so the twin may differ from your cluster.`);
+  for (const each of differentSecrets(given))
+    addCaveat(each, `${each.message} The twin uses one secret, so it cannot show what that breaks.`);
   const cluster = withAddressAndExport(given, options, addCaveat);
   const [configuration] = cluster.configurations;
   const { cib, haresources, keepalived, sources } = configuration;

@@ -1,6 +1,6 @@
 import { basename, dirname } from 'node:path/posix';
 import type { Resource } from '../../lab/own-cluster/cluster.ts';
-import { kindOf, resourcesOf, isUncloned, type ResourceKind } from '../../lab/own-cluster/resources.ts';
+import { kindOf, resourcesOf, isInNoClone, type ResourceKind } from '../../lab/own-cluster/resources.ts';
 import { linesOf, statementsOf, uncommented, type Source } from '../../lab/own-cluster/source.ts';
 import type { Script } from '../../lab/results/twin-facts.ts';
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
@@ -47,7 +47,7 @@ export function runsUnchanged(input: Input, resource: Resource): boolean {
 
 /** Returns whether this is an uncloned resource that the twin replaces with a dummy. One of these may later be chosen to run lab's test daemon. */
 export function becomesDummy(input: Input, resource: Resource): boolean {
-  return kindOf(resource) === 'other' && !runsUnchanged(input, resource) && isUncloned(resource);
+  return kindOf(resource) === 'other' && !runsUnchanged(input, resource) && isInNoClone(resource);
 }
 
 /** Returns whether a resource of heartbeat or keepalived needs a stand-in, and reports it if so. */

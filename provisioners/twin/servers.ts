@@ -106,7 +106,10 @@ function hostNames({ configuration, mainFile, addCaveat }: Input): string[] {
   const count = Math.max(2, first.length, entries.length, ...lists.map(({ length }) => length));
   if (count > limit) throw new NoTwinError(mainFile, `this cluster has ${count} nodes`, rule);
   const longest = others.find(({ length }) => length === count) ?? [];
-  const known = [...first, ...longest.filter((name) => !first.some((each) => isSameNode(each, name)))];
+  const known = [
+    ...first,
+    ...longest.filter((name) => !first.some((each) => isSameNode(each, name, [longest]))),
+  ];
   const names = [...new Set([...known, ...Array.from({ length: count }, (_, n) => `server${n + 1}`)])]
     .slice(0, count)
     .map((name) => plainWord(name, 'the host name', mainFile));

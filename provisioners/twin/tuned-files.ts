@@ -33,10 +33,10 @@ export function changedTunables(
   });
 }
 
-/** Splits a line around an option's value. Handles `name value`, `name: value`, `name=value` and a CIB's nvpair. */
+/** Splits a line around an option's value. Handles `name value`, `name: value`, `name=value`, `(name) : value` and a CIB's nvpair. */
 function splitLine(line: string, { name, value }: Option): Pick<SettingLine, 'before' | 'after'> | undefined {
   const [, before, after = ''] =
-    new RegExp(`^(.*?${wordPattern(name)}(?:" value)?[\\s:="']+)${wordPattern(value)}(.*)$`, 'i').exec(
+    new RegExp(`^(.*?${wordPattern(name)}(?:" value)?[\\s:="')]+)${wordPattern(value)}(.*)$`, 'i').exec(
       line,
     ) ?? [];
   return before === undefined ? undefined : { before, after };

@@ -15,7 +15,7 @@ import {
 import { phaseChanges, phaseMedians, type PhaseChange } from '../night/phases.ts';
 import { distributionOf, sumByName } from '../../lab/util/statistics.ts';
 import { countVerdicts } from '../run/verdict.ts';
-import { sum } from '../../lab/results/figures.ts';
+import { highest, sum } from '../../lab/results/figures.ts';
 
 export interface ComparedNight {
   night: Night;
@@ -110,8 +110,7 @@ function compareCell(
   const [lastA, lastB] = [runsA.at(-1), runsB.at(-1)];
   const [versionsA, versionsB] = [lastA, lastB].map((run) => run && versions.get(run.versionsDigest));
   const phases = phaseChanges(phaseMedians(judgedA), phaseMedians(judgedB), comparable);
-  const size = (each: PhaseChange): number => Math.abs((each.nowSeconds ?? 0) - (each.beforeSeconds ?? 0));
-  const [largest] = phases.toSorted((one, other) => size(other) - size(one));
+  const largest = highest(phases, (each) => Math.abs((each.nowSeconds ?? 0) - (each.beforeSeconds ?? 0)));
   return {
     cell: key,
     a: countsOf(key, a, runsA),

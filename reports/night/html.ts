@@ -15,9 +15,9 @@ import { isVirtual } from '../../lab/results/host-class.ts';
 /** Renders a night as a self-contained page that links to the pages of its runs. */
 export function renderNightHtml(report: NightReport): string {
   const view = nightView(report);
-  const { night } = report;
+  const { night, judgement } = report;
   const body = h`<a class="skip" href="#matrix">Skip to the matrix</a>
-${header(view)}
+${header(report)}
 <main>
 ${figures(view)}
 ${matrixSection(view)}
@@ -28,11 +28,11 @@ ${cellSection(view)}
 ${factSection(view)}
 </main>
 <footer class="note"><p>Night ${night.id}. docs/nightly.md explains this page.</p></footer>`;
-  return renderPage(`${view.verdictWord.word}: ${night.id}`, body, { ownStyle: nightStyle });
+  return renderPage(`${verdictWords[judgement.verdict].word}: ${night.id}`, body, { ownStyle: nightStyle });
 }
 
-function header({ report: { night, judgement }, verdictWord }: NightView): Html {
-  return h`<header class="top"><p class="what">${badge(judgement.verdict, verdictWord)} <b>${night.id}</b></p>
+function header({ night, judgement }: NightReport): Html {
+  return h`<header class="top"><p class="what">${badge(judgement.verdict, verdictWords[judgement.verdict])} <b>${night.id}</b></p>
 <h1>${nonBreaking(judgement.sentence)}</h1>
 <p class="meta">${night.hostClass} · ${night.provider} · <time datetime="${night.startedAt}">${wallTime(night.startedAt)}</time> · ${lengthOf(night)}${
     night.shard !== null && ` · shard ${night.shard.index} of ${night.shard.of}`

@@ -11,7 +11,7 @@ const maxSectionLines = 200;
 export function renderNightMarkdown(report: NightReport): string {
   const view = nightView(report);
   const { night, judgement } = report;
-  const { word, sign } = view.verdictWord;
+  const { word, sign } = verdictWords[judgement.verdict];
   const gaps = view.gaps.map((gap) => `- ${escapeMarkdown(gap.text)}`);
   const changes = view.changes.map(
     (each) => `- ${escapeMarkdown(each.change)} (${counted(each.cells.length, 'cell')})`,

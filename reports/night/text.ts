@@ -33,7 +33,7 @@ export function renderNightText(report: NightReport, options: Layout): string {
   const gaps = view.gaps.flatMap((gap) => hanging('  ', gap.text, width));
   return paragraphs([
     [
-      `${paint(styles[verdict], view.verdictWord.word.toUpperCase())}  ${paint('bold', printable(report.night.id))}`,
+      `${paint(styles[verdict], verdictWords[verdict].word.toUpperCase())}  ${paint('bold', printable(report.night.id))}`,
       ...wrap(sentence, width),
     ],
     matrixLines(view, width, paint),

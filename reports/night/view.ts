@@ -57,7 +57,6 @@ export interface Gap {
 /** The data of a night, prepared for all report formats. */
 export interface NightView {
   report: NightReport;
-  verdictWord: VerdictWord;
   /** Names of rows and columns of the matrix, in the order of the plan. */
   rows: readonly string[];
   scenarios: readonly string[];
@@ -77,7 +76,6 @@ export function nightView(report: NightReport): NightView {
   const scenarios = [...new Set(cells.map(({ cell }) => cell.scenario))];
   return {
     report,
-    verdictWord: verdictWords[report.judgement.verdict],
     rows: [...new Set(cells.map(({ row }) => row))],
     scenarios,
     cellsInRow: (row) =>

@@ -17,6 +17,7 @@ import { shortSeconds } from '../shared/figures.ts';
 import { savedByDetection } from './estimated-stall.ts';
 import { expectsNoTakeover } from './explain/parts.ts';
 import { isStallUnfinished } from './verdict.ts';
+import { overlapsOf } from '../../lab/results/overlaps.ts';
 import { changedLines } from '../../lab/results/twin-facts.ts';
 
 /** A change of a setting that would have shortened a wait. */
@@ -72,8 +73,12 @@ export function changesOf(record: AdviceInput): Change[] {
       changes.set(key, { ...better, seconds, savesLockSeconds });
     }
   };
+  // After lost data or two active servers, do not suggest a quicker takeover: it would make a split brain more likely.
+  const wasUnsafe =
+    hasLoss(record.clients) || overlapsOf(record.tenures ?? []).some(({ of }) => of === 'replica');
   for (const window of windows)
     for (const phase of phasesOf(window)) {
+      if (wasUnsafe && ['detect', 'fence'].includes(phase.name)) continue;
       const gain = bestGain(phase, window, record);
       if (gain !== undefined) add(changeFrom(gain.tuning, gain.savesSeconds, phase, window.name));
       else if (!hasCalculatedAdvice(phase) && deservesAdvice(phase, window))
@@ -95,6 +100,7 @@ export function changesOf(record: AdviceInput): Change[] {
 
 type AdviceInput = Pick<RunRecord, 'windows' | 'settings' | 'locks' | 'events' | 'twin'> & {
   clients: (Losses & { errors: object })[];
+  tenures?: RunRecord['tenures'];
 };
 
 /** If writes failed with EACCES, suggests starting the service address after the export, even if that saves no time. */
@@ -156,11 +162,10 @@ function bestGain(phase: Phase, window: Window, record: AdviceInput): Gain | und
   return safest ?? highest(gains, ({ savesSeconds }) => savesSeconds);
 }
 
-function allGains(phase: Phase, window: Window, { settings, events, clients }: AdviceInput): Gain[] {
+function allGains(phase: Phase, window: Window, { settings, events }: AdviceInput): Gain[] {
   const seconds = phase.seconds ?? 0;
   const stallSeconds = window.stallSeconds ?? 0;
-  // If data was lost, do not suggest a quicker takeover: it would make a split brain more likely.
-  if (phase.name === 'detect' && !hasLoss(clients))
+  if (phase.name === 'detect')
     return shorterDetections(settings).map((tuning) => ({
       tuning,
       savesSeconds: savedByDetection(window, phase, tuning, events),

@@ -1,5 +1,7 @@
 import { isFindingId } from '../../lab/own-cluster/audit/catalogue.ts';
 import { maxStallIn, type RunRecord } from '../../lab/results/record.ts';
+import { serverAt } from '../../lab/results/state/story/find-events.ts';
+import { happeningsOf } from '../../lab/results/state/story/happenings.ts';
 import { managerOf } from '../../lab/results/state/story/name-settings.ts';
 import type { KeptFinding } from '../../lab/results/twin-facts.ts';
 import { printable } from '../../lab/util/printable.ts';
@@ -65,6 +67,8 @@ export function findingLines(found: readonly ConfirmedFinding[], width: number):
 export function preventionSentence(record: RunRecord): string {
   const { twin, settings } = record;
   const { split, isFenced, stale } = factsOf(record);
+  if (split !== undefined && isFrozenUnderSbd(record))
+    return "The twin's software watchdog cannot reset a paused server. With a hardware watchdog, your result may differ.";
   const idsWithSameAdvice =
     /^(?:no-fencing|stale-takeover|handler-never-called|forced-promotion|boots-alone|ignores-quorum)$/;
   if (confirmedFindings(record).some(({ id }) => idsWithSameAdvice.test(id))) return '';
@@ -76,6 +80,14 @@ export function preventionSentence(record: RunRecord): string {
   const hasPolicy = (settings['drbd.fencing'] ?? 'dont-care') !== 'dont-care';
   return hasPolicy || (twin !== undefined && stale.bootedWithoutPeer) ? '' : advice.stale;
 }
+
+/** Returns true if Pacemaker regarded a paused server as fenced by SBD, although that server had not been reset. */
+const isFrozenUnderSbd = (record: RunRecord): boolean =>
+  'sbd.watchdogTimeout' in record.settings &&
+  record.events.some(
+    ({ kind, subject = '', atMs }) =>
+      kind === 'fence-confirmed' && serverAt(happeningsOf(record), subject, atMs)?.power === 'frozen',
+  );
 
 const preventionAdvice = {
   builtIn: {

@@ -101,7 +101,7 @@ function becauseClause({ causes, unexplainedSeconds, windows, seconds }: Outage)
       ? `; the last ${shortSeconds(retrySeconds)} are spent waiting for the clients to retry`
       : '';
   if (causes.length > 0) return `, because ${causes.join(', and ')}${retries}${unknown}`;
-  const [longest] = phases.toSorted((a, b) => (b.seconds ?? 0) - (a.seconds ?? 0));
+  const longest = highest(phases, (phase) => phase.seconds ?? 0);
   if (longest === undefined || unknown !== '' || /^(?:open|write|trouble)$/.test(longest.name))
     return unknown;
   const share = (longest.seconds ?? 0) > seconds / 2 ? 'most of it' : 'the longest part';

@@ -11,6 +11,7 @@ import {
   problemsOf,
   published,
   sound,
+  typed,
   type Files,
 } from './files.ts';
 
@@ -217,6 +218,121 @@ const bad: [Files, ...string[]][] = [
     'servers-differ app2/etc/default/sbd:6',
   ],
 ];
+
+describe('lab audit of nodes whose names begin with the name of another', () => {
+  const names: Files = { files1: 'nas', files2: 'nas-backup', witness: 'nas-vote' };
+  const renamed = (text: string) =>
+    text.replace(/\b(?:files[12]|(?<!-)witness)\b/g, (name) => names[name] ?? '');
+  const files = Object.fromEntries(
+    Object.entries(filesOf('three-nodes')).map(([file, text]) => [file, renamed(text)]),
+  );
+
+  it('finds what it finds with other names', async () => {
+    expect(await problemsOf(folderWith(files))).to.deep.equal(
+      await problemsOf(folderWith(filesOf('three-nodes'))),
+    );
+  });
+
+  it('tells names apart that differ only in their domain', async () => {
+    const inDomains = Object.entries(files).map(
+      ([file, text]) => [file, text.replaceAll('nas-', 'nas.')] as const,
+    );
+    expect(await problemsOf(folderWith(Object.fromEntries(inDomains)))).to.deep.equal([]);
+  });
+
+  it('finds a misspelt host of DRBD', async () => {
+    const misspelt = edited(
+      files,
+      'files.res',
+      'nas-backup { address 198.51.100.12',
+      'nas-bakup { address 198.51.100.22',
+    );
+    expect(await problemsOf(folderWith(misspelt))).to.include('unknown-node files.res:16');
+  });
+
+  it('finds a node that only Pacemaker knows', async () => {
+    const stale = edited(
+      files,
+      'crm.txt',
+      /^/,
+      'node 4: nas-old\nnode 1: nas\nnode 2: nas-backup\nnode 3: nas-vote\n',
+    );
+    expect(await problemsOf(folderWith(stale))).to.include('unknown-node crm.txt:1');
+  });
+
+  it('gives the twin all three names', async () => {
+    const { stdout } = await typed('plan', folderWith(files));
+    expect(stdout)
+      .to.contain('nas-vote')
+      .and.not.match(/\bserver\d/);
+  });
+});
+
+describe('lab audit of one folder for each server', () => {
+  const folders = (a: Files, b: Files) => folderWith({ ...below('a', a), ...below('b', b) });
+  const differences = async (a: Files, b: Files) =>
+    (await findingsOf(folders(a, b))).flatMap(({ id, message }) => (id === 'servers-differ' ? message : []));
+  const withSecret = (secret: string) => edited(pacemaker, 'orders.res', 'do-not-keep-1', secret);
+  const { exports = '', ...withoutExports } = filesOf('heartbeat-nfs');
+
+  it('finds different secrets of DRBD, and does not print them', async () => {
+    expect(await differences(pacemaker, withSecret('do-not-keep-2'))).to.deep.equal([
+      'The shared-secret of resource orders differs between a/orders.res:6 and b/orders.res:6.',
+    ]);
+    const { stdout } = await typed('plan', folders(pacemaker, withSecret('do-not-keep-2')));
+    expect(stdout).to.contain('The twin uses one secret').and.not.contain('do-not-keep');
+  });
+
+  it('finds different passwords of VRRP, of which only eight characters count', async () => {
+    const withPassword = (password: string) =>
+      edited(
+        filesOf('keepalived'),
+        'keepalived.conf',
+        'advert_int 1',
+        `authentication {\nauth_type PASS\nauth_pass ${password}\n}`,
+      );
+    expect(await differences(withPassword('12345678a'), withPassword('12345678b'))).to.deep.equal([]);
+    expect(await differences(withPassword('one'), withPassword('two'))).to.deep.equal([
+      'The auth_pass of virtual router 51 differs between a/keepalived.conf:14 and b/keepalived.conf:14.',
+    ]);
+  });
+
+  for (const mask of ['replaced-by-lab', '********'])
+    it(`does not compare a secret with ${mask}`, async () => {
+      expect(await differences(pacemaker, withSecret(mask))).to.deep.equal([]);
+    });
+
+  it('finds exports that only one server has', async () => {
+    const complete = { ...withoutExports, exports };
+    expect(await differences(complete, withoutExports)).to.deep.equal([
+      'The folder b lacks the file exports.',
+    ]);
+    expect(
+      await differences(complete, { ...complete, 'etc/exports.d/new.exports': '/srv/new *(rw)\n' }),
+    ).to.deep.equal(['The folder a lacks the file new.exports.']);
+  });
+
+  it('expects no DRBD resource on a node that only votes', async () => {
+    const { 'files.res': res = '', ...rest } = filesOf('three-nodes');
+    const witness = { ...rest, 'global_common.conf': 'global { usage-count no; }\n' };
+    const server = { ...witness, 'files.res': res };
+    const all = { ...below('files1', server), ...below('files2', server), ...below('witness', witness) };
+    expect((await findingsOf(folderWith(all))).filter(({ severity }) => severity !== 'note')).to.deep.equal(
+      [],
+    );
+  });
+
+  it('accepts the same lines under another name, and one header of the SBD disk', async () => {
+    expect(
+      await differences(
+        { ...withoutExports, exports },
+        { ...withoutExports, 'etc/exports.d/home.exports': exports },
+      ),
+    ).to.deep.equal([]);
+    const { 'sbd.txt': header = '', ...rest } = filesOf('sbd');
+    expect(await differences({ ...rest, 'sbd.txt': header }, rest)).to.deep.equal([]);
+  });
+});
 
 describe('lab audit', () => {
   for (const [name, files] of Object.entries(good))

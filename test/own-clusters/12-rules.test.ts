@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 import {
+  below,
   edited,
   filesOf,
   findingsOf,
@@ -17,7 +18,7 @@ const corosync = (from: string | RegExp, to: string) => edited(pacemaker, 'coros
 const plus = (lines: string, files = pacemaker) => crm(/$/, `${lines}\n`, files);
 const withoutHandlers = res(/ {4}(?:fence-peer|after-resync).*\n/g, '');
 const unconstrained = crm(/^(?:colocation|order).*/gm, '');
-const longDelay = plus('property stonith-timeout=20 priority-fencing-delay=30');
+const longDelay = plus('property stonith-timeout=20 priority-fencing-delay=30\nrsc_defaults priority=1');
 const exported = (line: string) => ({ ...heartbeat, exports: `${line}\n` });
 const onZfs = crm(/Filesystem.*ext4/, 'ZFS params pool=tank', smallCluster);
 const voting = (from: string | RegExp, to: string, name = 'quorum-device') =>
@@ -223,6 +224,10 @@ const cases: Record<string, [Files, ...string[]]> = {
     voting('two_node: 1', 'device {\nmodel: net\nnet {\nhost: 192.0.2.20\n}\n}', 'sbd'),
     'sbd-needs-disk sbd.txt:2',
   ],
+  'priority-fencing-delay without a priority': [
+    crm(' priority=1', '', filesOf('sbd')),
+    'fence-race crm.txt:14',
+  ],
   'one device for both, without a delay': [crm(/^property.*/m, '', filesOf('sbd')), 'fence-race crm.txt:14'],
   'a plain clone of DRBD 9': [
     {
@@ -243,11 +248,20 @@ const cases: Record<string, [Files, ...string[]]> = {
   'no fencing, and no data': [stateless('property stonith-enabled=false'), 'no-fencing crm.txt:3'],
   'a database that replicates itself': [
     stateless(
-      'primitive db pgsqlms\nclone dbs db meta promotable=true\ncolocation a inf: address dbs:Promoted\nprimitive off stonith:fence_apc params delay=5',
+      'primitive db pgsqlms\nclone dbs db meta promotable=true\ncolocation a inf: address dbs:Promoted\nprimitive off stonith:fence_apc params pcmk_delay_max=5',
     ),
     'not-checked crm.txt:3',
   ],
   'a check of keepalived without a weight': [vrrp('')],
+  'a weight beside a check without one': [
+    edited(
+      vrrp('weight -20'),
+      'etc/keepalived/conf.d/a.conf',
+      'notify_master',
+      'track_process {\nnginx weight 0\n}\n$&',
+    ),
+    'no-takeover etc/keepalived/conf.d/a.conf:8',
+  ],
   'a weight with nopreempt': [vrrp('weight -20'), 'no-takeover! etc/keepalived/conf.d/a.conf:8'],
   'a weight of a check that stops keepalived': [
     vrrp('weight -20', 'pgrep nginx || systemctl stop keepalived'),
@@ -334,9 +348,71 @@ describe('the rules of the audit', () => {
     ...edited(vrrp(''), 'etc/keepalived/keepalived.conf', /$/, 'include more.d/*.cfg\n'),
     'etc/hostname': 'web1\n',
   };
+  const qdevice = filesOf('quorum-device');
+  const withPing = edited(heartbeat, 'ha.cf', /$/, 'ping 203.0.113.1\n');
+  const withIpfail = edited(withPing, 'ha.cf', /$/, 'respawn hacluster /usr/lib64/heartbeat/ipfail\n');
+  const secondDelay = (delay: string) => crm('list=DB_2.example.com', `$& ${delay}`);
+  const sbdDelay = (delay: string) =>
+    crm('scsi-sbd', `$& pcmk_delay_base=${delay}`, crm(/^property.*/m, '', filesOf('sbd')));
+  const withoutHostLists = crm(/ pcmk_host_list=\S+/g, '');
+  const withLevels = (levels: string) =>
+    plus(`primitive kdump stonith:fence_kdump\nfencing_topology nfs1: ${levels}`, qdevice);
+  const watchdogFor = (hosts: string) =>
+    crm(
+      /primitive power-nfs2.*\n.*/,
+      `primitive watchdog stonith:fence_watchdog params pcmk_host_list=${hosts}`,
+      withoutDisk,
+    );
+  const shortOff = crm('delay=4', 'delay=30 pcmk_reboot_timeout=120 pcmk_off_timeout=30');
+  const withWeight = (weight: number) => {
+    const server = (priority: number) =>
+      edited(vrrp(`weight ${weight}`), 'etc/keepalived/conf.d/a.conf', 'nopreempt', `priority ${priority}`);
+    return { ...below('web1', server(110)), ...below('web2', server(100)) };
+  };
+  const pingScore = (multiplier: number) =>
+    plus(
+      pingRule.replace('params', `params multiplier=${multiplier}`).replace(/-inf.*/, 'pingd: defined pingd'),
+    );
+  const tunedLinks = corosync(
+    'transport: knet',
+    '$&\ninterface {\nlinknumber: 0\n}\ninterface {\nlinknumber: 1\n}',
+  );
+  const pcsLevels = (...levels: string[]) =>
+    edited(
+      filesOf('shared-disk'),
+      'setup.sh',
+      /$/,
+      `pcs stonith create kd fence_kdump\n${levels.map((each) => `pcs stonith level add ${each}\n`).join('')}`,
+    );
   const notes: [string, Files, Files][] = [
     ['one-link', edited(heartbeat, 'ha.cf', 'eth0 eth1', 'eth0'), heartbeat],
-    ['clients-unwatched', heartbeat, edited(heartbeat, 'ha.cf', /$/, 'ping 203.0.113.1\n')],
+    ['clients-unwatched', heartbeat, withIpfail],
+    ['clients-unwatched', withPing, withIpfail],
+    ['clients-unwatched', plus(pingRule.replace(/location.*/, '')), plus(pingRule)],
+    ['fence-race', secondDelay('pcmk_delay_base=4s'), secondDelay('pcmk_delay_base=9s')],
+    ['fence-race', secondDelay('delay=4'), secondDelay('delay=4 pcmk_delay_max=5')],
+    ['fence-race', sbdDelay('5s'), sbdDelay('"app1:0s;app2:5s"')],
+    ['fence-race', plus('property no-quorum-policy=ignore', qdevice), qdevice],
+    ['no-fencing', crm(/primitive ipmi2.*\n.*/, '', withoutHostLists), withoutHostLists],
+    ['no-fencing', withLevels('kdump,power-nfs1'), withLevels('kdump power-nfs1')],
+    ['no-fencing', withLevels('kdump'), withLevels('power-nfs1')],
+    ['no-fencing', watchdogFor('nfs1'), watchdogFor('"nfs1 nfs2"')],
+    ['fence-delay-eats-timeout', crm('delay=4', 'delay=70 pcmk_off_timeout=200'), shortOff],
+    ['fence-delay-eats-timeout', plus('property stonith-action=off', shortOff), shortOff],
+    ['fence-delay-eats-timeout', longDelay, crm('rsc_defaults priority=1', '', longDelay)],
+    ['stale-takeover', edited(heartbeat, 'ha.cf', /respawn.*/, ''), heartbeat],
+    [
+      'policy-without-handler',
+      edited(heartbeat, 'drbd.conf', 'drbd-peer-outdater', 'crm-fence-peer.sh'),
+      heartbeat,
+    ],
+    ['state-stays-behind', crm(' nfsserver ', ' systemd:nfs-server ', qdevice), qdevice],
+    ['no-takeover', withWeight(2), withWeight(-20)],
+    ['stale-takeover', res('crm-fence-peer.sh', 'drbd-peer-outdater'), pacemaker],
+    ['stale-takeover', res(/disk \{ fencing.*/, 'options { quorum 1; }', withoutHandlers), pacemaker],
+    ['clients-unwatched', pingScore(1), pingScore(1000)],
+    ['one-link', edited(tunedLinks, 'corosync.conf', /ring1_addr.*/g, ''), tunedLinks],
+    ['no-fencing', pcsLevels('1 nfs1 kd'), pcsLevels('1 nfs1 kd', '2 nfs1 power-nfs1')],
     ['no-fencing', crm(/DB_[12].example.com(?: \\\n +delay=4)?/g, '$& meta target-role=stopped'), pacemaker],
     [
       'no-fencing',
@@ -385,6 +461,22 @@ describe('the rules of the audit', () => {
     ['racy-unfencing', pacemaker, res('after-resync-target', 'unfence-peer')],
     ['unwatched', heartbeat, edited(heartbeat, 'haresources', 'backup', 'mon')],
   ];
+  it('only warn of a missing promotion if DRBD may promote itself at boot', async () => {
+    const unmanaged = {
+      ...stateless('primitive files Filesystem params device=/dev/drbd0 directory=/srv fstype=ocfs2'),
+      'nfs.res': qdevice['nfs.res'] ?? '',
+      'proc/drbd': 'version: 8.4.11',
+    };
+    const atBoot = edited(
+      unmanaged,
+      'nfs.res',
+      'net {',
+      'startup { become-primary-on both; } net { allow-two-primaries;',
+    );
+    expect(await verdictsOf(unmanaged)).to.include('never-promoted! crm.txt:3');
+    expect(await verdictsOf(atBoot)).to.include('never-promoted crm.txt:3');
+  });
+
   it('blame a node in standby only if no other node is left', async () => {
     const remedies = async (lines: string) =>
       (

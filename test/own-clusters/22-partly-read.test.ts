@@ -114,7 +114,12 @@ const cases: Record<string, [Files, ...string[]]> = {
   ],
   'a link that was saved as a file': [
     {
-      ...edited(pacemaker, 'crm.txt', /$/, 'property stonith-timeout=20 priority-fencing-delay=30\n'),
+      ...edited(
+        pacemaker,
+        'crm.txt',
+        /$/,
+        'property stonith-timeout=20 priority-fencing-delay=30\nrsc_defaults priority=1\n',
+      ),
       'installed-rpms': 'lists/rpm',
       'lists/rpm': 'pacemaker-2.1.6-1.el9',
     },

@@ -53,6 +53,26 @@ describe('the plan of a twin', () => {
     for (const line of writing) expect(line).to.include(' || ');
   });
 
+  it('allows time for priority-fencing-delay only if a resource has a priority', async () => {
+    const termsOf = async (files: Record<string, string>) => {
+      const path = folderWith(files);
+      const twin = twinOf(await readCluster(await collect(path), await tools()), {
+        name: 'a',
+        path,
+        options: {},
+      });
+      const takeover = { cause: 'node-lost', from: 'app1', to: 'app2', emulated: true } as const;
+      const settings = resolveSettings(twin, 'current', {});
+      return JSON.stringify([twin.budget(takeover, settings), twin.phases(takeover, settings)]);
+    };
+    expect(await termsOf(filesOf('sbd')))
+      .to.contain('priority-fencing-delay')
+      .and.contain('sbd.msgwait=10 (sbd.txt:5)');
+    expect(await termsOf(edited(filesOf('sbd'), 'crm.txt', ' priority=1', ''))).to.not.contain(
+      'priority-fencing-delay',
+    );
+  });
+
   it('says what becomes of a unit that only one server has', async () => {
     const shared = Object.entries(filesOf('sbd')).flatMap(([name, text]) =>
       ['app1', 'app2'].map((server) => [`${server}/${name}`, text] as const),

@@ -24,7 +24,7 @@ export function wasUnavoidable(
   return spans.length > 0 && spans.every(lackedServer);
 }
 
-/** Returns each period from a client's last acknowledged write to its first harmful error. Nothing later can excuse that error. */
+/** Returns each period from a client's last acknowledged write to its first harmful error. It ends there, so that a later loss of all servers does not excuse the error. */
 function outagesWithErrors({ clients }: RunRecord): Span[] {
   return clients.flatMap(({ workload, samples: { endMs, error } }) => {
     const gaps = new Map<number, number>();

@@ -52,15 +52,11 @@ interface NightRun {
 export async function runPrepared(host: NightHost, prepared: PreparedNight, run: NightRun): Promise<Night> {
   await makeFolder(host.home, { mode: 0o700 });
   // Two nights in one working folder would use the same labs.
-  const lock = await holdLock(join(host.home, 'nightly.lock'), 'running a night');
-  try {
-    await openStore(host.out).makeReady();
-    const night = run.resumed ? prepared.night : await withFreeId(host.out, prepared.night);
-    const inWorkers = prepared.plan.slots > 1 && prepared.provider.copyOptions !== undefined;
-    return await host.withRunner(inWorkers, (runner) => runWith(runner, host, { ...prepared, night }, run));
-  } finally {
-    await lock.release();
-  }
+  await using _lock = await holdLock(join(host.home, 'nightly.lock'), 'running a night');
+  await openStore(host.out).makeReady();
+  const night = run.resumed ? prepared.night : await withFreeId(host.out, prepared.night);
+  const inWorkers = prepared.plan.slots > 1 && prepared.provider.copyOptions !== undefined;
+  return await host.withRunner(inWorkers, (runner) => runWith(runner, host, { ...prepared, night }, run));
 }
 
 async function runWith(

@@ -14,12 +14,11 @@ import { print, printJson } from '../output.ts';
 import { scenarioNamed, stacks } from '../registry.ts';
 import { filesOfStack } from '../load/built-in-files.ts';
 import { twinFrom } from '../load/load-twin.ts';
-import { openCluster, type OpenedCluster } from '../load/open-cluster.ts';
+import { askAboutConfigurations, openCluster, type OpenedCluster } from '../load/open-cluster.ts';
 import { collect } from '../../own-cluster/input/collect.ts';
 import { annotationsOf, sarifOf, type Locate } from '../../../reports/audit/for-ci.ts';
 import { simulatedOutcomes, clusterSummary } from '../../own-cluster/audit/summary.ts';
 import { withAccepted } from '../../own-cluster/audit/accept.ts';
-import { askPacemakerAndCorosync } from '../../own-cluster/audit/ask/answers.ts';
 import { catalogue } from '../../own-cluster/audit/catalogue.ts';
 import { asSentence } from '../../util/sentence.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
@@ -61,9 +60,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         context,
       );
       const { cluster, tools, own: ownConfig, config } = opened;
-      const answers = await Promise.all(
-        cluster.configurations.map((each) => askPacemakerAndCorosync(each, tools)),
-      );
+      const answers = await askAboutConfigurations(cluster, tools);
       const { subject, twinNotes } =
         builtIn === undefined ? await planTwin(opened, path, context) : { subject: builtIn, twinNotes: [] };
       const stackArguments = [

@@ -49,7 +49,16 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const places = written.flatMap(({ server, replaced }) =>
         replaced.map((at) => `  ${server}/${placeText(at)}`),
       );
-      const secrets = compareSecrets(servers);
+      const compared = compareSecrets(servers).map((secret) => ({
+        ...secret,
+        files: [...new Set(secret.places.map(({ server, at }) => `${server}/${at.file}`))],
+      }));
+      const secrets = {
+        differentSecrets: compared.flatMap(({ name, files, differs }) => (differs ? { name, files } : [])),
+        uncomparedSecrets: compared.flatMap(({ name, files, notFoundOn }) =>
+          notFoundOn.length > 0 ? { name, files, notFoundOn } : [],
+        ),
+      };
       const lines = [
         ...written.flatMap(({ server, files }) => [`${server}:`, ...files.map((path) => `  ${path}`)]),
         '',

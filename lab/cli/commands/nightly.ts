@@ -18,7 +18,7 @@ import { listLabs } from '../labs/known-labs.ts';
 import { listFormats, printPlan } from '../nights/night-list.ts';
 import { nightProvider, nightRequest, loadUserFiles, type NightRequest } from '../nights/night-request.ts';
 import { nightView } from '../nights/night-view.ts';
-import { configuredOutOption, maxStallOption, notifyOption, setOption, withRunOptions } from '../options.ts';
+import { configuredOutOption, notifyOption, setOption, withRunOptions } from '../options.ts';
 import { print, printResult, tell } from '../output.ts';
 import { finishNight } from '../nights/print-night.ts';
 import { withRunner } from '../workers/runner.ts';
@@ -48,12 +48,7 @@ function nightlyCommand(subcommand: Subcommand) {
     )
     .option('--scenarios <a,b>', 'only these scenarios or files')
     .addOption(setOption);
-  return withRunOptions(base)
-    .option(
-      '--seed <n>',
-      'seed for the timing of the faults (default: random; in virtual time the same every night)',
-    )
-    .addOption(maxStallOption)
+  return withRunOptions(base, 'random; in virtual time the same every night')
     .option('--budget <time>', 'time limit, e.g. 4h or 90m; runs that do not fit are skipped and listed')
     .option('--shard <i/n>', 'run only part i of n, e.g. 1/3; parts are balanced by expected run time')
     .option('--resume [night]', 'continue an interrupted night (default: the latest)')

@@ -5,13 +5,11 @@ import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program
 import {
   editionOption,
   keepFailedOption,
-  maxStallOption,
   oneStack,
   outOption,
   repeatOf,
   reportsOption,
   seedOf,
-  seedOption,
   setOption,
   stackOption,
   withRunOptions,
@@ -49,8 +47,6 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .addOption(editionOption)
     .addOption(setOption);
   withRunOptions(base)
-    .addOption(seedOption)
-    .addOption(maxStallOption)
     .option('--failed', 'repeat the newest runs that did not pass, with the same settings and timing')
     .option('--check', 'validate your scenario or stack files without starting anything')
     .option('--keep', 'leave the cluster running afterwards')

@@ -29,7 +29,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const health = new Map<string, Health>();
       if (options.health === true)
         for (const lab of labs.filter((each) => each.state === 'running'))
-          health.set(lab.description.name, await healthOf({ ...lab, home }, context));
+          health.set(lab.description.name, await healthOf(lab, context));
       const isUnknown = labs.some(({ state }) => state === 'unknown');
       const unfinished = await unfinishedLabs(home, options.name);
       for (const name of unfinished) tell(context, `note: ${unfinishedNote(name)}`);
@@ -51,7 +51,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
 }
 
 /** Runs the health checks of a lab. If that is not possible, returns a single failed check with the reason. */
-async function healthOf(lab: KnownLab & { home: string }, context: CliContext): Promise<Health> {
+async function healthOf(lab: KnownLab, context: CliContext): Promise<Health> {
   const { signal } = context;
   try {
     const spec = await specOf(lab, context);

@@ -19,12 +19,10 @@ import {
   collect,
   editionOption,
   keepFailedOption,
-  maxStallOption,
   oneStack,
   outOption,
   repeatOf,
   seedOf,
-  seedOption,
   stackOption,
   withRunOptions,
 } from '../options.ts';
@@ -60,8 +58,6 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .addOption(editionOption)
     .option('--set <name=a,b,c>', 'a setting and the values to try; repeatable', collect);
   withRunOptions(base)
-    .addOption(seedOption)
-    .addOption(maxStallOption)
     .addOption(keepFailedOption)
     .option('--dry-run', 'check all combinations, show the estimated time and exit')
     .addOption(outOption)
@@ -73,7 +69,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const stack = oneStack(stackArg, stackFlag) ?? options.stack;
       const repeat = repeatOf(options.repeat);
       const seed = seedOf(options.seed, repeat) ?? randomInt(2 ** 32);
-      const { spec, givenSettings } = await sweepLab(context, options, { ...options, stack });
+      const { spec, givenSettings } = await sweepLab(context, { ...options, stack });
       const cells = cellsOf(spec.stack, spec.edition, givenSettings, axesOf(spec.stack, options.set ?? []));
       for (const { settings } of cells) ensureSuited(scenario, { ...spec, settings });
       for (const { settings } of cells) ensureProviderSupports(spec.provider, spec.stack, settings);
@@ -163,14 +159,13 @@ function estimateTotal(
 /** Returns the spec of the sweep's lab. It uses lab.yaml, but has its own name so that the user's other labs are not touched. */
 async function sweepLab(
   context: CliContext,
-  options: GlobalOptions & { maxStall?: string | undefined },
-  asked: ClusterOptions,
+  options: GlobalOptions & ClusterOptions & { maxStall?: string | undefined },
 ): ReturnType<typeof labRequest> {
-  const { edition, client, load } = asked;
+  const { edition, client, load } = options;
   const known =
-    asked.stack === undefined
+    options.stack === undefined
       ? (await labRequest(context, options, { edition })).spec
-      : await stackFrom(asked.stack, context);
+      : await stackFrom(options.stack, context);
   const stack = known.ownStack?.file ?? known.stack.name;
   const name = options.name ?? `sweep-${known.stack.name}`.slice(0, 31);
   return await labRequest(context, { ...options, name }, { stack, edition, client, load });

@@ -13,8 +13,7 @@ import { oneStack, withStackArgument, choiceOf } from '../options.ts';
 import { printResult } from '../output.ts';
 import { checkedName, planRequest, type PlanRequest } from '../labs/request.ts';
 import { standaloneFolder, type StandaloneCluster } from '../../providers/vagrantfile/standalone.ts';
-import type { VagrantFolderFile } from '../../providers/vagrantfile/ruby-files.ts';
-import { writeOut } from '../write-out.ts';
+import { writeOut, type OutFile } from '../write-out.ts';
 
 const vagrantProviders: readonly VagrantProvider[] = ['virtualbox', 'libvirt'];
 
@@ -108,7 +107,7 @@ function filesOf(
   request: VagrantfileRequest,
   standalone: Standalone | undefined,
   oneFile: boolean,
-): VagrantFolderFile[] {
+): OutFile[] {
   const { provider } = request;
   ensureProviderSupports({ name: provider, capabilities: providerCapabilities[provider] }, stack, settings);
   if (standalone === undefined)

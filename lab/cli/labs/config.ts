@@ -2,8 +2,7 @@ import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { Box, parseBox } from '../../machines/platforms/box.ts';
 import { readConfigFile } from '../../util/config-file.ts';
-import { UsageError, inQuotes } from '../../util/errors.ts';
-import { didYouMean } from '../../util/did-you-mean.ts';
+import { choiceOf } from '../options.ts';
 import { PackageSource } from '../../machines/platforms/package-source.ts';
 import { VirtualHardware } from '../../providers/qemu/virtual-time/hardware.ts';
 import { readYaml, yamlErrorOf, type LineOf, type YamlPath } from '../../util/yaml.ts';
@@ -92,8 +91,7 @@ function parsedBoxes(boxes: Record<string, unknown>, lineOf: LineOf): Record<str
   return Object.fromEntries(
     Object.entries(boxes).map(([name, value]) => {
       const line = lineOf(['boxes', name]);
-      if (!known.includes(name))
-        throw new UsageError(`${line}: unknown platform ${inQuotes(name)}`, didYouMean(name, known));
+      choiceOf(known, name, `${line}: unknown platform`);
       return [name, parseBox(value, `${line}: boxes.${name}`)];
     }),
   );

@@ -121,10 +121,7 @@ async function chooseProvider(
 }
 
 /** Finds the lab that `lab ssh`, `lab logs` or `lab down` acts on: by --name, by the stack in lab.yaml, or else the only one. */
-export async function existingLab(
-  context: CliContext,
-  options: GlobalOptions,
-): Promise<KnownLab & { home: string }> {
+export async function existingLab(context: CliContext, options: GlobalOptions): Promise<KnownLab> {
   const home = labsHome(context.cwd);
   const labs = await listLabs(home);
   const names = labs.map((lab) => lab.description.name);
@@ -134,7 +131,7 @@ export async function existingLab(
       ? labs.length === 1
       : name === wanted || ownStack?.file === resolvePath(context.cwd, wanted),
   );
-  if (found !== undefined) return { ...found, home };
+  if (found !== undefined) return found;
   const unfinished = await unfinishedLabs(home, names.length === 0 ? options.name : (wanted ?? ''));
   if (unfinished.length > 0) throw new UsageError(unfinished.map(unfinishedNote).join('\n'));
   if (names.length === 0)
@@ -147,10 +144,10 @@ export async function existingLab(
   throw new UsageError(`there is no lab ${inQuotes(wanted)} in ${home}`, didYouMean(wanted, names));
 }
 
-export async function specOf(lab: KnownLab & { home: string }, context: CliContext): Promise<LabSpec> {
-  const { home, description } = lab;
-  const { name, edition, settings } = description;
-  const provider = await openProvider(description.provider, { home, boxFor: () => undefined });
+export async function specOf(lab: KnownLab, context: CliContext): Promise<LabSpec> {
+  const home = labsHome(context.cwd);
+  const { name, edition, settings } = lab.description;
+  const provider = await openProvider(lab.description.provider, { home, boxFor: () => undefined });
   return { home, name, provider, ...(await stackOfLab(lab, context)), edition, settings };
 }
 

@@ -1,4 +1,3 @@
-import { askPacemakerAndCorosync } from '../../own-cluster/audit/ask/answers.ts';
 import { audit } from '../../own-cluster/audit/audit.ts';
 import type { Collected } from '../../own-cluster/input/collect.ts';
 import { kindOf } from '../../own-cluster/input/file-kinds.ts';
@@ -7,7 +6,7 @@ import { LabError } from '../../util/errors.ts';
 import type { CliContext } from '../program.ts';
 import type { PlanRequest } from '../labs/request.ts';
 import { tell } from '../output.ts';
-import { openCluster } from './open-cluster.ts';
+import { askAboutConfigurations, openCluster } from './open-cluster.ts';
 
 /** Audits the configuration files of a stack. If they cannot be read, prints a note and returns no findings. */
 export async function auditStack(request: PlanRequest, context: CliContext): Promise<{ id: string }[]> {
@@ -16,8 +15,7 @@ export async function auditStack(request: PlanRequest, context: CliContext): Pro
   if (stack.twin !== undefined) return stack.twin(settings).findings ?? [];
   try {
     const { cluster, tools } = await openCluster(filesOfStack(request), context);
-    const answers = cluster.configurations.map((each) => askPacemakerAndCorosync(each, tools));
-    return audit(cluster, await Promise.all(answers));
+    return audit(cluster, await askAboutConfigurations(cluster, tools));
   } catch (error) {
     if (!(error instanceof LabError) || context.signal.aborted) throw error;
     tell(context, `note: continuing without an audit: ${error.message}`);

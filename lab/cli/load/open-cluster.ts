@@ -35,7 +35,7 @@ export async function openCluster(collected: Collected, context: CliContext): Pr
     const cluster = await withMachineTools(context, machine, async (tools) => {
       const read = await readCluster(collected, tools);
       // Run the audit's queries now to cache their results, because the machine is already deleted when the audit needs them.
-      await Promise.all(read.configurations.map((each) => askPacemakerAndCorosync(each, tools)));
+      await askAboutConfigurations(read, tools);
       return read;
     });
     const tools: Tools = (...request) => withMachineTools(context, machine, (ask) => ask(...request));
@@ -51,6 +51,10 @@ export async function openCluster(collected: Collected, context: CliContext): Pr
     return answer;
   };
   return { cluster: await readCluster(collected, tools), own, config, tools };
+}
+
+export function askAboutConfigurations({ configurations }: OwnCluster, tools: Tools) {
+  return Promise.all(configurations.map((each) => askPacemakerAndCorosync(each, tools)));
 }
 
 function installTools(context: CliContext, config: LabConfig): Promise<Tools> {

@@ -124,22 +124,18 @@ export function vagrantMachine(context: CliContext, config: LabConfig, why: stri
       ...providerSettings(config),
     });
     await makeFolder(home, { mode: 0o700 });
-    const lock = await holdLock(`${folder}.lock`, 'an audit', { waitMs: 3_600_000, signal });
-    try {
-      await removeScratchMachine(folder);
-      await withScratchMachine(folder, async () => {
-        const lab = await progress.step('start a virtual machine for the audit', (inner) =>
-          provider.up({ name, topology, platform: twinSystem }, inner, signal),
-        );
-        await progress
-          .step('parse the configuration files', () => work(lab.machine('tools')))
-          .finally(() => {
-            lab.close();
-          });
-      });
-    } finally {
-      await lock.release();
-    }
+    await using _lock = await holdLock(`${folder}.lock`, 'an audit', { waitMs: 3_600_000, signal });
+    await removeScratchMachine(folder);
+    await withScratchMachine(folder, async () => {
+      const lab = await progress.step('start a virtual machine for the audit', (inner) =>
+        provider.up({ name, topology, platform: twinSystem }, inner, signal),
+      );
+      await progress
+        .step('parse the configuration files', () => work(lab.machine('tools')))
+        .finally(() => {
+          lab.close();
+        });
+    });
   };
   return (work) => withProgress(context, { colour: true }, (progress) => run(work, progress));
 }

@@ -101,7 +101,7 @@ export async function readRuns(
 export function isNonRunEntry(path: string): boolean {
   const name = basename(path);
   return (
-    ['index.jsonl', 'baseline.json', 'nights', latestLink, 'runs.html'].includes(name) ||
+    ['index.jsonl', 'index.lock', 'baseline.json', 'nights', latestLink, 'runs.html'].includes(name) ||
     /^(?:hunt|sweep)-\d/.test(name)
   );
 }
@@ -109,7 +109,7 @@ export function isNonRunEntry(path: string): boolean {
 /** Runs the current checks on a stored record. A user's scenario file is not loaded, so most of its checks keep their results. */
 export function judgedAgain(record: RunRecord): RunRecord {
   const checks = scenarios.find(({ name }) => name === record.scenario)?.checks;
-  // Only the stored result of this check shows that the run dropped events, so keep it.
-  const dropped = checks && record.checks.filter(({ name }) => name === 'events-kept');
-  return judgeRun(withProvenPhases(record), checks, dropped);
+  // `events-kept` says that the run exceeded the event limit. It cannot be recomputed from the record, so copy it.
+  const storedResults = checks && record.checks.filter(({ name }) => name === 'events-kept');
+  return judgeRun(withProvenPhases(record), checks, storedResults);
 }

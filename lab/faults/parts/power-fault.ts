@@ -35,9 +35,7 @@ export function powerFault(
 
     ended: runsAgain,
 
-    healed: async ({ lab, node, signal }) => {
-      await lab.reachable(node, bootTimeoutMs, signal);
-    },
+    healed: ({ lab, node, signal }) => lab.reachable(node, bootTimeoutMs, signal),
   };
 }
 

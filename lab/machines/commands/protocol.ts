@@ -41,12 +41,12 @@ export function encodeCount(count: number): Buffer {
   return data;
 }
 
-/** Returns a function that takes the chunks of a stream and calls `onMessage` for each message. It throws if the stream is garbage. */
-export function messageSplitter(onMessage: (message: Message) => void): (chunk: Buffer) => void {
+/** Calls `onMessage` for each message of a socket. Destroys the socket with an error if its stream is garbage. */
+export function readMessages(socket: Duplex, onMessage: (message: Message) => void): void {
   let parts: Buffer[] = [];
   let heldBytes = 0;
   let wantedBytes = headBytes;
-  return (chunk) => {
+  const splitIntoMessages = (chunk: Buffer): void => {
     parts.push(chunk);
     heldBytes += chunk.length;
     if (heldBytes < wantedBytes) return;
@@ -66,14 +66,9 @@ export function messageSplitter(onMessage: (message: Message) => void): (chunk: 
     parts = rest.length === 0 ? [] : [rest];
     heldBytes = rest.length;
   };
-}
-
-/** Calls `onMessage` for each message of a socket. Destroys the socket with an error if its stream is garbage. */
-export function readMessages(socket: Duplex, onMessage: (message: Message) => void): void {
-  const split = messageSplitter(onMessage);
   socket.on('data', (chunk: Buffer) => {
     try {
-      split(chunk);
+      splitIntoMessages(chunk);
     } catch (error) {
       socket.destroy(error instanceof Error ? error : undefined);
     }

@@ -79,15 +79,14 @@ export async function connectFabric(
     if (ended !== undefined) throw ended;
     const request = parseRequest({ id: ++lastId, ...body });
     const { id } = request;
-    const answered = new Promise<unknown>((resolve, reject) => {
-      pending.set(id, { resolve, reject });
-    });
+    const answer = withResolvers<unknown>();
+    pending.set(id, answer);
     socket.write(`${JSON.stringify(request)}\n`);
     try {
       const result =
         limitMs === Infinity
-          ? await answered
-          : await hostWork(within(`the fabric's answer to ${body.op}`, limitMs, answered, hostClock));
+          ? await answer.promise
+          : await hostWork(within(`the fabric's answer to ${body.op}`, limitMs, answer.promise, hostClock));
       const parsed = resultOf.safeParse(result);
       if (parsed.success) return parsed.data;
       throw new InfrastructureError(

@@ -34,6 +34,7 @@ async function main(configPath: string | undefined): Promise<void> {
     }
   };
   const pidText = await claim(directory);
+  // The gates are the QEMU plugins that control the guests' clocks. They exist only in virtual time.
   const time = config.gates === undefined ? undefined : startVirtualTime(config, config.gates, log);
   const fabric = createSwitch(config, log, time === undefined ? Math.random : repeatableRandom());
   const monitors = new Map(config.powerSwitch.map(({ node, monitor }) => [node, join(directory, monitor)]));
@@ -52,7 +53,7 @@ async function main(configPath: string | undefined): Promise<void> {
     time?.end();
     closeSwitch(fabric);
     await Promise.allSettled([...shared.captures.values()].map((capture) => capture.stop()));
-    // Closing a server deletes its socket file, which may belong to another fabric by now. In that case, exit without any cleanup.
+    // Closing a listening socket deletes its file, which may belong to another fabric by now. In that case, exit without any cleanup.
     if (existsSync(join(directory, pidFile)) && !owns(directory, pidText))
       process.kill(process.pid, 'SIGKILL');
     for (const server of servers) server.close();

@@ -1,7 +1,7 @@
 import { bestProvider, type Candidate, type ProviderChoice } from './candidates.ts';
 import { imageSpaceMib, labSpaceMib } from './capacity.ts';
 import type { Findings } from './findings.ts';
-import { installCommandFor, isAtLeast, type FoundRequirement } from './programs.ts';
+import { installCommandFor, isOutdated, type FoundRequirement } from './programs.ts';
 import { type Requirement } from './requirements.ts';
 import { sizeInWords } from '../../util/disk-usage.ts';
 
@@ -102,10 +102,8 @@ function row(what: string, found: string, verdict: Diagnosed['verdict'], follows
   return { what, found, verdict, follows, mend };
 }
 
-function isUnusable({ requirement, where, version }: FoundRequirement): boolean {
-  if (where === undefined) return true;
-  const least = requirement.version?.least;
-  return least !== undefined && version !== undefined && !isAtLeast(version, least);
+function isUnusable(found: FoundRequirement): boolean {
+  return found.where === undefined || isOutdated(found);
 }
 
 function requirementRow(found: FoundRequirement, { host }: Findings): Diagnosed {

@@ -38,16 +38,12 @@ export async function ensureHostPackages(options: InstallOptions): Promise<void>
   if (missing.length === 0) return;
   if (!canInstall(options.host)) throw combinedHostError([missingPackagesWarning(missing, options.host)]);
   await makeFolder(options.folder);
-  const lock = await holdLock(join(options.folder, 'apt.lock'), 'installing host packages', {
+  await using _lock = await holdLock(join(options.folder, 'apt.lock'), 'installing host packages', {
     waitMs: installTimeoutMs,
     signal: options.signal,
   });
-  try {
-    const missingAfterLock = missingRequirements(options.host, options.wanted);
-    if (missingAfterLock.length > 0) await installPackages(missingAfterLock, options);
-  } finally {
-    await lock.release();
-  }
+  const missingAfterLock = missingRequirements(options.host, options.wanted);
+  if (missingAfterLock.length > 0) await installPackages(missingAfterLock, options);
 }
 
 export function canInstall({ root, osRelease, platform }: HostKind): boolean {

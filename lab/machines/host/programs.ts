@@ -90,15 +90,12 @@ export function findRequirements(host: HostKind, wanted = requirements): Promise
 }
 
 /** Returns the programs that are too old. It starts each program to get its version, which is too slow to do in every command. */
-export async function outdatedRequirements(
-  host: HostKind,
-  wanted: readonly Requirement[] = requirements,
-): Promise<{ requirement: Requirement; version: string }[]> {
-  return (await findRequirements(host, wanted)).flatMap(({ requirement, version }) =>
-    version === undefined || isAtLeast(version, requirement.version?.least ?? '0')
-      ? []
-      : { requirement, version },
-  );
+export async function outdatedRequirements(host: HostKind, wanted = requirements) {
+  return (await findRequirements(host, wanted)).filter(isOutdated);
+}
+
+export function isOutdated(found: FoundRequirement): found is FoundRequirement & { version: string } {
+  return found.version !== undefined && !isAtLeast(found.version, found.requirement.version?.least ?? '0');
 }
 
 /** Compares dotted versions number by number; a missing part counts as 0. */

@@ -1,7 +1,8 @@
 import type { OwnCluster } from '../cluster.ts';
 import { sharedName } from '../formats/drbd-includes.ts';
 import type { Answers } from './ask/answers.ts';
-import { missingParts, skippedFiles, serversDiffer, unparsedParts } from './coverage.ts';
+import { missingParts, skippedFiles, unparsedParts } from './coverage.ts';
+import { differentSecrets, missingCopies, serversDiffer } from './servers-differ.ts';
 import { earlyAcknowledgement, bypassesDrbd, oneReplica, outsideMounts } from './durability.ts';
 import {
   fenceDelayTooLong,
@@ -14,7 +15,7 @@ import {
   watchdogWithoutSbd,
 } from './fencing.ts';
 import { severities, type AuditFinding, type Rule } from './finding.ts';
-import { forcedPromotion, stopKeepsDisk, weightWithoutPreemption } from './keepalived.ts';
+import { forcedPromotion, stopKeepsDisk, ineffectiveWeight } from './keepalived.ts';
 import { ignoredFile, unknownNode } from './membership.ts';
 import { addressBeforeExport, serverScope, stateStaysBehind, waitsForLease } from './nfs.ts';
 import { addressElsewhere, notTiedToData, unknownDataLocation } from './placement.ts';
@@ -33,7 +34,7 @@ import { unknownOption } from './known-options.ts';
 
 const rules: readonly Rule[] = [
   ...[noFencing, sameController, skipsFencing, fenceDelayTooLong, fenceRace],
-  ...[forcedPromotion, stopKeepsDisk, weightWithoutPreemption],
+  ...[forcedPromotion, stopKeepsDisk, ineffectiveWeight],
   ...[watchdogWithoutSbd, sbdWithoutMajority, watchdogShorterThanQdeviceTimeout],
   ...[unknownNode, ignoredFile, votes, ignoresQuorum, oneLink, clientLinkNotMonitored],
   ...[twoPrimaries, promotedTwice, staleDataProtection, handlerOfOtherVersion, needsDrbd9, riskyOptions],
@@ -67,9 +68,11 @@ export function audit(cluster: OwnCluster, answers: readonly Answers[] = []): Au
   return [
     ...unparsedParts(cluster),
     ...cluster.configurations.flatMap((configuration, n) =>
-      rules.flatMap((rule) => rule(configuration, answers[n] ?? {})),
+      rules.flatMap((rule) => rule(configuration, answers[n] ?? {}, cluster)),
     ),
     ...serversDiffer(cluster),
+    ...missingCopies(cluster),
+    ...differentSecrets(cluster),
     ...skippedFiles(cluster),
   ]
     .filter(isNew)

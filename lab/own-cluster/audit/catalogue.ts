@@ -214,7 +214,7 @@ const entries = {
     finds: 'an error that crm_verify, Corosync or a resource agent reports',
     source: 'crm_verify(8); corosync(8)',
   },
-  'servers-differ': { finds: 'a line that only one server has' },
+  'servers-differ': { finds: 'a line, file or secret that differs between the servers' },
   'not-checked': { finds: 'an important part is missing, empty or unreadable; the exit code is 2' },
   placeholder: { finds: 'a value that was never filled in; the exit code is 2' },
   'not-read': { finds: 'files and commands that lab did not use' },

@@ -1,17 +1,15 @@
-import type { OwnCluster, Configuration } from '../cluster.ts';
-import { sharedName } from '../formats/drbd-includes.ts';
+import type { OwnCluster } from '../cluster.ts';
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
 import { include } from '../formats/keepalived.ts';
 import { collectHint, othersInWords } from '../input/collect.ts';
 import { exportsOf, kindOf, managerOf, resourcesOf } from '../resources.ts';
-import { firstLineOf, statementsOf, valueOf, type Line, type Source } from '../source.ts';
+import { firstLineOf, valueOf, type Line } from '../source.ts';
 import { counted, listed } from '../../util/counted.ts';
 import { asSentence } from '../../util/sentence.ts';
-import type { Answers } from './ask/answers.ts';
-import { finding, type AuditFinding } from './finding.ts';
+import { isWitness } from '../nodes.ts';
+import { finding, type AuditFinding, type Rule } from './finding.ts';
 import { deviceOf, isDrbdDevice, drbdResourceName, selfReplicating } from './needs.ts';
 import { groupBy } from '../../util/group-by.ts';
-import { basename } from 'node:path/posix';
 
 const addFilesRemedy = `Add the missing files; ${collectHint}.`;
 
@@ -39,7 +37,7 @@ export function unparsedParts({ unread, unchecked, placeholders }: OwnCluster): 
 }
 
 /** Returns a finding for each part of the cluster that is missing from the user's files. */
-export function missingParts(configuration: Configuration, { simulations }: Answers): AuditFinding[] {
+export const missingParts: Rule = (configuration, { simulations }, cluster) => {
   const { haCf, corosync, cib, drbd, keepalived, sources } = configuration;
   const manager = managerOf(configuration);
   const resources = resourcesOf(configuration).filter((each) => kindOf(each) !== 'fence');
@@ -61,7 +59,7 @@ export function missingParts(configuration: Configuration, { simulations }: Answ
     return name === undefined || name === 'all' ? [] : { name, at: each.at };
   });
   const undefinedResource = drbdReferences.find(
-    ({ name }) => drbd?.resources.some((each) => each.name === name) !== true,
+    ({ name }) => !drbd?.resources.some((each) => each.name === name) && !isWitness(configuration, cluster),
   );
   const [unused] =
     resources.length === 0 || drbdReferences.length + resourcesOf(configuration, 'drbd').length > 0
@@ -125,7 +123,7 @@ export function missingParts(configuration: Configuration, { simulations }: Answ
     })),
   ];
   return gaps.flatMap((each) => (each === false ? [] : notChecked(each, each.remedy)));
-}
+};
 
 export function skippedFiles(cluster: OwnCluster): AuditFinding[] {
   const { skipped, others } = cluster;
@@ -138,41 +136,4 @@ export function skippedFiles(cluster: OwnCluster): AuditFinding[] {
         remedy: 'If it matters, see docs/own-clusters.md for the files that lab reads.',
       }),
   );
-}
-
-/** Removes `-n <node>` and the quotes from SBD_OPTS. Other lines stay as they are. */
-function withoutNodeName(line: string): string {
-  const options = /^(?:export )?SBD_OPTS=(.*)/.exec(line)?.[1]?.replace(/["']/g, '');
-  if (options === undefined) return line;
-  return `SBD_OPTS=${options.replace(/(?:^| )-n ?\S+/, '').trim()}`;
-}
-
-export function serversDiffer({ configurations: [first, ...otherServers] }: OwnCluster): AuditFinding[] {
-  // Ignore the lines that name the server itself or its peer, because they are expected to differ.
-  const comparableLines = (source: Source): Line[] =>
-    statementsOf(source)
-      .filter(({ text }) => !/^(?:ucast|bindnetaddr|stonith)/i.test(text))
-      .map(({ text, at }) => ({ text: text.replace(/\s+/g, ' '), at }))
-      .filter(({ text }) => withoutNodeName(text) !== 'SBD_OPTS=');
-  const onlyIn = (one: Source, other: Source): AuditFinding[] => {
-    const known = new Set(comparableLines(other).map(({ text }) => withoutNodeName(text)));
-    return comparableLines(one)
-      .filter(({ text }) => !known.has(withoutNodeName(text)))
-      .map(({ text, at }) =>
-        finding('servers-differ', 'warning', at, {
-          message: `${other.file} does not have '${text}'.`,
-          consequence: 'The cluster behaves differently after a failover.',
-          remedy: 'Use the same file on both servers.',
-        }),
-      );
-  };
-  return otherServers
-    .flatMap(({ sources }) => sources)
-    .filter(({ kind }) => /^(?:ha\.cf|haresources|corosync|drbd|exports|nfs\.conf|sbd)$/.test(kind))
-    .flatMap((source) => {
-      const name = sharedName(otherServers, source.file);
-      const copies = first.sources.filter(({ file }) => basename(file) === basename(source.file));
-      const other = copies.find(({ file }) => sharedName([first], file) === name) ?? copies[0];
-      return other === undefined ? [] : [...onlyIn(source, other), ...onlyIn(other, source)].slice(0, 1);
-    });
 }

@@ -1,13 +1,13 @@
 import type { Configuration } from '../cluster.ts';
 import type { Host } from '../formats/drbd.ts';
-import { isAmong, clusterMembersOf } from '../nodes.ts';
+import { membersOn, clusterMembersOf } from '../nodes.ts';
 import {
   drbdResourceOf,
   exportsOf,
   isBelow,
   metaOf,
   resourcesOf,
-  isUncloned,
+  isInNoClone,
   paramsOf,
 } from '../resources.ts';
 import { optionOf, valueOf } from '../source.ts';
@@ -16,7 +16,8 @@ import { deviceOf, isUnknownStorage } from './needs.ts';
 import { drbdOptionLists } from './replication.ts';
 
 const areClusterNodes = (configuration: Configuration, hosts: readonly Host[]): boolean =>
-  hosts.length > 0 && hosts.every((host) => isAmong(clusterMembersOf(configuration), host));
+  hosts.length > 0 &&
+  hosts.every((host) => membersOn(clusterMembersOf(configuration), host, hosts).length > 0);
 
 const writableExports = (configuration: Configuration) =>
   exportsOf(configuration).filter(({ options }) => options.findLast((each) => /^r[ow]$/.test(each)) === 'rw');
@@ -99,7 +100,7 @@ export function outsideMounts(configuration: Configuration): AuditFinding[] {
   const folders = [
     ...writableExports(configuration).map(({ directory, at }) => ({ value: directory, at })),
     ...resourcesOf(configuration, 'mariadb', 'postgresql')
-      .filter(isUncloned)
+      .filter(isInNoClone)
       .flatMap(({ params }) => optionOf(params, 'datadir', 'pgdata') ?? []),
   ];
   // The NFSv4 root may be a parent directory of the mounts, so a path above a mount is accepted too.

@@ -1,8 +1,11 @@
 import type { Configuration } from '../cluster.ts';
 import {
+  delaySecondsFor,
   devicesThatCanFence,
+  fencingLevelsOf,
   isFencingOff,
   isUnreliableFenceAgent,
+  priorityDelayOf,
   quorumDeviceOf,
   sbdOf,
   defaultWatchdogSeconds,
@@ -37,8 +40,10 @@ function splitBrainOf(configuration: Configuration): Pick<AuditFinding, 'severit
 export function unfenceable(configuration: Configuration): string[] {
   const { cib, haCf = [] } = configuration;
   const nodes = clusterMembersOf(configuration).flatMap(({ name }) => (hasPlaceholder(name) ? [] : name));
+  // The watchdog covers every node, unless a fence_watchdog resource limits it to some.
+  const isWatchdogLimited = resourcesOf(configuration, 'fence').some(({ type }) => type === 'fence_watchdog');
   if (cib !== undefined)
-    return nodes.length < 2 || watchdogWaitOf(configuration) !== undefined
+    return nodes.length < 2 || (watchdogWaitOf(configuration) && !isWatchdogLimited)
       ? []
       : nodes.filter((node) => devicesThatCanFence(configuration, node, nodes).length === 0);
   const fencingHosts = haCf.flatMap(({ name, value }) => {
@@ -98,7 +103,7 @@ export const noFencing: Rule = (configuration, { simulations }) => {
       message: noDeviceMessage,
       consequence:
         'If such a server fails, the others keep waiting for it to be fenced, and nothing takes over.',
-      remedy: `${realDeviceRemedy} No location constraint may ban the device from the server that has to use it.`,
+      remedy: `${realDeviceRemedy} No location constraint may ban the device from the server that has to use it.${fencingLevelsOf(configuration, unfenceableNodes[0] ?? '').length > 0 ? ' It must be in a fencing level whose devices all work.' : ''}`,
       about: unfenceableNodes,
     });
   const takeoverWithoutFencing = simulations?.byNode.find(
@@ -119,9 +124,11 @@ export const sameController: Rule = (configuration) => {
   return nodes.flatMap((node) =>
     devicesThatCanFence(configuration, node, nodes)
       .filter(({ type }) => /^(?:fence_(?:ipmilan(?:plus)?|ilo\d?|idrac|imm)|external\/ipmi)$/.test(type))
-      .flatMap(({ params }) => {
+      .flatMap(({ params }, _, devices) => {
         const address = optionOf(params, 'ip', 'ipaddr');
-        const targets = valueOf(params, 'pcmk_host_list', 'pcmk_host_map', 'hostname');
+        // A device that names no host is used for this node if there is no other.
+        const targets =
+          valueOf(params, 'pcmk_host_list', 'pcmk_host_map', 'hostname') ?? (devices[1] ? undefined : node);
         if (address === undefined || targets === undefined || [address.value, targets].some(hasPlaceholder))
           return [];
         const controller = [address.value, valueOf(params, 'ipport'), valueOf(params, 'target')].join();
@@ -159,7 +166,7 @@ export const skipsFencing: Rule = (configuration) =>
     );
 
 export const fenceRace: Rule = (configuration) => {
-  const [devices, { cib }] = [resourcesOf(configuration, 'fence'), configuration];
+  const devices = resourcesOf(configuration, 'fence');
   // Devices that use disk reservations are left out: only one server can win, so there is no race.
   const real = devices.filter(({ type }) => !isUnreliableFenceAgent(type) && !/scsi|mpath/.test(type));
   // A race takes two devices, or a single one that can fence both servers.
@@ -171,19 +178,33 @@ export const fenceRace: Rule = (configuration) => {
         (node) => hasPlaceholder(node) || devicesThatCanFence(configuration, node, nodes).includes(device),
       ),
     );
-  const isTwoNode = isOn(valueOf(configuration.corosync?.options, 'quorum.two_node'));
-  const hasDelay = [...devices.flatMap(({ params }) => params), ...(cib?.properties ?? [])].some(
-    ({ name, value }) =>
-      /^(?:delay|pcmk_delay_\w+|priority-fencing-delay)$/.test(name) && /[1-9]/.test(value),
+  const canBothFence =
+    (isOn(valueOf(configuration.corosync?.options, 'quorum.two_node')) && !quorumDeviceOf(configuration)) ||
+    (nodes.length === 2 && valueOf(configuration.cib?.properties, 'no-quorum-policy') === 'ignore');
+  if (deviceToDelay === undefined || !canBothFence || !usesFencing(configuration)) return [];
+  const hasAny = (pattern: RegExp): boolean =>
+    devices.some(({ params }) => params.some(({ name, value }) => pattern.test(name) && /[1-9]/.test(value)));
+  if (hasAny(/^pcmk_delay_max$/) || /[1-9]/.test(priorityDelayOf(configuration)?.value ?? '')) return [];
+  // Fixed delays decide the race only if they differ between the servers.
+  const fixedDelays = real.flatMap(({ params }) =>
+    (nodes.length > 0 ? nodes : ['']).map(
+      (node) =>
+        delaySecondsFor(node, valueOf(params, 'delay')) +
+        delaySecondsFor(node, valueOf(params, 'pcmk_delay_base')),
+    ),
   );
-  if (deviceToDelay === undefined || !isTwoNode || hasDelay) return [];
-  if (!usesFencing(configuration) || quorumDeviceOf(configuration)) return [];
+  const [seconds = 0] = fixedDelays;
+  if (
+    fixedDelays.some((each) => each !== seconds) ||
+    (seconds === 0 && hasAny(/^(?:delay|pcmk_delay_base)$/))
+  )
+    return [];
   const delay = real.length > 1 ? 'pcmk_delay_base' : 'pcmk_delay_max';
   return finding('fence-race', 'warning', deviceToDelay.at, {
-    message: 'Each server fences the other without a delay.',
+    message: `Each server fences the other ${seconds === 0 ? 'without a delay' : `after the same delay of ${seconds} s`}.`,
     consequence: 'When they lose contact, both can be switched off at once.',
-    remedy: `Set ${delay} on one device, or priority-fencing-delay.`,
-    set: [`${deviceToDelay.id}.${delay}=5s`],
+    remedy: `Set ${delay} on one device, or both priority-fencing-delay and the priority of a resource.`,
+    set: [`${deviceToDelay.id}.${delay}=${seconds + 5}s`],
   });
 };
 
@@ -193,8 +214,13 @@ export const fenceDelayTooLong: Rule = (configuration) => {
   const isVersionKnown = versionOf(configuration, 'Pacemaker') !== undefined;
   const addsPriorityDelay = isVersionKnown && !isOlderThan(configuration, 'Pacemaker', '2.1.6');
   const nodes = clusterMembersOf(configuration).map(({ name }) => name);
+  const action = propertyOf(properties, 'fencing-action')?.value.endsWith('off') ? 'off' : 'reboot';
   return resourcesOf(configuration, 'fence').flatMap(({ id, type, params }) => {
-    const deviceTimeout = optionOf(params, 'pcmk_reboot_timeout', 'pcmk_off_timeout');
+    // A level with several devices switches them all off before it switches them on.
+    const sharesLevel = nodes.some((node) =>
+      fencingLevelsOf(configuration, node).some((ids) => ids.length > 1 && ids.includes(id)),
+    );
+    const deviceTimeout = optionOf(params, `pcmk_${sharesLevel ? 'off' : action}_timeout`);
     const timeout = deviceTimeout ?? propertyOf(properties, 'fencing-timeout');
     const seconds = secondsOf(timeout?.value ?? '60');
     const msgwait = type === 'fence_sbd' ? sbdOf(configuration)?.msgwait : undefined;
@@ -204,7 +230,7 @@ export const fenceDelayTooLong: Rule = (configuration) => {
       { option: optionOf(params, 'delay'), limit: seconds, versions: '' },
       { option: msgwait, limit: seconds, versions: '' },
       {
-        option: addsPriorityDelay ? undefined : optionOf(properties, 'priority-fencing-delay'),
+        option: addsPriorityDelay ? undefined : priorityDelayOf(configuration),
         limit: 1.2 * seconds,
         versions: ' before Pacemaker 2.1.6',
       },

@@ -1,4 +1,4 @@
-import type { Configuration } from '../cluster.ts';
+import type { Configuration, OwnCluster } from '../cluster.ts';
 import { maskPlaceholders } from '../input/placeholders.ts';
 import type { Place } from '../source.ts';
 import type { Answers } from './ask/answers.ts';
@@ -31,7 +31,11 @@ export interface AuditFinding extends Place {
   accepted?: string;
 }
 
-export type Rule = (configuration: Configuration, answers: Answers) => AuditFinding | AuditFinding[];
+export type Rule = (
+  configuration: Configuration,
+  answers: Answers,
+  cluster: OwnCluster,
+) => AuditFinding | AuditFinding[];
 
 export function finding(
   id: FindingId,

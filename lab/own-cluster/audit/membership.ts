@@ -1,6 +1,7 @@
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
 import { hasPlaceholder } from '../input/placeholders.ts';
-import { corosyncNodes, isAmong, isSameNode, clusterMembersOf, shortName } from '../nodes.ts';
+import type { Host } from '../formats/drbd.ts';
+import { corosyncNodes, membersOn, isSameNode, clusterMembersOf, shortName } from '../nodes.ts';
 import { optionOf, placeText, firstLineOf } from '../source.ts';
 import { possibleDrbdVersions } from '../versions.ts';
 import { finding, seriousIf, type Rule } from './finding.ts';
@@ -26,7 +27,9 @@ export const unknownNode: Rule = (configuration) => {
   // The names to compare with /etc/hostname: none, if this is certainly DRBD 9 and it accepts the host name.
   const hostsToCheck =
     mayBeAcceptedByDrbd9 && !possibleDrbdVersions(configuration).includes('8.4') ? [] : drbdHosts;
-  const nodesUseHostNames = haCf !== undefined || drbdHosts.some((host) => isAmong(members, host));
+  const isMember = (host: Host): boolean => membersOn(members, host, drbdHosts).length > 0;
+  const nodesUseHostNames = haCf !== undefined || drbdHosts.some(isMember);
+  const pacemakerNames = (cib?.nodes ?? []).map(({ name }) => name);
   const remedy = 'Use the names that uname -n prints, in all files.';
   return [
     ...(haCfNodes.length === 0 || startsPacemaker(haCf) ? [] : haresources)
@@ -39,7 +42,9 @@ export const unknownNode: Rule = (configuration) => {
         }),
       ),
     ...(corosyncNames.length < 2 ? [] : (cib?.nodes ?? []))
-      .filter(({ name }) => !corosyncNames.some((each) => isSameNode(each, name)))
+      .filter(
+        ({ name }) => !corosyncNames.some((each) => isSameNode(each, name, [corosyncNames, pacemakerNames])),
+      )
       .map(({ name, at }, _, unknown) =>
         // A node that was removed permanently may still be listed, so this is serious only if all nodes are unknown.
         finding('unknown-node', seriousIf(unknown.length === cib?.nodes.length), at, {
@@ -52,7 +57,7 @@ export const unknownNode: Rule = (configuration) => {
     // Only resources with two hosts are checked, because a third DRBD host may be a tiebreaker outside the cluster.
     ...(members.length === 0 ? [] : (drbd?.resources ?? []))
       .flatMap(({ hosts }) => (hosts.length === 2 ? hosts : []))
-      .filter((host) => host.name !== '' && !hasPlaceholder(host.name) && !isAmong(members, host))
+      .filter((host) => host.name !== '' && !hasPlaceholder(host.name) && !isMember(host))
       .map(({ name, at }) =>
         // Corosync's node names may differ from the host names, so this is serious only if the cluster is known to use host names.
         finding('unknown-node', seriousIf(nodesUseHostNames), at, {
@@ -72,7 +77,10 @@ export const unknownNode: Rule = (configuration) => {
       },
     ]
       // Report a host name that almost matches, e.g. one that differs only in its domain or case.
-      .filter(({ names, name }) => !names.includes(name) && names.some((each) => isSameNode(each, name)))
+      .filter(
+        ({ names, name }) =>
+          !names.includes(name) && names.some((each) => isSameNode(each, name, [corosyncNames, haCfNodes])),
+      )
       .map(({ program, names, isSure }) =>
         finding('unknown-node', seriousIf(isSure), firstLineOf(hostNameFile?.file), {
           message: `The host name is ${hostName}, but ${program} knows only ${[...new Set(names)].join(' and ')}.`,

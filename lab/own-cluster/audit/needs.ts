@@ -1,7 +1,7 @@
 import type { Configuration, Resource } from '../cluster.ts';
 import {
   isBelow,
-  isCloned,
+  isInPlainClone,
   isPromotable,
   kindOf,
   minorOf,
@@ -103,7 +103,7 @@ export function storageNeedsOf(configuration: Configuration): Map<Resource, Need
   const needs = (resource: Resource): Need[] => {
     const [kind, device] = [kindOf(resource), deviceOf(resource)];
     if (kind === 'drbd' || kind === 'fence' || isPromotable(resource)) return [];
-    if (isCloned(resource) && device === undefined) return [];
+    if (isInPlainClone(resource) && device === undefined) return [];
     const paths = [
       ...resource.params.flatMap(({ value }) => (value.startsWith('/') ? value : [])),
       ...(resource.params.length > 0 ? [] : (usualFolders[kind] ?? [])),
@@ -123,7 +123,7 @@ export function storageNeedsOf(configuration: Configuration): Map<Resource, Need
     ].filter(({ length }) => length > 0);
     if (sure.length > 0) return sure.map((anyOf) => ({ anyOf, isSure: true }));
     const usesMounts = serviceKinds.includes(kind) && kind !== 'export' && kind !== 'target';
-    const likelyMounts = usesMounts ? mounts.filter((each) => !isCloned(each)) : [];
+    const likelyMounts = usesMounts ? mounts.filter((each) => !isInPlainClone(each)) : [];
     const likelyDisks = /^(?:\/dev\/|-[LU]|LABEL|UUID)/.test(device ?? '') ? unusedDisks : [];
     const likely = device === undefined ? likelyMounts : likelyDisks;
     return likely.length === 0 ? [] : [{ anyOf: likely, isSure: false }];

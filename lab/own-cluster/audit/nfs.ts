@@ -1,6 +1,6 @@
 import { isIPv4 } from 'node:net';
 import type { Configuration, Resource } from '../cluster.ts';
-import { isBelow, isCloned, kindOf, movingWith, resourcesOf } from '../resources.ts';
+import { isBelow, isInPlainClone, kindOf, movingWith, resourcesOf } from '../resources.ts';
 import { isOn, optionOf, valueOf } from '../source.ts';
 import { finding, type Rule } from './finding.ts';
 import { missingConstraintSeverity, possibleStarts } from './placement.ts';
@@ -35,10 +35,10 @@ export const stateStaysBehind: Rule = (configuration) => {
   const ganesha = resourcesOf(configuration).filter(({ type }) => /^nfs-ganesha|^ganesha-nfs/.test(type));
   return [
     ...resourcesOf(configuration, 'nfs')
-      .filter((server) => isCloned(server) || !isStateShared(configuration, server))
+      .filter((server) => isInPlainClone(server) || !isStateShared(configuration, server))
       .map((server) =>
         finding('state-stays-behind', 'warning', server.at, {
-          message: isCloned(server)
+          message: isInPlainClone(server)
             ? `${server.id} runs on several servers, and each keeps its own NFS state.`
             : `As configured, ${server.id} does not keep its NFS state on a disk that fails over with it.`,
           consequence,
@@ -89,15 +89,18 @@ export const serverScope: Rule = (configuration) =>
       }),
     );
 
-function scopeOf({ nfsConf }: Configuration, { params }: Resource): string | undefined {
-  return valueOf(params, 'nfs_server_scope') ?? valueOf(nfsConf, 'nfsd.scope');
+/** Only OCF agents receive parameters. Those of a systemd unit or an init script have no effect. */
+const effectiveParams = (server?: Resource) => (server?.agent.startsWith('ocf:') ? server.params : []);
+
+function scopeOf({ nfsConf }: Configuration, server: Resource): string | undefined {
+  return valueOf(effectiveParams(server), 'nfs_server_scope') ?? valueOf(nfsConf, 'nfsd.scope');
 }
 
 /** Returns the settings that put an NFS server's state on its file system. Only for an uncloned OCF resource without nfs_shared_infodir. */
 function settingsThatMoveState(configuration: Configuration, server: Resource): string[] {
   const { id, agent, params } = server;
   const mount = movingWith(configuration, server).find((each) => kindOf(each) === 'filesystem');
-  if (!mount || isCloned(server) || !agent.startsWith('ocf:') || optionOf(params, 'nfs_shared_infodir'))
+  if (!mount || isInPlainClone(server) || !agent.startsWith('ocf:') || optionOf(params, 'nfs_shared_infodir'))
     return [];
   return [
     `${id}.nfs_shared_infodir=${valueOf(mount.params, 'directory') ?? ''}/nfsinfo`,
@@ -123,7 +126,7 @@ function isStateShared(configuration: Configuration, server?: Resource): boolean
     movingWith(configuration, server).includes(each) ||
     (nodeOf(each) !== undefined && nodeOf(each) === nodeOf(server));
   const mounts = fileSystems
-    .filter((each) => isCloned(each) || movesWithNfsResource(each))
+    .filter((each) => isInPlainClone(each) || movesWithNfsResource(each))
     .map(({ params }) => valueOf(params, 'directory'));
   // If the configuration has no Filesystem resource, assume that any folder outside /var/lib/nfs moves with the service.
   const isOnFailoverStorage = (folder: string | undefined): boolean =>
@@ -140,7 +143,7 @@ function isStateShared(configuration: Configuration, server?: Resource): boolean
         isOnFailoverStorage(valueOf(params, 'target')),
     );
   const targetOfVarLibNfs = sources.find(({ kind }) => kind === 'nfs-state')?.text;
-  if ([valueOf(server?.params, 'nfs_shared_infodir'), targetOfVarLibNfs].some(isOnFailoverStorage))
+  if ([valueOf(effectiveParams(server), 'nfs_shared_infodir'), targetOfVarLibNfs].some(isOnFailoverStorage))
     return true;
   if (server === undefined) return isMountedOrLinked('/var/lib/nfs/ganesha');
   return lockState

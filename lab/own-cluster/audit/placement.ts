@@ -1,5 +1,5 @@
 import type { Configuration, Resource } from '../cluster.ts';
-import { isCloned, isPromotable, kindOf, movingWith, outermostOf, serviceKinds } from '../resources.ts';
+import { isInPlainClone, isPromotable, kindOf, movingWith, outermostOf, serviceKinds } from '../resources.ts';
 import { valueOf, placeText } from '../source.ts';
 import { listed } from '../../util/counted.ts';
 import type { Answers } from './ask/answers.ts';
@@ -85,7 +85,7 @@ export const unknownDataLocation: Rule = (configuration, answers) => {
   const serviceStorage = [...mounts, ...(unknownStorage.length > 0 ? unknownStorage : rawDisks)];
   const mayHaveData = (each: Resource): boolean =>
     needs.get(each)?.length === 0 &&
-    !isCloned(each) &&
+    !isInPlainClone(each) &&
     !isPromotable(each) &&
     !agentsWithoutData.test(each.type) &&
     ['other', ...serviceKinds].includes(kindOf(each)) &&
@@ -115,11 +115,13 @@ export const unknownDataLocation: Rule = (configuration, answers) => {
 
 export const addressElsewhere: Rule = (configuration, answers) => {
   const isService = ({ resource }: Activation): boolean =>
-    !isCloned(resource) &&
+    !isInPlainClone(resource) &&
     (isPromotable(resource) || ['filesystem', 'other', ...serviceKinds].includes(kindOf(resource)));
   const found = possibleStarts(configuration, answers).flatMap((start) => {
     const services = start.filter(isService);
-    const addresses = start.filter(({ resource }) => kindOf(resource) === 'address' && !isCloned(resource));
+    const addresses = start.filter(
+      ({ resource }) => kindOf(resource) === 'address' && !isInPlainClone(resource),
+    );
     const running = new Set(start.map(({ resource }) => resource));
     // Skip an address if a part of its service does not start at all; the finding no-takeover reports that case.
     const misplaced = addresses.filter(

@@ -1,9 +1,10 @@
-import type { Configuration } from '../cluster.ts';
+import type { Configuration, Resource } from '../cluster.ts';
 import { isFencingOff } from '../fencing.ts';
 import { sectionsOf, type Section } from '../formats/corosync.ts';
 import { nodeLists } from '../nodes.ts';
-import { kindOf, managerOf, resourcesOf } from '../resources.ts';
-import { isOn, optionOf, valueOf } from '../source.ts';
+import { kindOf, locationsOf, managerOf, metaOf, resourcesOf } from '../resources.ts';
+import { isOn, optionOf, valueOf, type Option } from '../source.ts';
+import type { Element } from '../tools/element.ts';
 import { unfenceable } from './fencing.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 
@@ -106,10 +107,11 @@ export function linksOf({ haCf, corosync }: Configuration): number | undefined {
   const rings = (corosync?.options ?? [])
     .filter(({ name }) => /\.ring\d_addr$/.test(name))
     .map(({ name }) => name);
-  return (
-    Math.max(new Set(paths).size, new Set(rings).size, sectionsOf(corosync, 'totem.interface').length) ||
-    undefined
+  // Beside a node list, an `interface` without an address only tunes a link.
+  const interfaces = sectionsOf(corosync, 'totem.interface').filter(
+    ({ options }) => rings.length === 0 || optionOf(options, 'bindnetaddr'),
   );
+  return Math.max(new Set(paths).size, new Set(rings).size, interfaces.length) || undefined;
 }
 
 export const oneLink: Rule = (configuration) => {
@@ -129,17 +131,41 @@ export const oneLink: Rule = (configuration) => {
   });
 };
 
+/** Returns true if Pacemaker can move a resource when a check of the network fails. */
+function followsPing(configuration: Configuration, resource: Resource): boolean {
+  const pings = resourcesOf(configuration, 'ping').map(({ params }) => params);
+  const stickiness = Number(
+    metaOf(configuration, resource, 'resource-stickiness')?.value.replace(/^\+?inf.*/i, '1e6') ?? 0,
+  );
+  const scoreOf = (params: Option[]): number =>
+    Number(valueOf(params, 'multiplier') ?? 1) * (valueOf(params, 'host_list') ?? '').split(' ').length;
+  // A rule must test a node attribute other than #uname, or use the result as a score that outweighs the stickiness.
+  const usesResult = ({ attributes, children }: Element): boolean =>
+    'score-attribute' in attributes
+      ? pings.length === 0 || pings.some((each) => scoreOf(each) > stickiness)
+      : /^\w/.test(attributes['attribute'] ?? '') || children.some(usesResult);
+  return locationsOf(configuration).some(usesResult) || pings.some((each) => optionOf(each, 'failure_score'));
+}
+
 /** Finds clusters that do not monitor their link to the clients. Just a note, as that link may well be a bond. */
 export const clientLinkNotMonitored: Rule = (configuration) => {
   const [address] = resourcesOf(configuration, 'address');
+  const { haCf = [], cib } = configuration;
+  // A ping only reports its result. It takes ipfail, a location rule or `failure_score` to move the service.
+  const isActedOn =
+    cib === undefined
+      ? haCf.some(({ value }) => /\b(?:ipfail|pingd)\b/.test(value))
+      : address !== undefined && followsPing(configuration, address);
   const isWatched =
     optionOf(configuration.haCf, 'ping', 'ping_group') !== undefined ||
     resourcesOf(configuration).some((each) => kindOf(each) === 'ping' || each.type === 'ethmonitor');
-  if (address === undefined || isWatched || (linksOf(configuration) ?? 0) < 2) return [];
+  if (address === undefined || (isWatched && isActedOn) || (linksOf(configuration) ?? 0) < 2) return [];
   return finding('clients-unwatched', 'note', address.at, {
-    message: 'Nothing checks that the active server can reach its clients.',
+    message: isWatched
+      ? 'The link to the clients is checked, but the result cannot move the service.'
+      : 'Nothing checks that the active server can reach its clients.',
     consequence:
       'Unless it is a bond, that link can fail while the servers still hear each other, and nothing takes over.',
-    remedy: `Use a bond, or ${configuration.cib === undefined ? 'ping and ipfail in ha.cf' : 'ocf:pacemaker:ping with a location rule'}.`,
+    remedy: `Use a bond, or ${cib === undefined ? 'ping and ipfail in ha.cf' : 'ocf:pacemaker:ping with a location rule'}.`,
   });
 };

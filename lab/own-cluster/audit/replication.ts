@@ -10,8 +10,9 @@ export function drbdOptionLists({ drbd }: Configuration): Option[][] {
   return drbd.resources.length === 0 ? [drbd.common] : drbd.resources.map(({ options }) => options);
 }
 
+/** Ignores `quorum 1`, with which each replica has quorum alone. */
 export function quorumOf(options: readonly Option[]): Option | undefined {
-  return [optionOf(options, 'quorum')].find((each) => each?.value !== 'off');
+  return [optionOf(options, 'quorum')].find((each) => each?.value !== 'off' && each?.value !== '1');
 }
 
 /** Checks that a standby with old data cannot take over. That needs a fencing policy with its handler, or quorum. */
@@ -34,15 +35,16 @@ export const staleDataProtection: Rule = (configuration) =>
     // A missing include file may contain the option, so the findings are serious only if all files are present.
     const hasAllFiles = configuration.drbd?.missing.length === 0;
     const doubt = hasAllFiles ? '' : ', unless a missing file sets one';
-    if (quorum !== undefined && quorum.value !== '1' && resource?.hosts.length === 2)
+    if (quorum !== undefined && resource?.hosts.length === 2)
       return finding('quorum-of-two', 'serious', quorum.at, {
         message: `${resource.name} needs quorum, and has only two replicas.`,
         consequence: 'When one server fails, the other has no majority, and cannot be promoted or write.',
         remedy: 'Add a third node without a disk, or use a fencing policy instead.',
       });
-    if (policy !== undefined && handler === undefined)
+    const lacksPacemaker = manager === 'heartbeat' && handler?.value.includes('crm-fence-peer') === true;
+    if (policy !== undefined && (handler === undefined || lacksPacemaker))
       return finding('policy-without-handler', seriousIf(hasAllFiles), policy.at, {
-        message: `DRBD has the fencing policy ${policy.value}, but no fence-peer handler${doubt}.`,
+        message: `DRBD has the fencing policy ${policy.value}, but no fence-peer handler${lacksPacemaker ? ' that works without Pacemaker' : doubt}.`,
         consequence:
           'It cannot mark a lost peer as outdated, so it refuses the promotion or blocks all writes.',
         remedy: `Add the handler ${script}.`,
@@ -50,6 +52,20 @@ export const staleDataProtection: Rule = (configuration) =>
         set: ['fence-peer', 'unfence-peer'].flatMap((name) =>
           twinSetting(`${name}=/usr/lib/drbd/crm-${name}.sh`),
         ),
+      });
+    // dopd runs only under heartbeat. Without it, the handler reports the peer as unreachable, and DRBD carries on.
+    const { haCf, corosync } = configuration;
+    const lacksDopd =
+      haCf?.every(({ name, value }) => name !== 'respawn' || !value.includes('dopd')) ??
+      corosync !== undefined;
+    if (policy && handler?.value.includes('drbd-peer-outdater') && lacksDopd)
+      return finding('stale-takeover', 'serious', handler.at, {
+        message: 'This handler needs dopd, which the cluster does not start.',
+        consequence,
+        remedy:
+          haCf === undefined
+            ? `Use the handler ${script}.`
+            : "Add 'respawn hacluster /usr/lib/heartbeat/dopd' and 'apiauth dopd gid=haclient uid=hacluster' to ha.cf.",
       });
     const onResync = ['unfence-peer', 'after-resync-target'].flatMap((name) => valueOf(options, name) ?? []);
     const customScript = onResync.find((each) => !each.startsWith('/usr/lib/drbd/'));

@@ -1,6 +1,6 @@
 import {
   drbdResourceOf,
-  isCloned,
+  isInPlainClone,
   isPromotable,
   kindOf,
   managerOf,
@@ -65,21 +65,24 @@ export function neverPromoted(configuration: Configuration): AuditFinding[] {
     (each) => isDrbdDevice(deviceOf(each)) && !storageBelow(needs, each).some((one) => disks.includes(one)),
   );
   const isCibComplete = configuration.cib?.isPartial !== true;
+  const isPromotedAtBoot = drbdOptionLists(configuration).some(
+    (each) => valueOf(each, 'become-primary-on') === 'both',
+  );
   return [
     ...disks
       .filter((each) => each.agent.startsWith('ocf:') && !isPromotable(each))
       .map((resource) =>
         finding('never-promoted', seriousIf(isCibComplete), outermostOf(resource).at, {
-          message: `${resource.id} is ${isCloned(resource) ? 'a plain clone' : 'not a promotable clone'}.`,
+          message: `${resource.id} is ${isInPlainClone(resource) ? 'a plain clone' : 'not a promotable clone'}.`,
           consequence: 'Pacemaker never makes DRBD primary, so nothing that waits for it starts.',
           remedy:
             'Make it a clone with promotable=true and notify=true; older versions call this ms or master.',
         }),
       ),
     ...(versions.includes('8.4') ? unpromoted : []).map((each) =>
-      finding('never-promoted', seriousIf(isSurely84 && isCibComplete), each.at, {
+      finding('never-promoted', seriousIf(isSurely84 && isCibComplete && !isPromotedAtBoot), each.at, {
         message: `Nothing promotes ${deviceOf(each) ?? ''} before ${each.id} uses it.`,
-        consequence: 'The start fails with DRBD 8. Only DRBD 9 promotes itself.',
+        consequence: `The start fails with DRBD 8${isPromotedAtBoot ? ', unless its init script promotes it at boot' : ''}. Only DRBD 9 promotes itself.`,
         remedy:
           'Let the cluster manager promote DRBD. If you run DRBD 9, copy /proc/drbd into the audited folder.',
       }),
@@ -122,7 +125,7 @@ const instancesStarted = (startActions: readonly Activation[], clone: Resource):
 
 export const runsTwice = (configuration: Configuration, { simulations }: Answers): AuditFinding[] =>
   resourcesOf(configuration, 'address', 'filesystem')
-    .filter((each) => isCloned(each) && metaOf(configuration, each, 'clone-max')?.value !== '1')
+    .filter((each) => isInPlainClone(each) && metaOf(configuration, each, 'clone-max')?.value !== '1')
     // Skip a clone that starts only once in the simulation, because a constraint ties it to one node.
     .filter((each) => simulations?.byNode.some(({ start }) => instancesStarted(start, each) > 1) ?? true)
     .filter((each) =>

@@ -11,7 +11,7 @@ import type { Configuration, Resource } from '../cluster.ts';
 import { isFencingOff, sbdOf, watchdogWaitOf } from '../fencing.ts';
 import { maskPlaceholders } from '../input/placeholders.ts';
 import { clusterMembersOf, nodeLists, ringAddresses } from '../nodes.ts';
-import { isCloned, kindOf, managerOf, movingWith, resourcesOf } from '../resources.ts';
+import { isInPlainClone, kindOf, managerOf, movingWith, resourcesOf } from '../resources.ts';
 import { valueOf } from '../source.ts';
 import { counted, listed } from '../../util/counted.ts';
 import { possibleStarts } from './placement.ts';
@@ -113,11 +113,13 @@ function replicationTexts(configuration: Configuration): string[] {
 /** Returns a line for each set of resources that move together, listed in their start order. */
 function serviceTexts(configuration: Configuration, start: readonly Activation[]): string[] {
   const rank = new Map(start.map(({ resource }, n) => [resource, n]));
-  const clones = resourcesOf(configuration).filter((each) => isCloned(each) && kindOf(each) !== 'fence');
+  const clones = resourcesOf(configuration).filter(
+    (each) => isInPlainClone(each) && kindOf(each) !== 'fence',
+  );
   const groups = new Set(
     resourcesOf(configuration)
       .filter((each) => kindOf(each) !== 'fence')
-      .map((each) => (isCloned(each) ? clones : movingWith(configuration, each))),
+      .map((each) => (isInPlainClone(each) ? clones : movingWith(configuration, each))),
   );
   const name = ({ id, type }: Resource): string => (id.includes(type) ? id : `${id} (${type})`);
   const texts = [...groups].map(

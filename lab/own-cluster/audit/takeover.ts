@@ -2,7 +2,7 @@ import type { Configuration, Resource } from '../cluster.ts';
 import { wordsOf } from '../formats/heartbeat.ts';
 import { clusterMembersOf } from '../nodes.ts';
 import {
-  isCloned,
+  isInPlainClone,
   isPromotable,
   kindOf,
   locationsOf,
@@ -25,7 +25,7 @@ import { neverPromoted } from './storage.ts';
 
 /** Returns false for resources that never fail over: clones, fence devices, and those promoted on both servers. */
 const canFailOver = (resource: Resource): boolean =>
-  !isCloned(resource) &&
+  !isInPlainClone(resource) &&
   kindOf(resource) !== 'fence' &&
   !resource.parents.some(({ meta }) => Number(valueOf(meta, 'promoted-max', 'master-max')) > 1);
 const resourcesIn = (activations: readonly Activation[]): Resource[] =>

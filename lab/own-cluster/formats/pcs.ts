@@ -75,8 +75,9 @@ function inCurrentSyntax(words: string[]): string[] {
     if (word === '--master') return ['promotable', `${clone}-master`];
     return word === '--clone' ? 'clone' : word;
   });
-  // --force makes pcs accept unknown agents and options, so that the audit can report them.
-  return ['create', 'update', 'set'].includes(verb) ? [...renamed, '--force'] : renamed;
+  // --force makes pcs accept unknown agents and options, so that the audit can report them, and the nodes of fencing levels.
+  const isForced = ['create', 'update', 'set'].includes(verb) || (verb === 'level' && words[2] === 'add');
+  return isForced ? [...renamed, '--force'] : renamed;
 }
 
 function readSetup(all: string[], at: Place, script: PcsScript): void {

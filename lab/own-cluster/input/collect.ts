@@ -4,6 +4,8 @@ import { count, listed } from '../../util/counted.ts';
 import { UsageError } from '../../util/errors.ts';
 import { joinKeepalived } from '../formats/keepalived.ts';
 import { unreadable, type Line, type Source, type UnreadableError } from '../source.ts';
+import { byServer } from '../choose-sources.ts';
+import { compareSecrets, type ComparedSecret } from './compare-secrets.ts';
 import { entriesOf } from './entries.ts';
 import {
   isCandidate,
@@ -27,6 +29,7 @@ export interface Collected {
   unchecked: Line[];
   /** Files that are named like a configuration file, but are empty, binary, or a broken link. */
   unread: UnreadableError[];
+  secrets?: ComparedSecret[] | undefined;
 }
 
 const limits = { files: 200_000, fileMib: 8, totalMib: 256 };
@@ -94,8 +97,11 @@ export async function collect(path: string): Promise<Collected> {
         at,
       });
   }
-  if (collected.sources.some(({ kind, text }) => clusterKinds.includes(kind) && text.trim() !== ''))
-    return collected;
+  if (collected.sources.some(({ kind, text }) => clusterKinds.includes(kind) && text.trim() !== '')) {
+    const original = ({ file }: Source) => ({ path: file, original: texts.get(file) ?? '' });
+    const servers = byServer(collected.sources).map(([folder, own]) => [folder, own.map(original)] as const);
+    return { ...collected, secrets: servers.length > 1 ? compareSecrets(new Map(servers)) : [] };
+  }
   if (collected.unread[0] !== undefined) throw collected.unread[0];
   const found = [
     ...collected.unchecked.map(({ at }) => `${at.file} (${reactorDescription})`),

@@ -1,34 +1,44 @@
 import { groupBy } from '../../util/group-by.ts';
+import { secretStandIn } from '../../util/secrets.ts';
 import { joinDrbdFiles } from '../formats/drbd-includes.ts';
 import { readKeepalived } from '../formats/keepalived.ts';
-import { UnreadableError, sourcesOf, valueOf, type Option, type Source } from '../source.ts';
+import { UnreadableError, sourcesOf, valueOf, type Option, type Place, type Source } from '../source.ts';
 import { kindOf } from './file-kinds.ts';
 import type { ServerFile } from './read-server.ts';
 
-interface Comparison {
-  differentSecrets: { name: string; files: string[] }[];
-  uncomparedSecrets: { name: string; files: string[]; notFoundOn: string[] }[];
+type OriginalFile = Pick<ServerFile, 'path' | 'original'>;
+
+/** Where the servers set one secret, and whether they agree. It does not contain the secret itself. */
+export interface ComparedSecret {
+  name: string;
+  places: { server: string; at: Place }[];
+  differs: boolean;
+  notFoundOn: string[];
 }
 
-/** Returns the secrets that differ between the servers or were not found on all of them, without their values. */
-export function compareSecrets(servers: Map<string, ServerFile[]>): Comparison {
+export function compareSecrets(servers: Map<string, OriginalFile[]>): ComparedSecret[] {
   const secrets = [...servers].flatMap(([server, files]) =>
-    secretsIn(files).map((each) => ({ ...each, server })),
+    secretsIn(files).flatMap((each) => (isMasked(each.value) ? [] : { ...each, server })),
   );
-  const result: Comparison = { differentSecrets: [], uncomparedSecrets: [] };
-  for (const [name, all] of groupBy(secrets, (each) => each.name)) {
+  return [...groupBy(secrets, (each) => each.name)].map(([name, all]) => {
     const byServer = groupBy(all, ({ server }) => server);
-    const files = [...new Set(all.map(({ server, at }) => `${server}/${at.file}`))];
-    // A resource may have a secret for each connection, so it is enough that one server has all the values.
+    // Each DRBD connection may have its own secret, and a server may list only its own connections. So report a mismatch only
+    // if no server's list contains every value.
     const hasAll = (own: Option[]) => all.every(({ value }) => own.some((each) => each.value === value));
-    if (![...byServer.values()].some(hasAll)) result.differentSecrets.push({ name, files });
-    const notFoundOn = [...servers.keys()].filter((server) => !byServer.has(server));
-    if (notFoundOn.length > 0) result.uncomparedSecrets.push({ name, files, notFoundOn });
-  }
-  return result;
+    return {
+      name,
+      places: all.map(({ server, at }) => ({ server, at })),
+      differs: ![...byServer.values()].some(hasAll),
+      notFoundOn: [...servers.keys()].filter((server) => !byServer.has(server)),
+    };
+  });
 }
 
-function secretsIn(files: readonly ServerFile[]): Option[] {
+/** Returns true if `lab collect`, a sosreport or a template has put something else in place of the secret. */
+const isMasked = (value: string): boolean =>
+  value.startsWith(secretStandIn.slice(0, 8)) || /^(?:\*+$|\{\{)/.test(value);
+
+function secretsIn(files: readonly OriginalFile[]): Option[] {
   const sources = files.map(({ path: file, original: text }) => ({
     file,
     text,

@@ -32,32 +32,27 @@ export interface GuestFile {
   content: string;
 }
 
+/** @param text the whole content, or its lines */
+function file(path: string, text: string | readonly string[], mode = 0o644): GuestFile {
+  return { path, mode, content: typeof text === 'string' ? text : `${text.join('\n')}\n` };
+}
+
 /** Settings of sshd and systemd, used both in the QEMU image and in prepared Vagrant boxes. */
 export const daemonSettings: readonly GuestFile[] = [
-  {
-    path: 'etc/ssh/sshd_config.d/lab.conf',
-    mode: 0o644,
-    content: [
-      'HostKey /etc/ssh/ssh_host_ed25519_key',
-      'PermitRootLogin prohibit-password',
-      'PasswordAuthentication no',
-      'UsePAM no',
-      'UseDNS no',
-      'MaxSessions 100',
-      'MaxStartups 100',
-      '',
-    ].join('\n'),
-  },
-  {
-    path: 'etc/systemd/journald.conf.d/lab.conf',
-    mode: 0o644,
-    content: '[Journal]\nStorage=volatile\nRuntimeMaxUse=16M\nRateLimitIntervalSec=0\n',
-  },
-  {
-    path: 'etc/systemd/system.conf.d/lab.conf',
-    mode: 0o644,
-    content: '[Manager]\nDefaultTimeoutStopSec=20s\n',
-  },
+  file('etc/ssh/sshd_config.d/lab.conf', [
+    'HostKey /etc/ssh/ssh_host_ed25519_key',
+    'PermitRootLogin prohibit-password',
+    'PasswordAuthentication no',
+    'UsePAM no',
+    'UseDNS no',
+    'MaxSessions 100',
+    'MaxStartups 100',
+  ]),
+  file(
+    'etc/systemd/journald.conf.d/lab.conf',
+    '[Journal]\nStorage=volatile\nRuntimeMaxUse=16M\nRateLimitIntervalSec=0\n',
+  ),
+  file('etc/systemd/system.conf.d/lab.conf', '[Manager]\nDefaultTimeoutStopSec=20s\n'),
 ];
 
 /**
@@ -67,48 +62,37 @@ export const daemonSettings: readonly GuestFile[] = [
  */
 export function guestFiles(authorizedKey: string, hostKey: string): GuestFile[] {
   return [
-    { path: 'etc/fstab', mode: 0o644, content: '/dev/vda / ext4 defaults,noatime 0 0\n' },
-    { path: 'etc/hostname', mode: 0o644, content: 'base\n' },
-    { path: 'etc/hosts', mode: 0o644, content: '127.0.0.1 localhost\n127.0.1.1 base\n' },
-    { path: 'etc/network/interfaces', mode: 0o644, content: interfacesFile([]) },
-    { path: 'root/.ssh/authorized_keys', mode: 0o600, content: `${authorizedKey}\n` },
-    { path: 'etc/ssh/ssh_host_ed25519_key', mode: 0o600, content: hostKey },
+    file('etc/fstab', '/dev/vda / ext4 defaults,noatime 0 0\n'),
+    file('etc/hostname', 'base\n'),
+    file('etc/hosts', '127.0.0.1 localhost\n127.0.1.1 base\n'),
+    file('etc/network/interfaces', interfacesFile([])),
+    file('root/.ssh/authorized_keys', `${authorizedKey}\n`, 0o600),
+    file('etc/ssh/ssh_host_ed25519_key', hostKey, 0o600),
     ...daemonSettings,
     // The program that runs commands for the host. It starts only if its virtio port exists, so it never starts in a Vagrant box.
-    {
-      path: commandServer.slice(1),
-      mode: 0o644,
-      content: guestProgram(new URL('../../machines/commands/server.pl', import.meta.url)),
-    },
-    {
-      path: 'etc/udev/rules.d/90-lab-commands.rules',
-      mode: 0o644,
-      content: `SUBSYSTEM=="virtio-ports", ATTR{name}=="${commandPort}", TAG+="systemd", ENV{SYSTEMD_WANTS}="lab-commands.service"\n`,
-    },
-    {
-      path: 'etc/systemd/system/lab-commands.service',
-      mode: 0o644,
-      content: [
-        '[Unit]',
-        'Description=Runs commands for the host',
-        'After=network.target',
-        // This unit stops after the cluster software, so that lab can watch a node release the service during a shutdown.
-        'Before=heartbeat.service pacemaker.service',
-        '[Service]',
-        `ExecStart=/usr/bin/perl ${commandServer} /dev/virtio-ports/${commandPort}`,
-        // As with sshd, the processes that the unit started keep running when the unit stops.
-        'KillMode=process',
-        'Restart=always',
-        'TasksMax=infinity',
-        '',
-      ].join('\n'),
-    },
-    {
-      // At boot, drivers are only loaded for devices that a cluster uses. Triggering udev for all devices takes seconds under emulation.
-      path: 'etc/systemd/system/systemd-udev-trigger.service.d/lab.conf',
-      mode: 0o644,
-      content: `[Service]\nExecStart=\nExecStart=-udevadm trigger --type=devices --action=add ${usedSubsystems.map((name) => `--subsystem-match=${name}`).join(' ')}\n`,
-    },
+    file(commandServer.slice(1), guestProgram(new URL('../../machines/commands/server.pl', import.meta.url))),
+    file(
+      'etc/udev/rules.d/90-lab-commands.rules',
+      `SUBSYSTEM=="virtio-ports", ATTR{name}=="${commandPort}", TAG+="systemd", ENV{SYSTEMD_WANTS}="lab-commands.service"\n`,
+    ),
+    file('etc/systemd/system/lab-commands.service', [
+      '[Unit]',
+      'Description=Runs commands for the host',
+      'After=network.target',
+      // This unit stops after the cluster software, so that lab can watch a node release the service during a shutdown.
+      'Before=heartbeat.service pacemaker.service',
+      '[Service]',
+      `ExecStart=/usr/bin/perl ${commandServer} /dev/virtio-ports/${commandPort}`,
+      // As with sshd, the processes that the unit started keep running when the unit stops.
+      'KillMode=process',
+      'Restart=always',
+      'TasksMax=infinity',
+    ]),
+    // At boot, drivers are only loaded for devices that a cluster uses. Triggering udev for all devices takes seconds under emulation.
+    file(
+      'etc/systemd/system/systemd-udev-trigger.service.d/lab.conf',
+      `[Service]\nExecStart=\nExecStart=-udevadm trigger --type=devices --action=add ${usedSubsystems.map((name) => `--subsystem-match=${name}`).join(' ')}\n`,
+    ),
   ];
 }
 

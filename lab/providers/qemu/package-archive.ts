@@ -1,7 +1,8 @@
-import { readFile, readdir } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { HostKind } from '../../machines/host/programs.ts';
 import type { PackageSource } from '../../machines/platforms/package-source.ts';
+import { readOrEmpty } from '../../util/files.ts';
 import { runProgram } from '../../util/run-program.ts';
 
 /** What mmdebstrap needs to reach an archive of Debian packages. */
@@ -82,12 +83,8 @@ export async function packageArchive(
 async function hostLogins(fsRoot: string): Promise<string[]> {
   const folder = join(fsRoot, 'etc/apt/auth.conf.d');
   const parts = (await readdir(folder).catch(() => [])).filter((name) => name.endsWith('.conf')).sort();
-  const texts = await Promise.all(
-    [join(fsRoot, 'etc/apt/auth.conf'), ...parts.map((name) => join(folder, name))].map((file) =>
-      readFile(file, 'utf8').catch(() => ''),
-    ),
-  );
-  return texts.flatMap((text) => text.split('\n')).filter((line) => line.trim() !== '');
+  const files = [join(fsRoot, 'etc/apt/auth.conf'), ...parts.map((name) => join(folder, name))];
+  return files.flatMap((file) => readOrEmpty(file).split('\n')).filter((line) => line.trim() !== '');
 }
 
 /** Masks user names and passwords in URLs. */

@@ -74,7 +74,7 @@ export async function vagrant(
         return;
       }
       messages.push(message);
-      const note = message.type === 'ui' ? noteOf(message) : undefined;
+      const note = noteOf(message);
       if (note !== undefined) progress.note(note);
     },
   });
@@ -85,13 +85,13 @@ export async function vagrant(
   throw vagrantFailure(command, messages, otherLines);
 }
 
-/** Returns the text of a `ui` message as a progress note; undefined for empty lines and progress bars. */
-function noteOf({ target, data }: VagrantMessage): string | undefined {
+/** Returns the text of a `ui` message as a progress note; undefined for other messages, empty lines and progress bars. */
+function noteOf({ type, target, data }: VagrantMessage): string | undefined {
   const [kind, ...rest] = data;
   const text = withoutPrefixes(rest.join(',').replace(/\s+/g, ' ').trim(), target);
   // Skip lines that begin with `-- `: vagrant-libvirt prints one for every setting of every domain.
   const isDetail = /^(Progress:|-- |No version detected)/.test(text) || text.includes('\u001b[K');
-  if (kind === 'error' || text === '' || isDetail) return undefined;
+  if (type !== 'ui' || kind === 'error' || text === '' || isDetail) return undefined;
   return target === '' ? text : `${target}: ${text}`;
 }
 

@@ -126,7 +126,8 @@ async function setUpNode(
     try {
       await machine.exec(guestSetupCommand(publicKey, { emulated }), { timeoutMs: 120_000, signal });
     } catch (error) {
-      if (!(error instanceof CommandError)) throw error;
+      // The first line of the message is the command, and the rest is its error output.
+      if (!(error instanceof CommandError && /\n.*\bsudo/.test(error.message))) throw error;
       const hint = 'use a box whose Vagrant user may run sudo without a password';
       throw hostFailure(`${node.name}: ${user} cannot become root`, error, hint);
     }

@@ -63,21 +63,17 @@ export async function preparedBox(
   const folder = join(cacheDirectory(), 'preparing');
   await makeFolder(folder);
   const work = join(folder, provider);
-  const lock = await holdLock(`${work}.lock`, `preparing ${name}`, { waitMs: timeoutMs, signal });
-  try {
-    // Remove any machine that an earlier call left behind, e.g. because the host lost power.
-    await removeScratchMachine(work);
-    const boxes = await vagrant(['box', 'list'], { cwd: folder, progress, signal, timeoutMs: 60_000 });
-    if (!hasBox(boxes, name, provider))
-      await progress.step(`prepare ${source.name}, once for all clusters`, (inner) =>
-        withScratchMachine(work, async () => {
-          await writeVagrantProject(work, id, preparation);
-          await prepare(work, name, preparation, inner, signal);
-        }),
-      );
-  } finally {
-    await lock.release();
-  }
+  await using _lock = await holdLock(`${work}.lock`, `preparing ${name}`, { waitMs: timeoutMs, signal });
+  // Remove any machine that an earlier call left behind, e.g. because the host lost power.
+  await removeScratchMachine(work);
+  const boxes = await vagrant(['box', 'list'], { cwd: folder, progress, signal, timeoutMs: 60_000 });
+  if (!hasBox(boxes, name, provider))
+    await progress.step(`prepare ${source.name}, once for all clusters`, (inner) =>
+      withScratchMachine(work, async () => {
+        await writeVagrantProject(work, id, preparation);
+        await prepare(work, name, preparation, inner, signal);
+      }),
+    );
   return { name };
 }
 

@@ -1,6 +1,6 @@
 import { baseBox } from '../../machines/platforms/platform.ts';
 import type { VagrantfileRequest } from './request.ts';
-import { rubyComment, rubyString } from './ruby.ts';
+import { hashComment, rubyString } from './ruby.ts';
 
 /** Long enough for emulated machines, which take minutes to boot. */
 export const defaultBootTimeoutSeconds = 600;
@@ -23,7 +23,7 @@ export function baseBoxLines({ box, platform, options }: VagrantfileRequest): st
   if (box.name !== baseBox(platform)?.name || box.url !== undefined) return [];
   const release = `system: ${rubyString(platform.name)}, suite: ${rubyString(platform.image?.suite ?? '')}`;
   return [
-    ...rubyComment('The first "vagrant up" on a host makes this box from Debian\'s cloud image.'),
+    ...hashComment('The first "vagrant up" on a host makes this box from Debian\'s cloud image.'),
     ...Object.entries(options?.sources ?? {}).map(
       ([name, value]) => `ENV[${rubyString(name)}] ||= ${rubyString(value)}`,
     ),

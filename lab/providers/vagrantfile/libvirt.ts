@@ -1,7 +1,7 @@
 import type { Disk, Node } from '../../machines/topology.ts';
 import { reconnectEachSecond } from '../../machines/host/qemu-versions.ts';
 import { serialConsole, nodeCpusAndRam, commonCpusAndRam, type Dialect } from './machine.ts';
-import { block, indented, rubyComment, rubyString } from './ruby.ts';
+import { block, indented, hashComment, rubyString } from './ruby.ts';
 import { machineName, safeName, serialCableEnd } from './names.ts';
 import type { VagrantfileRequest } from './request.ts';
 
@@ -94,7 +94,7 @@ function serialCable({ lab, topology }: VagrantfileRequest, node: Node): string[
   const listens = end.first;
   const socket = `socket,id=cable,host=127.0.0.1,port=${end.port},`;
   return [
-    ...rubyComment(`ttyS1, a null-modem cable to ${end.peer}: port ${end.port} of the host`),
+    ...hashComment(`ttyS1, a null-modem cable to ${end.peer}: port ${end.port} of the host`),
     'libvirt.qemuargs value: "-chardev"',
     `libvirt.qemuargs value: ${listens ? rubyString(`${socket}server=on,wait=off`) : `${rubyString(socket)} + reconnect`}`,
     'libvirt.qemuargs value: "-device"',

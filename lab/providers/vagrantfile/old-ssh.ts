@@ -1,5 +1,5 @@
 import type { Platform } from '../../machines/platforms/platform.ts';
-import { indented, rubyComment, rubyString, rubyStrings } from './ruby.ts';
+import { indented, hashComment, rubyString, rubyStrings } from './ruby.ts';
 
 /**
  * Returns the lines before `Vagrant.configure` that enable the algorithms of an old SSH server. Vagrant uses Net::SSH, which supports the
@@ -15,7 +15,7 @@ export function oldSshPreamble({ ssh, title }: Platform): string[] {
   ] as const;
   return [
     '',
-    ...rubyComment(
+    ...hashComment(
       `The SSH server of ${title} supports only old algorithms. Net::SSH, which Vagrant uses, does not offer them by default.`,
     ),
     'require "net/ssh"',

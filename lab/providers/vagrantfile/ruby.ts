@@ -36,7 +36,7 @@ export function rubyStrings(values: readonly string[]): string {
  * would read as a magic comment (`frozen_string_literal: true` alone on a line, anything between `-*-`; see Ruby's
  * doc/syntax/comments.rdoc) is altered.
  */
-export function rubyComment(text: string, width = 98): string[] {
+export function hashComment(text: string, width = 98): string[] {
   const words = text
     .replace(/[\p{C}\p{Z}]+/gu, ' ')
     .replace(/-\*(?=-)/g, '- * ')

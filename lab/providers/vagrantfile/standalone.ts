@@ -6,7 +6,7 @@ import type { Secrets } from '../../stack.ts';
 import type { FaultTargets } from '../../stack/fault-targets.ts';
 import { baseBoxLines, boxSource, defaultBootTimeoutSeconds } from './box.ts';
 import { dialects } from './dialects.ts';
-import { block, indented, rubyComment, rubyString, rubyStrings } from './ruby.ts';
+import { block, indented, hashComment, rubyString, rubyStrings } from './ruby.ts';
 import { networkName } from './names.ts';
 import { oldSshPreamble, oldSshSettings } from './old-ssh.ts';
 import type { VagrantfileRequest } from './request.ts';
@@ -17,10 +17,10 @@ import {
   diskDefinitions,
   loopDisksOf,
   withDiskPlaceholders,
+  withRealDisks,
   type LoopDisk,
-} from './standalone/loop-disks.ts';
+} from './standalone/disks.ts';
 import { machineDefinitions } from './standalone/machines.ts';
-import { withRealDisks } from './standalone/real-disks.ts';
 import { scriptsOf } from './standalone/scripts.ts';
 import { stagesOf, type Stage } from './standalone/stages.ts';
 import { variablesOf, withPlaceholders, type Variable } from './standalone/variables.ts';
@@ -70,7 +70,7 @@ export function standaloneFolder(
   );
   const oldSsh = oldSshPreamble(request.platform).slice(1);
   const draft = {
-    heading: rubyComment(`${plan.title}. "vagrant up" builds it.`, 118),
+    heading: hashComment(`${plan.title}. "vagrant up" builds it.`, 118),
     body: configuration(request, variables, disks),
     requires: oldSsh.length === 0 ? [] : ['old_ssh'],
     generated: {

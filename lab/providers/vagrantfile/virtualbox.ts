@@ -1,6 +1,6 @@
 import type { Node } from '../../machines/topology.ts';
 import { serialConsole, nicsInOrder, nodeCpusAndRam, commonCpusAndRam, type Dialect } from './machine.ts';
-import { block, rubyComment, rubyString } from './ruby.ts';
+import { block, hashComment, rubyString } from './ruby.ts';
 import { machineName, networkName, portOf, safeName, serialCableEnd } from './names.ts';
 import type { VagrantfileRequest } from './request.ts';
 
@@ -54,7 +54,7 @@ function promiscuity(node: Node): string[] {
   return nicsInOrder(node).flatMap((nic, i) =>
     nic.promiscuous === true
       ? [
-          ...rubyComment(`${nic.name} also receives frames for other machines.`),
+          ...hashComment(`${nic.name} also receives frames for other machines.`),
           customize(`--nicpromisc${i + 2}`, '"allow-all"'),
         ]
       : [],
@@ -70,7 +70,7 @@ function cable({ lab, topology }: VagrantfileRequest, node: Node): string[] {
   if (end === undefined) return [];
   const pipe = rubyString(`\\\\.\\pipe\\${networkName(lab, end.cable)}`);
   return [
-    ...rubyComment(
+    ...hashComment(
       `ttyS1, a null-modem cable to ${end.peer}${end.first ? '' : ', which must be started first'}`,
     ),
     `cable = File.join(__dir__, ${rubyString(`${end.cable}.serial`)})`,

@@ -95,6 +95,8 @@ export function isPrimary({ replicas }: ServerState): boolean {
   return Object.values(replicas).some(({ primary }) => primary);
 }
 
+export const hasPrimary = (state: ClusterState): boolean => serversThat(state, isPrimary).length > 0;
+
 export function isActive(server: ServerState): boolean {
   return server.serves && isPrimary(server);
 }

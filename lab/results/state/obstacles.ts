@@ -4,6 +4,7 @@ import type { TimelineEvent } from '../timeline.ts';
 import {
   couldServe,
   hasFault,
+  hasPrimary,
   isPrimary,
   reachesData,
   serversThat,
@@ -25,8 +26,6 @@ export interface Stretch extends Pick<Stall, 'startMs' | 'endMs'> {
 
 /** A stall shorter than this is not split into stretches. */
 const shortestMs = 1000;
-
-const hasPrimary = (state: ClusterState): boolean => serversThat(state, isPrimary).length > 0;
 
 /** Splits a stall wherever an obstacle to a normal takeover appears or disappears, and wherever a takeover was rolled back. */
 export function obstaclesDuring(

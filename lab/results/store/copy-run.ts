@@ -76,11 +76,7 @@ export async function copyRun(
 
 /** Copies a file and flushes it to disk while it is still open for writing, as Windows requires. */
 async function copyToDisk(from: string, to: string): Promise<void> {
-  const source = await open(from);
-  try {
-    const { mode } = await source.stat();
-    await writeFile(to, source.createReadStream(), { flush: true, mode });
-  } finally {
-    await source.close();
-  }
+  await using source = await open(from);
+  const { mode } = await source.stat();
+  await writeFile(to, source.createReadStream(), { flush: true, mode });
 }

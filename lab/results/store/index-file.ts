@@ -50,20 +50,16 @@ export async function readIndex(folder: string): Promise<IndexText> {
 export async function appendToIndex(folder: string, entries: readonly IndexEntry[]): Promise<void> {
   if (entries.length === 0) return;
   const path = join(folder, indexFile);
-  const file = await open(path, 'a+');
+  await using file = await open(path, 'a+');
+  const completeBytes = (await readFile(path)).lastIndexOf('\n') + 1;
+  // Truncate by path, because Windows cannot truncate through a handle that was opened for appending.
+  if (completeBytes !== (await file.stat()).size) await truncate(path, completeBytes);
   try {
-    const completeBytes = (await readFile(path)).lastIndexOf('\n') + 1;
-    // Truncate by path, because Windows cannot truncate through a handle that was opened for appending.
-    if (completeBytes !== (await file.stat()).size) await truncate(path, completeBytes);
-    try {
-      await file.writeFile(linesOf(entries));
-      await file.sync();
-    } catch (error) {
-      await truncate(path, completeBytes).catch(() => undefined);
-      throw error;
-    }
-  } finally {
-    await file.close();
+    await file.writeFile(linesOf(entries));
+    await file.sync();
+  } catch (error) {
+    await truncate(path, completeBytes).catch(() => undefined);
+    throw error;
   }
 }
 

@@ -55,12 +55,8 @@ export function openStore(folder: string): Store {
 
 /** Runs `work` while holding the lock of the index. `work` must not call methods of the store that write. */
 export async function withIndexLock<T>(folder: string, purpose: string, work: () => Promise<T>): Promise<T> {
-  const lock = await holdLock(join(folder, lockFile), purpose, { waitMs: lockWaitMs });
-  try {
-    return await work();
-  } finally {
-    await lock.release();
-  }
+  await using _lock = await holdLock(join(folder, lockFile), purpose, { waitMs: lockWaitMs });
+  return await work();
 }
 
 /** Reads the index and adds runs that it lacks. */

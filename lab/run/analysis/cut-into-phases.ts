@@ -92,6 +92,14 @@ function settingFieldsOf({ governedBy, setting, timer, shorten }: Partial<PhaseM
   };
 }
 
+/** Returns a phase without its setting, timer, advice and `includes`, e.g. so that it can be relabelled. */
+export function withoutSetting(phase: Phase): Phase {
+  const { name, seconds, observed, startMs, endMs, evidence, uncertaintyMs } = phase;
+  return { name, seconds, observed, startMs, endMs, includes: [], evidence, uncertaintyMs };
+}
+
+export const relabelled = (phase: Phase, name: string): Phase => ({ ...withoutSetting(phase), name });
+
 function endOf(stall: Stall): Boundary {
   return { offsetMs: Math.round(stall.seconds * 1000), atMs: stall.endMs, uncertaintyMs: 0 };
 }

@@ -6,7 +6,7 @@ import { eventsDuring, type TimelineEvent } from '../../results/timeline.ts';
 import type { PhaseMarker } from '../../stack.ts';
 import type { ClusterState } from '../../results/state/cluster-state.ts';
 import type { StateChange } from '../../results/state/history.ts';
-import { asEvidence, cutIntoPhases } from './cut-into-phases.ts';
+import { asEvidence, cutIntoPhases, relabelled } from './cut-into-phases.ts';
 import { obstaclesDuring, type Stretch } from '../../results/state/obstacles.ts';
 
 /** A part of a stall in which no obstacle, such as a lost quorum, blocks the cluster. It is `open` if no write ends it. */
@@ -113,15 +113,13 @@ function withUnexplained(phases: readonly Phase[], state: ClusterState | undefin
   const clusterPhases = phases.filter(({ name }) => isClusterPhase(name)).length;
   const isFaulty = Object.values(state?.servers ?? {}).some(({ faults }) => faults.length > 0);
   return phases.map((phase) => {
-    const { name, seconds, observed, startMs, endMs, includes, evidence, uncertaintyMs } = phase;
+    const { name, seconds, includes } = phase;
     const missed = includes.filter(isClusterPhase).length;
     const isUnexplained =
       name === 'write'
         ? state !== undefined && !isFaulty && (seconds ?? 0) > toleratedSeconds
         : !isClusterPhase(name) && (seconds ?? 0) >= 1 && missed > 0 && missed >= Math.min(2, clusterPhases);
-    return isUnexplained
-      ? { name: 'unexplained', seconds, observed, startMs, endMs, includes, evidence, uncertaintyMs }
-      : phase;
+    return isUnexplained ? { ...relabelled(phase, 'unexplained'), includes } : phase;
   });
 }
 

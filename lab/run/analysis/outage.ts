@@ -5,7 +5,6 @@ import type { PhaseMarker } from '../../stack.ts';
 import { phase } from '../../stack/phase-marker.ts';
 import { toleratedSeconds } from '../../results/stalls-outside-windows.ts';
 import { eventsDuring, type TimelineEvent, type Period } from '../../results/timeline.ts';
-import type { EventKind } from '../../results/event-kinds.ts';
 import { sum } from '../../results/figures.ts';
 
 type Outage = Pick<ServiceStays, 'outageMs' | 'outageEnds' | 'waitsFor'>;
@@ -13,13 +12,11 @@ type Outage = Pick<ServiceStays, 'outageMs' | 'outageEnds' | 'waitsFor'>;
 /** Returns the phases of an outage during which the service does not move. */
 export function outagePhases({ outageMs, outageEnds = 'fault-lifted', waitsFor }: Outage): PhaseMarker[] {
   if (outageMs === undefined) return [];
-  const until: Record<NonNullable<Outage['outageEnds']>, PhaseMarker[]> = {
-    'fault-lifted': [outageUntil('fault-lifted')],
-    'replication-lost': [outageUntil('replication-lost')],
-    'service-started': [phase('server-boot'), phase('form', { governedBy: waitsFor }), phase('start')],
-    'service-restarted': [phase('restart')],
-  };
-  return [...until[outageEnds], phase('reconnect', { governedBy: clientTimers.backOff, timer: 'retry' })];
+  const reconnect = phase('reconnect', { governedBy: clientTimers.backOff, timer: 'retry' });
+  if (outageEnds === 'service-restarted') return [phase('restart'), reconnect];
+  if (outageEnds === 'service-started')
+    return [phase('server-boot'), phase('form', { governedBy: waitsFor }), phase('start'), reconnect];
+  return [phase('outage', { ends: [[outageEnds]], governedBy: outageCauses[outageEnds] }), reconnect];
 }
 
 /** Returns the phases of a stall that lasted until the server stopped waiting for its peer's replica; none for other stalls. */
@@ -31,17 +28,11 @@ export function replicationOutage(events: readonly TimelineEvent[], stall: Perio
 /** Returns the phase of a stall during which a resync ran; none if there was no resync. */
 export function resyncPhases(events: readonly TimelineEvent[], { startMs, endMs }: Period): PhaseMarker[] {
   const steps = events
-    .filter(({ kind, atMs }) => resyncSteps.has(kind) && atMs <= endMs)
+    .filter(({ kind, atMs }) => (kind === 'resync-started' || kind === 'resync-finished') && atMs <= endMs)
     .sort((a, b) => a.atMs - b.atMs);
   const before = steps.findLast(({ atMs }) => atMs <= startMs);
   const ran = before?.kind === 'resync-started' || steps.some(({ atMs }) => atMs > startMs);
   return ran ? [phase('resync')] : [];
-}
-
-const resyncSteps: ReadonlySet<EventKind> = new Set(['resync-started', 'resync-finished']);
-
-function outageUntil(until: 'fault-lifted' | 'replication-lost'): PhaseMarker {
-  return phase('outage', { ends: [[until]], governedBy: outageCauses[until] });
 }
 
 /** What determines the length of an outage. */

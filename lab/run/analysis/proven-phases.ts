@@ -2,8 +2,8 @@ import { differsBetweenFiles } from '../../results/implied-settings.ts';
 import { isClientPhase } from '../../results/phases.ts';
 import type { Phase, RunRecord, Window } from '../../results/record.ts';
 import type { TimelineEvent } from '../../results/timeline.ts';
-import { hasAddress, isPrimary, serversThat } from '../../results/state/cluster-state.ts';
-import { busyMs, periodsOf, type StateChange } from '../../results/state/history.ts';
+import { hasAddress, hasPrimary, serversThat } from '../../results/state/cluster-state.ts';
+import { busyMs, periodsOf } from '../../results/state/history.ts';
 import { obstaclesDuring } from '../../results/state/obstacles.ts';
 import { longWaitMs, type Wait } from '../../results/state/story/happening.ts';
 import { isForeignVolume, before, lastEventMs } from '../../results/state/story/find-events.ts';
@@ -18,6 +18,7 @@ import {
 } from '../../results/state/story/name-settings.ts';
 import { clientTimers, retryKinds } from '../../results/client-timers.ts';
 import { isServerError } from '../../results/state/story/silent-waits.ts';
+import { relabelled, withoutSetting } from './cut-into-phases.ts';
 
 /**
  * Corrects the phases of each window's longest stall, which were computed as if the takeover had been clean. Time lost to a
@@ -51,7 +52,7 @@ export function withProvenPhases(record: RunRecord): RunRecord {
       .reduce(insertPhase, window.phases)
       .map(relabelIfOutOfSequence);
     const corrected = phases
-      .flatMap((phase) => relabelIfUnconfirmed(phase, window, record, history))
+      .flatMap((phase) => relabelIfUnconfirmed(phase, window, record))
       .flatMap((phase) => splitOffDowntime(phase, window.worst, record))
       .flatMap((phase) => splitOffTimerExcess(phase, record, storyWaits))
       .flatMap((phase) => withClientEvidence(phase, window.worst, record))
@@ -73,10 +74,7 @@ function splitOffTimerExcess(phase: Phase, { settings, events }: RunRecord, wait
       monitor: waits.find((each) => each.phase === 'monitor' && Math.abs(each.toMs - endMs) < 1000)?.fromMs,
     }[phase.name] ?? startMs;
   if (fromMs - startMs < longWaitMs) return [phase];
-  return [
-    ...part({ ...withoutSetting(phase), name: 'unexplained' }, startMs, fromMs),
-    ...part(phase, fromMs, endMs),
-  ];
+  return [...part(relabelled(phase, 'unexplained'), startMs, fromMs), ...part(phase, fromMs, endMs)];
 }
 
 /**
@@ -131,8 +129,7 @@ function withClientEvidence(phase: Phase, client: string | null, { events, clien
   );
   const acceptedMs = during.findLast(({ kind }) => kind === 'connection-accepted')?.atMs;
   // If the client connected over 0.5 s into `resume`, it was still reconnecting, not waiting for the NFS grace period.
-  if (name === 'resume')
-    return [(acceptedMs ?? 0) > startMs + 500 ? { ...withoutSetting(phase), name: 'reconnect' } : phase];
+  if (name === 'resume') return [(acceptedMs ?? 0) > startMs + 500 ? relabelled(phase, 'reconnect') : phase];
   // If the client connected 3 s after a refusal, it made a fixed pause, and none of its configurable timeouts expired.
   const refusal = segments.findLast(({ kind, atMs }) => kind === 'connection-refused' && atMs < endMs);
   if (timer === undefined && refusal && Math.abs((acceptedMs ?? 0) - refusal.atMs - 3000) < 100)
@@ -145,10 +142,7 @@ function withClientEvidence(phase: Phase, client: string | null, { events, clien
     acceptedMs === undefined &&
     endMs - lastSegmentMs > (during.length > 0 ? 500 : 0)
   ) {
-    const rest = {
-      ...withoutSetting(phase),
-      name: endMs - lastSegmentMs < longWaitMs ? 'resume' : 'unexplained',
-    };
+    const rest = relabelled(phase, endMs - lastSegmentMs < longWaitMs ? 'resume' : 'unexplained');
     return [...part(phase, startMs, lastSegmentMs), ...part(rest, lastSegmentMs, endMs)];
   }
   const { error = [], endMs: ends = [] } = clients.find((each) => each.name === client)?.samples ?? {};
@@ -187,28 +181,21 @@ function relabelAsTrouble(phase: Phase, waits: readonly (Wait & Span)[]): Phase[
 function relabelIfOutOfSequence(phase: Phase, n: number, all: readonly Phase[]): Phase {
   const previous = all.slice(0, n).findLast(({ seconds }) => (seconds ?? 0) > 0)?.name;
   if ((phase.seconds ?? 0) === 0) return phase;
-  if (previous === 'fence' && ['release', 'detect'].includes(phase.name))
-    return { ...withoutSetting(phase), name: 'decide' };
-  return previous === 'arp' && phase.name === 'serve'
-    ? { ...withoutSetting(phase), name: 'reconnect' }
-    : phase;
+  if (previous === 'fence' && ['release', 'detect'].includes(phase.name)) return relabelled(phase, 'decide');
+  return previous === 'arp' && phase.name === 'serve' ? relabelled(phase, 'reconnect') : phase;
 }
 
 /** The phases in which the cluster manager should be busy stopping or starting resources. */
 const actionPhases = ['decide', 'release', 'promote', 'mount', 'address', 'serve', 'export'];
 
 /** Relabels a phase, or removes the setting that it blames, if the events do not confirm it. */
-function relabelIfUnconfirmed(
-  phase: Phase,
-  window: Window,
-  record: RunRecord,
-  history: readonly StateChange[],
-): Phase[] {
+function relabelIfUnconfirmed(phase: Phase, window: Window, record: RunRecord): Phase[] {
+  const { history } = happeningsOf(record);
   const { name, startMs, endMs, includes } = phase;
   if (startMs === null || endMs === null) return [phase];
   const eventSince = (fromMs: number, test: (event: TimelineEvent) => boolean): TimelineEvent | undefined =>
     record.events.findLast((event) => event.atMs >= fromMs && event.atMs <= endMs && test(event));
-  const unexplained = { ...withoutSetting(phase), name: 'unexplained', includes };
+  const unexplained = { ...relabelled(phase, 'unexplained'), includes };
   // An action phase is unexplained if the cluster manager was idle for over 10 s of it. Skip this test for keepalived, which logs
   // no actions, and if the service is a virtual machine, which is still booting after its start action has ended.
   const reportsActions =
@@ -221,6 +208,21 @@ function relabelIfUnconfirmed(
     endMs - startMs - busyMs(history, startMs, endMs) > 2 * longWaitMs
   )
     return [unexplained];
+  // A server can keep serving after it was declared dead. Its clients then wait for the fencing, and not for any detection.
+  const fenced = eventSince(startMs, ({ kind }) => kind === 'fence-confirmed');
+  if (name === 'detect' && fenced !== undefined) {
+    const lastBeforeStall = before(
+      happeningsOf(record),
+      startMs,
+      { shows: 'to-be-fenced', server: fenced.subject },
+      { kind: 'fence-confirmed' },
+    );
+    if (lastBeforeStall?.shows === 'to-be-fenced')
+      return [
+        ...part({ ...unexplained, name: 'fence' }, startMs, fenced.atMs),
+        ...part(unexplained, fenced.atMs, endMs),
+      ];
+  }
   if (name === 'release') {
     const advertMs = 1000 * Number(record.settings['advert_int']);
     const releasing = /^(?:demoted|address-removed|release-begun|resource-stop|became-backup)/;
@@ -238,12 +240,10 @@ function relabelIfUnconfirmed(
     const governedBy = settingOf(record, ['advert_int']);
     const isTooLong = endMs - startMs > (detectionMs(record.settings) ?? 0);
     if (isTooLong || !eventSince(endMs, ({ kind }) => kind === 'became-master')) return [unexplained];
-    const detection = { ...withoutSetting(phase), name: 'detect', setting: 'advert_int' };
+    const detection = { ...relabelled(phase, 'detect'), setting: 'advert_int' };
     return [governedBy === undefined ? detection : { ...detection, governedBy }];
   }
-  const hasNoPrimary = periodsOf(history, startMs, endMs).every(
-    ({ state }) => serversThat(state, isPrimary).length === 0,
-  );
+  const hasNoPrimary = periodsOf(history, startMs, endMs).every(({ state }) => !hasPrimary(state));
   if (name === 'reconnect' && history.length > 0 && hasNoPrimary && endMs - startMs >= 1000)
     return [unexplained];
   if (endMs - startMs < longWaitMs || name === 'open') return [phase];
@@ -308,7 +308,7 @@ function splitOffDowntime(phase: Phase, client: string | null, record: RunRecord
   }
   const backMs = Math.max(...stillDownTimes.filter((ms) => ms <= endMs));
   if (backMs - startMs < 1000) return [phase];
-  const unexplained = { ...withoutSetting(phase), name: 'unexplained', includes: phase.includes };
+  const unexplained = { ...relabelled(phase, 'unexplained'), includes: phase.includes };
   return [...part(unexplained, startMs, backMs), ...part(phase, backMs, endMs)];
 }
 
@@ -337,26 +337,15 @@ function insertPhase(all: Phase[], { phase: name, fromMs, toMs, evidence, govern
     phases.reduce((ms, { seconds }) => ms + 1000 * (seconds ?? 0), 0);
   const seconds = Math.round(total(overlapped) - total([...head, ...tail])) / 1000;
   const inserted = {
-    ...withoutSetting(first),
-    name,
+    ...relabelled(first, name),
     startMs,
     endMs,
     seconds,
     evidence,
     ...(governedBy !== undefined && { governedBy }),
   };
-  return [
-    ...all.slice(0, all.indexOf(first)),
-    ...head,
-    inserted,
-    ...tail,
-    ...all.slice(all.indexOf(last) + 1),
-  ];
-}
-
-/** Returns a phase without its setting, timer, advice and `includes`, e.g. so that it can be relabelled. */
-function withoutSetting({ name, seconds, observed, startMs, endMs, evidence, uncertaintyMs }: Phase): Phase {
-  return { name, seconds, observed, startMs, endMs, includes: [], evidence, uncertaintyMs };
+  const index = all.indexOf(first);
+  return all.toSpliced(index, all.indexOf(last) + 1 - index, ...head, inserted, ...tail);
 }
 
 /** Returns the part of a phase within a time range, if any. Rounds so that the parts add up to the whole phase exactly. */

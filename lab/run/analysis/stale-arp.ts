@@ -35,7 +35,7 @@ export function withStaleArp(
     return seen !== undefined && seen.atMs > first.atMs;
   });
   const place = after < 0 ? Math.max(0, markers.length - 1) : after;
-  return [...markers.slice(0, place), marker, ...markers.slice(place)];
+  return markers.toSpliced(place, 0, marker);
 }
 
 /** Returns true if an ARP message has a different MAC address from the previous message. */

@@ -3,7 +3,7 @@ import { eventsDuring, type TimelineEvent } from '../../results/timeline.ts';
 import type { WindowRequest } from '../../scenario.ts';
 import type { PhaseMarker, Takeover } from '../../stack.ts';
 import { phase } from '../../stack/phase-marker.ts';
-import { isPrimary, serversThat } from '../../results/state/cluster-state.ts';
+import { hasPrimary, isPrimary, serversThat } from '../../results/state/cluster-state.ts';
 import type { Episode } from './explain-stall.ts';
 import { takeoverSeen } from './observed-takeover.ts';
 import { outagePhases, replicationOutage, resyncPhases } from './outage.ts';
@@ -28,9 +28,7 @@ export function markersOf(
           : marker,
       );
     // Without a primary, the stall cannot be blamed on the clients' retries.
-    return state && serversThat(state, isPrimary).length === 0
-      ? [phase('unexplained'), phase('reconnect')]
-      : [phase('reconnect')];
+    return state && !hasPrimary(state) ? [phase('unexplained'), phase('reconnect')] : [phase('reconnect')];
   }
   const runningServers = state && serversThat(state);
   // If the active server is down and writes never resumed, use the phases of a takeover, whatever the scenario expected.

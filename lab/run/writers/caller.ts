@@ -4,7 +4,6 @@ import { labClock } from '../../util/lab-clock.ts';
 import { printableLines } from '../../util/printable.ts';
 import { clientProgram } from './client-program.ts';
 import { parseSample, startWriterProgram } from './writer.ts';
-import { round } from '../journal.ts';
 
 /** The working folder of the command in the guest. The user's files are uploaded to it. */
 export const clientFolder = '/var/lib/lab/client';
@@ -50,7 +49,8 @@ export async function startCaller(lab: Lab, job: RepeatedCommand, zeroMs: number
     result.stoppedMs = Math.round(labClock.nowMs() - zeroMs);
     const data = await writer.stop();
     for (const sample of data.samples) {
-      for (const key of ['dueMs', 'startMs', 'endMs'] as const) samples[key].push(round(sample[key]));
+      for (const key of ['dueMs', 'startMs', 'endMs'] as const)
+        samples[key].push(Math.round(1000 * sample[key]) / 1000);
       samples.error.push(sample.error);
     }
     if (data.restarts) result.restartsMs = data.restarts.map(({ atMs }) => Math.round(atMs));

@@ -49,7 +49,7 @@ export function heartbeat(settings: Settings, options: HeartbeatOptions): Manage
     // No monitors or retries to wait for. `quietMs` covers heartbeat's sleep of deadtime plus 1 s before it restarts itself.
     waits: {
       quietMs: detectionMs + 1000,
-      faultyMs: 0,
+      faultyMs: 0, // Apart from deadtime, heartbeat has no timeout that a fault can trigger.
       startMs: bootAlone.waitMs,
       retryMs: { resource: [], fencing: [] },
       governedBy: { 'wait-for-peer': bootAlone.from },

@@ -7,11 +7,15 @@ import type { FenceDelay } from '../../parts/pacemaker/pacemaker-takeover.ts';
 import type { Layout } from '../layout.ts';
 import { serverNamed, type Server } from '../servers.ts';
 import { fenceBehaviourLine } from '../../../lab/machines/fabric/fencing.ts';
-import { isSbdDevice, sbdOf, watchdogWaitOf } from '../../../lab/own-cluster/fencing.ts';
-import { attribute, descendantsOf } from '../../../lab/own-cluster/tools/element.ts';
+import {
+  delaySecondsFor,
+  fencingLevelsOf,
+  isSbdDevice,
+  sbdOf,
+  watchdogWaitOf,
+} from '../../../lab/own-cluster/fencing.ts';
 import type { FenceLevel } from '../../../lab/stack/fault-targets.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import { unlessThrows } from '../../../lab/util/errors.ts';
 
 export function fences(settings: Settings): boolean {
   return isOn(String(settings['property.fencing-enabled'] ?? settings['property.stonith-enabled'] ?? true));
@@ -77,14 +81,8 @@ function levelsOf(layout: Layout, victim: string, settings: Settings): Level[] {
   const candidates = resourcesOf(configuration, 'fence').filter(
     (each) => each.type !== 'fence_watchdog' && targetsOf(layout, each).includes(server),
   );
-  const topology = descendantsOf(configuration.cib?.configuration, 'fencing-level')
-    .filter(
-      (each) =>
-        serverNamed(servers, attribute(each, 'target')) === server ||
-        matchesPattern(attribute(each, 'target-pattern'), server.member),
-    )
-    .toSorted((a, b) => Number(attribute(a, 'index')) - Number(attribute(b, 'index')))
-    .map((each) => candidates.filter(({ id }) => attribute(each, 'devices').split(',').includes(id)))
+  const topology = fencingLevelsOf(configuration, server.member)
+    .map((ids) => candidates.filter(({ id }) => ids.includes(id)))
     .filter((devices) => devices.length > 0);
   const levels = (topology.length > 0 ? topology : candidates.map((each) => [each])).map((devices) => ({
     devices,
@@ -108,10 +106,6 @@ function levelsOf(layout: Layout, victim: string, settings: Settings): Level[] {
   ];
 }
 
-function matchesPattern(pattern: string, name: string): boolean {
-  return pattern !== '' && unlessThrows(() => new RegExp(pattern).test(name)) === true;
-}
-
 const watchdogExplanation = {
   why: 'the other servers wait this long to be sure that the watchdog has reset the lost server',
   risk: 'at less than twice the watchdog timeout, the lost server may still be writing when the other one takes over',
@@ -128,10 +122,8 @@ function powerSwitchDelays(settings: Settings): FenceDelay[] {
 function delaysOf(device: Resource, server: Server, settings: Settings): FenceDelay[] {
   const delayOf = (name: string): FenceDelay => {
     const setting = `${device.id}.${name}`;
-    // The value is one duration for all nodes, or one per node, e.g. `nfs1:0s;nfs2:5s`.
-    const parts = String(settings[setting] ?? valueOf(device.params, name) ?? 0).split(/[;\s]/);
-    const own = parts.find((each) => !each.includes(':') || each.startsWith(`${server.member}:`));
-    return { setting, seconds: secondsOf(own?.replace(/.*:/, '') ?? '0') };
+    const value = String(settings[setting] ?? valueOf(device.params, name) ?? 0);
+    return { setting, seconds: delaySecondsFor(server.member, value) };
   };
   const delayMax = delayOf('pcmk_delay_max');
   const pacemakerDelay = delayMax.seconds > 0 ? { ...delayMax, isRandom: true } : delayOf('pcmk_delay_base');
@@ -152,9 +144,14 @@ export function fenceDelays(layout: Layout, victim: string, settings: Settings):
   const levels = levelsOf(layout, victim, settings);
   const tried = levels.slice(0, levels.findIndex(({ works }) => works) + 1 || undefined);
   const priority = 'property.priority-fencing-delay';
+  // Pacemaker applies this delay only if a resource has a priority, and the remaining servers are no majority.
+  const hasPriority = Object.entries(settings).some(
+    ([name, value]) => name.endsWith('.priority') && Number(value) !== 0,
+  );
+  const priorityDelay = hasPriority && layout.servers.length === 2 ? settings[priority] : 0;
   return [
     ...tried.flatMap(({ delays }) => delays),
-    { setting: priority, seconds: secondsOf(String(settings[priority] ?? 0)) },
+    { setting: priority, seconds: secondsOf(String(priorityDelay ?? 0)) },
   ].sort((a, b) => b.seconds - a.seconds);
 }
 

@@ -87,7 +87,7 @@ function reconnecting(echoSeconds: number): Pick<Clients, 'phases' | 'terms' | '
       {
         name: 'back-off of the clients',
         seconds: Math.max(Math.min(downtimeSeconds, 120), 2 * echoSeconds - downtimeSeconds),
-        from: `TCP doubles the time between retries; a client that is waiting for a reply stays silent until its next SMB echo, for up to twice ${governedBy}`,
+        from: `TCP doubles the time between retries; a client that is waiting for a reply stays silent until its next SMB echo, for up to ${2 * echoSeconds} s (2 × smb.echoInterval)`,
         phases: ['reconnect'],
       },
       {

@@ -37,9 +37,8 @@ ${timeAxisLane(endMs)}
 </div>
 <output class="readout" id="readout" hidden></output>
 <figcaption>Each dot is a write: when it was due, and how long it took.${
-    isThinned
-      ? ' There are too many to draw, so only the slowest and the fastest write of each time slice are shown.'
-      : ''
+    isThinned &&
+    ' There are too many to draw, so only the slowest and the fastest write of each time slice are shown.'
   }</figcaption>
 </figure>
 <script type="application/json" id="chart-data">${inlineJson({ endMs, clients: hover })}</script></section>`;

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { audit } from '../../../lab/own-cluster/audit/audit.ts';
 import { exampleCluster } from '../../fakes/recorded-tools.ts';
-import { serversDiffer } from '../../../lab/own-cluster/audit/coverage.ts';
+import { serversDiffer } from '../../../lab/own-cluster/audit/servers-differ.ts';
 
 const serious = async (...example: Parameters<typeof exampleCluster>) =>
   audit(await exampleCluster(...example)).flatMap(({ id, severity, file }) =>

@@ -294,6 +294,19 @@ describe('the provider through Vagrant', () => {
   );
 
   it(
+    'does not blame sudo for another failure of the setup',
+    onRig(async ({ up }) => {
+      answers = (_command, channel) => {
+        channel.stderr.write('mkdir: Read-only file system');
+        end(channel, 1);
+      };
+      expect((await failureOf(up())).message)
+        .to.contain('Read-only file system')
+        .and.not.contain('cannot become root');
+    }),
+  );
+
+  it(
     'refuses a box whose guest names its NICs otherwise',
     onRig(async ({ up }) => {
       answers = (_command, channel) => {

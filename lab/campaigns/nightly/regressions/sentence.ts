@@ -73,7 +73,7 @@ function comparedText(cells: readonly CellJudgement[]): string {
   const compared = cells.filter(({ verdict }) => verdict === 'unchanged' || verdict === 'improved');
   const improved = cells.filter(({ verdict }) => verdict === 'improved');
   const first = cells.filter(({ verdict }) => verdict === 'first-night');
-  // Name the cell whose stall grew most: after an upgrade of lab, even a large change is only a notice.
+  // `moved` means that a stall changed without counting as a regression. After an upgrade that change can be large, so show the stall that grew most.
   const [moved] = compared
     .toSorted((a, b) => (b.shift?.seconds ?? 0) - (a.shift?.seconds ?? 0))
     .flatMap(({ cell, findings, suspects }) =>

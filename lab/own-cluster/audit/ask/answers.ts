@@ -9,7 +9,7 @@ import {
   movingWith,
   resourcesOf,
   serviceKinds,
-  isUncloned,
+  isInNoClone,
 } from '../../resources.ts';
 import { simulationCaveat, replicaNodesOf, nodesToSimulate, cibForSimulation } from './simulation-input.ts';
 import { Transition, activationsIn, type Activation } from './transition.ts';
@@ -123,13 +123,15 @@ async function simulate(configuration: Configuration, cib: Cib, tools: Tools): P
     startsWithDisksOnDifferentNodes: answers.slice(nodes.length).map(({ start }) => activations(start)),
     failures,
     doubt:
-      error === undefined ? simulationCaveat(configuration, cib) : 'crm_simulate refuses the configuration',
+      error === undefined
+        ? simulationCaveat(configuration, cib)
+        : `crm_simulate failed (${error.split('\n')[0]})`,
   };
 }
 
 /** Returns one resource for each service: its daemon, e.g. the NFS server, or else the last resource with an unknown agent, presumably the user's application. */
 export function servicesOf(configuration: Configuration): Resource[] {
-  const uncloned = resourcesOf(configuration).filter(isUncloned);
+  const uncloned = resourcesOf(configuration).filter(isInNoClone);
   return [...new Set(uncloned.map((each) => movingWith(configuration, each)))].flatMap((group) => {
     const nonPromotable = group.filter((each) => !isPromotable(each));
     return (

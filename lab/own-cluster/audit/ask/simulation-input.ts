@@ -1,7 +1,7 @@
 import type { Configuration, Resource } from '../../cluster.ts';
 import { oldNameByNewName } from '../../formats/cib-pairs.ts';
 import type { Cib } from '../../formats/cib.ts';
-import { isAmong, clusterMembersOf, nodeLists, ringAddresses } from '../../nodes.ts';
+import { membersOn, clusterMembersOf, nodeLists, ringAddresses } from '../../nodes.ts';
 import {
   drbdResourceOf,
   isPromotable,
@@ -10,7 +10,7 @@ import {
   membersOf,
   outermostOf,
   resourcesOf,
-  isUncloned,
+  isInNoClone,
 } from '../../resources.ts';
 import { isOn, valueOf } from '../../source.ts';
 import { attribute, childrenOf, descendantsOf, element, xmlOf, type Element } from '../../tools/element.ts';
@@ -41,10 +41,11 @@ export function replicaNodesOf(
   const hosts = drbdResourceOf(configuration, disk)?.hosts ?? [];
   const members = clusterMembersOf(configuration);
   const withDisk = hosts.filter(({ volumes }) => volumes.some((each) => each.disk !== 'none'));
-  const replicaNodes = nodes.filter((name) => {
-    const node = members.find((each) => each.name === name) ?? { name, addresses: [], at: disk.at };
-    return withDisk.some((host) => isAmong([node], host));
-  });
+  const named = nodes.map(
+    (name) => members.find((each) => each.name === name) ?? { name, addresses: [], at: disk.at },
+  );
+  const withReplica = withDisk.flatMap((host) => membersOn(named, host, hosts));
+  const replicaNodes = nodes.filter((name) => withReplica.some((each) => each.name === name));
   if (replicaNodes.length > 1) return replicaNodes;
   const banned = locationsOf(configuration)
     .filter(
@@ -152,7 +153,7 @@ export function cibForSimulation(
     for (const other of nodes.filter((each) => !replicaNodes.includes(each)))
       addLocation('lab-no-disk', disk, other, '-INFINITY');
   }
-  const uncloned = cib.resources.filter((each) => isUncloned(each) && kindOf(each) !== 'fence');
+  const uncloned = cib.resources.filter((each) => isInNoClone(each) && kindOf(each) !== 'fence');
   const outermostIdOf = (each: Resource | undefined): string | undefined => each && outermostOf(each).id;
   const firstWithKind = (...kinds: string[]): Resource | undefined =>
     uncloned.find((each) => kinds.includes(kindOf(each)));

@@ -69,11 +69,7 @@ function json(value: unknown): string {
 
 /** Returns whether a file looks like a box that lab packed: a tar archive in gzip level 0, with metadata.json first. */
 export async function isBox(file: string): Promise<boolean> {
-  const handle = await open(file);
-  try {
-    const { buffer, bytesRead } = await handle.read(Buffer.alloc(64), 0, 64, 0);
-    return buffer.readUInt16BE() === 0x1f8b && buffer.subarray(0, bytesRead).includes('metadata.json');
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(file);
+  const { buffer, bytesRead } = await handle.read(Buffer.alloc(64), 0, 64, 0);
+  return buffer.readUInt16BE() === 0x1f8b && buffer.subarray(0, bytesRead).includes('metadata.json');
 }

@@ -16,6 +16,7 @@ import { schemeOf } from './variables.ts';
 /** Returns the definitions of all machines, inside `Vagrant.configure`. */
 export function machineDefinitions(request: VagrantfileRequest): string[] {
   const { topology, provider, lab } = request;
+  // The numbering scheme is undefined if names or addresses are irregular. They are then written out literally.
   const scheme = schemeOf(topology);
   const { rubyVarName, devices } = dialects[provider];
   const nicOf = (node: Node, nic: Nic): string => {

@@ -1,17 +1,16 @@
 import type { FileStep, Plan, PlanStep } from '../../../stack/plans/plan.ts';
 import { guestProgram } from '../../../util/guest-program.ts';
 import { shellQuote } from '../../../util/shell-quote.ts';
-import { rubyComment } from '../ruby.ts';
+import { hashComment } from '../ruby.ts';
 import type { Stage } from './stages.ts';
 
 type Nodes = Plan['nodes'];
 
 const headings = {
-  common: [
+  common:
     '# Functions for all machines. The Vagrantfile fills in the {{values}} and calls the stages as root, with set -e.',
-  ],
-  server: ['# Stages of the servers. The helpers are in common.sh.'],
-  client: ['# Stages of the clients. The helpers are in common.sh.'],
+  server: '# Stages of the servers. The helpers are in common.sh.',
+  client: '# Stages of the clients. The helpers are in common.sh.',
 };
 
 /** Returns the shell scripts by file name: one for each role, and one with the helpers and the stages that span roles. */
@@ -21,7 +20,7 @@ export function scriptsOf(stages: readonly Stage[], nodes: Nodes): Record<string
     const functions = stages
       .filter((stage) => roleOf(stage, nodes) === role)
       .map((stage) => shellFunction(stage, machines));
-    return `${[...headings[role], ...helpers, ...functions].join('\n\n')}\n`;
+    return `${[headings[role], ...helpers, ...functions].join('\n\n')}\n`;
   };
   return {
     'common.sh': script('common', [guestProgram(new URL('helpers.sh', import.meta.url)).trimEnd()]),
@@ -65,7 +64,7 @@ function branchesOf(step: PlanStep, machines: Nodes): Branch[] {
     condition: [...conditions, ...machineCondition(step, machines)].join(' && '),
     commands: [...commands],
   });
-  const commands = [...(step.why === undefined ? [] : rubyComment(step.why, 130)), ...commandsOf(step)];
+  const commands = [...(step.why === undefined ? [] : hashComment(step.why, 130)), ...commandsOf(step)];
   // A machine that replaces a destroyed one skips single-server steps by default, since they create the cluster and its data.
   const onReplacement = step.onReplacement ?? (isForOneServer(step, machines) ? [] : undefined);
   if (onReplacement === undefined || (step.kind === 'run' && onReplacement.join() === step.commands.join()))
@@ -83,7 +82,7 @@ function isForOneServer({ kind, nodes }: PlanStep, machines: Nodes): boolean {
 
 /**
  * Returns the shell condition that selects the machines of a step. Clients that the user adds later must behave like the plan's last
- * client, so if a shared step includes that client, the condition lists the excluded machines instead.
+ * client. So if a step runs on several machines, including that client, the condition says "on all except …".
  */
 function machineCondition({ nodes }: PlanStep, machines: Nodes): string[] {
   const others = machines.map(({ name }) => name).filter((name) => !nodes.includes(name));

@@ -102,13 +102,9 @@ const addressAdded: Teller = ({ node, subject, atMs }, run) => {
   const waits = run.clients.flatMap(({ name: client }): Wait[] => {
     // The wait ends with the first network event whose sender (`node`) is the new server, and whose receiver (`subject`) is this client.
     const toMs = nextMs(run, atMs, { source: ['fabric', 'capture'], node, subject: client });
+    const request: Pattern = { kind: 'address-asked', node: client, subject };
     const arpRequests = run.events.filter(
-      (each) =>
-        each.kind === 'address-asked' &&
-        each.node === client &&
-        each.subject === subject &&
-        each.atMs <= toMs &&
-        each.atMs > toMs - 4000,
+      (each) => matches(each, request) && each.atMs <= toMs && each.atMs > toMs - 4000,
     );
     return arpRequests.length > 2 && toMs - atMs > longWaitMs && toMs < goneMs
       ? [{ fromMs: atMs, toMs, because, phase: 'arp', client }]

@@ -1,6 +1,7 @@
 import type { TimelineEvent } from '../../timeline.ts';
 import { reasonOf, type Quote } from '../../log-lines.ts';
 import { listed } from '../../../util/counted.ts';
+import { unlessThrows } from '../../../util/errors.ts';
 import { isActive, serversThat } from '../cluster-state.ts';
 import {
   quotesOf,
@@ -167,11 +168,8 @@ function bansOf(run: Run, resources: readonly string[]): string | undefined {
 /** Returns true if a word of a constraint is this id, or a `/pattern/` that matches it. A leading `!` inverts a pattern. */
 function selects(word: string, id: string): boolean {
   const [, not, pattern] = /^\/(!)?(.+)\/$/.exec(word) ?? [];
-  try {
-    return pattern === undefined ? word === id : new RegExp(pattern).test(id) === (not === undefined);
-  } catch {
-    return false;
-  }
+  if (pattern === undefined) return word === id;
+  return unlessThrows(() => new RegExp(pattern).test(id) === (not === undefined)) ?? false;
 }
 
 /** Cites colocations with a non-DRBD clone that stops on several servers, and -inf colocations with a `moved` resource. */

@@ -66,12 +66,12 @@ export const clientsStillWrite = ({ clients }: Run, atMs: number): boolean =>
     endMs.some((ms, n) => error[n] === null && ms > atMs - 500 && ms < atMs),
   );
 
-/** Returns true if a DRBD resource cannot hold a client's data, because it began the run on the server of another service. */
+/** Returns true if a DRBD resource belongs to a service that this client does not use, judging by where it was primary at the start. */
 export function isForeignVolume(run: Run, client: string | null, volume: string | undefined): boolean {
   const [main, ...others] = new Set(run.clients.map(({ service }) => service));
   if (volume === undefined || others.length === 0) return false;
   const startMs = nextMs(run, 0, faultOrCommand);
-  // `service-holder` only reports the main service. The server of a second service follows by elimination.
+  // `service-holder` only reports the main service. If each server is primary for some volume, assume that the other one runs the second service.
   const holder = before(run, startMs, { kind: 'service-holder' })?.node;
   if (holder === undefined || serversThat(stateAt(run, startMs), isPrimary).length < 2) return false;
   const isOnMainServer = serverAt(run, holder, startMs)?.replicas[volume]?.primary === true;
@@ -89,7 +89,7 @@ const linkLine = /\[(?:KNET|TOTEM) *\]|\bLink \S+ dead|^heartbeat:/;
 
 /**
  * Returns the log lines in a time range that may explain a problem: from `node`, or from all servers if `node` is undefined.
- * With `resource`, lines that report progress count too; pass `any` if no particular resource is meant.
+ * By default, only errors are returned. With `resource`, its other messages are returned too; to get those of all resources, pass the string 'any'.
  */
 export function quotesOf(
   run: Run,

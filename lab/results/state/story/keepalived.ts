@@ -32,10 +32,7 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
   const isPreempting = nextMs(run, atMs - 100, { shows: 'outranked' }) < atMs + 100;
   // If the twin's clients only connect and do not write, treat an accepted connection as proof that the service is up.
   const servedKind = run.twin?.writes === false ? 'connection-accepted' : 'service-holder';
-  const toMs = Math.min(
-    nextMs(run, atMs, { kind: servedKind }, { kind: 'became-backup', node }),
-    nextMs(run, atMs, { kind: 'first-reply', node }),
-  );
+  const toMs = nextMs(run, atMs, { kind: servedKind }, { kind: ['became-backup', 'first-reply'], node });
   const timer = hasTimedOut && !isPreempting ? settingOf(run, ['advert_int'], '1') : undefined;
   const setting = timer && inFilesOf(run, node, timer);
   const later = stateAt(run, Math.min(toMs, atMs + longWaitMs));
@@ -74,7 +71,8 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
       ? (timerOfWait(run, atMs, toMs, node) ?? startScript)
       : stopScriptOf(run, holder, atMs);
   const demoted = after(run, atMs + 1000, (each) => each.kind === 'demoted' && each.node !== node);
-  const isNewRole = demoted?.drbd?.['change'] === 'change'; // DRBD reports an initial state as `exists`.
+  // Count only real demotions: `drbdsetup events2` prints `change` for those, and `exists` for the initial state.
+  const isNewRole = demoted?.drbd?.['change'] === 'change';
   const isLate =
     demoted !== undefined && demoted.atMs < Math.min(toMs, nextMs(run, atMs, { kind: 'promoted' }));
   const demotionText = `DRBD on ${demoted?.node ?? ''} becomes secondary; until now, ${node} could not promote it`;
@@ -112,7 +110,7 @@ function stopScriptOf(run: Run, node: string, atMs: number): string {
   return cited ?? 'when keepalived is stopped, it runs only notify_stop and shutdown_script';
 }
 
-/** Reports the FAULT state. keepalived logs the cause only for a failed script. Otherwise, cites the other `track_*` lines. */
+/** Reports the FAULT state. If no script failed, the log gives no cause, so the `track_*` lines of keepalived.conf are cited. */
 const faultState: Teller = ({ node, atMs, shows }, run) => {
   const check = before(run, atMs + 1, { shows: 'check-failed', node });
   const script = check !== undefined && check.atMs > atMs - 1000 ? check.resource : undefined;

@@ -1,6 +1,6 @@
 import { inSeconds } from '../../figures.ts';
 import type { TimelineEvent } from '../../timeline.ts';
-import { hasUsableDisk, isPrimary, serversThat, type ReplicaState } from '../cluster-state.ts';
+import { hasPrimary, hasUsableDisk, type ReplicaState } from '../cluster-state.ts';
 import { promotesOldData } from '../history.ts';
 import { obstaclesDuring } from '../obstacles.ts';
 import {
@@ -42,10 +42,9 @@ const replicationLost: Teller = (event, run) => {
   const isSlow = drbd?.['connection'] === 'Timeout' || atMs - warnedMs < 100 * value('timeout', 60) + sameMs;
   const isSilent = near.some((each) => each.kind === 'replication-silent' && each.node === node);
   const isByScenario = lastTriggerMs(run, atMs) > atMs - sameMs;
+  const who = drbdOn(run, node, subject);
   if (!own.primary || !(isSlow || isSilent))
-    return [
-      { text: `${drbdOn(run, node, subject)} is disconnected`, category: isByScenario ? 'step' : 'detail' },
-    ];
+    return [{ text: `${who} is disconnected`, category: isByScenario ? 'step' : 'detail' }];
   const timers = isSlow ? { 'ko-count': 7, timeout: 60 } : { 'ping-int': 10 };
   const names = Object.entries(timers).map(
     ([name, defaultValue]) => settingOf(run, [`drbd.${name}`], String(defaultValue)) ?? `${name} of DRBD`,
@@ -55,10 +54,10 @@ const replicationLost: Teller = (event, run) => {
     ? 100 * value('timeout', 60) * (value('ko-count', 7) + 1)
     : 1000 * (value('ping-int', 10) + 1) + 100 * (value('ping-timeout', 5) - 5);
   const fromMs = Math.max(atMs - limitMs, lastEventMs(run, atMs, { kind, node, subject }));
-  const because = `${drbdOn(run, node, subject)} waits for its peer, which ${isSlow ? 'does not complete a write' : 'is silent'}`;
+  const because = `${who} waits for its peer, which ${isSlow ? 'does not complete a write' : 'is silent'}`;
   return [
     {
-      text: `${drbdOn(run, node, subject)} gives up on its peer`,
+      text: `${who} gives up on its peer`,
       category: isSlow ? 'trouble' : 'step',
       setting: [names.join(' × '), isSlow ? [] : (settingOf(run, ['drbd.ping-timeout']) ?? [])]
         .flat()
@@ -145,7 +144,7 @@ const resync: Teller = ({ node, subject, atMs, drbd }, run) => {
       { atMs: end.atMs, text: `the resync is aborted and leaves ${node} inconsistent`, category: 'step' },
     ];
   const delaysTakeover =
-    serversThat(stateAt(run, end.atMs), isPrimary).length === 0 &&
+    !hasPrimary(stateAt(run, end.atMs)) &&
     nextMs(run, end.atMs, { kind: 'promoted', node }) < end.atMs + 2 * longWaitMs;
   const stallBegins = clientsStillWrite(run, atMs) && !clientsStillWrite(run, atMs + 2000);
   if (!delaysTakeover || end.atMs - atMs < longWaitMs) return stallBegins ? [begins] : [];

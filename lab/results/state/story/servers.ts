@@ -194,7 +194,8 @@ const fenceConfirmed: Teller = ({ subject, atMs }, run) => {
   if (last !== undefined && atMs - last.atMs < 1000) return [];
   if (last?.kind === 'fenced')
     return [{ text: `Pacemaker confirms the fencing of ${subject}`, category: 'detail' }];
-  const setting = settingOf(run, ['sbd.msgwait', 'property.stonith-watchdog-timeout']);
+  const wait = settingOf(run, ['sbd.msgwait', 'property.stonith-watchdog-timeout']);
+  const setting = joinNotes(wait, fenceDelaysOf(run, subject, atMs));
   return [{ text: `the cluster regards ${subject} as fenced`, category: 'step', setting }];
 };
 
@@ -211,7 +212,11 @@ const stoppedItself =
   (words: (node: string) => string): Teller =>
   ({ node, atMs, kind }, run) => {
     if (kind === 'kernel-crashed' && before(run, atMs, { kind, node })) return [];
-    const watchdog = kind === 'reset-itself' ? settingOf(run, ['sbd.watchdogTimeout']) : undefined;
+    // SBD also resets a server at once, without its watchdog, when another server asks for that through the disk.
+    const mayBeRequested =
+      'sbd.msgwait' in run.settings && before(run, atMs, { shows: 'to-be-fenced', server: node });
+    const watchdog =
+      kind === 'reset-itself' && !mayBeRequested ? settingOf(run, ['sbd.watchdogTimeout']) : undefined;
     const setting = runningHandler(run, node, atMs) ?? watchdog;
     const quotes = quotesOf(run, node, [kind === 'log' ? atMs : silentSince(run, atMs), atMs]);
     return [

@@ -132,7 +132,7 @@ function lastingFault(
     : atMs > time.startMs - 1500 && Math.abs(toMs - time.endMs) < 1500;
   const manager = managerOf(run);
   const setting = cutsOffServer
-    ? manager && `see ${linkWatchers[manager]}`
+    ? manager && `${linkWatchers[manager]} can detect this`
     : subject === 'disk-stall' && node === server
       ? (settingOf(run, ['drbd.disk-timeout']) ?? 'without disk-timeout, DRBD waits for its disk for ever')
       : possibly(subject === 'slow-disk' ? settingOf(run, ['http.timeoutSeconds']) : undefined);
@@ -234,13 +234,14 @@ export function silentWait(run: Run, outage: Outage, time: Period, unexplainedMs
   const isAfterCommand = nextMs(run, startMs - longWaitMs, { kind: 'order' }) <= endMs;
   if (isAfterCommand && quotes.length === 0 && nextMs(run, quoteRange[0], managerActivity) > endMs)
     unknown.quotes = quotesOf(run, undefined, quoteRange, { resource: 'any' });
+  const unnoticed = (text: string, toMs = endMs) => ({ ...explained(text, toMs), isUnnoticed: true });
   const [primary] = serversThat(state, isPrimary);
   const [holder, ...further] = serversThat(state, hasAddress);
   const lacksData = holder && further.length === 0 && !serversThat(state, isPrimary).includes(holder);
   const hasIdlePrimary = primary !== undefined && nextMs(run, startMs + 1000, managerActivity) > endMs - 1000;
   if (lacksData && hasIdlePrimary) {
-    const apart = explained(`${holder} has the service address, but ${primary} has the data`);
-    return { ...apart, setting: possibly(citeLines(run, /^colocation \S+ \d/)), isUnnoticed: true };
+    const apart = unnoticed(`${holder} has the service address, but ${primary} has the data`);
+    return { ...apart, setting: possibly(citeLines(run, /^colocation \S+ \d/)) };
   }
   const removed = before(run, endMs - 1000, { kind: ['address-added', 'address-removed'] });
   // If the cluster manager was idle when the address disappeared, another program must have removed it.
@@ -254,8 +255,8 @@ export function silentWait(run: Run, outage: Outage, time: Period, unexplainedMs
     holder === undefined &&
     (staysOnOneServer || hasVanished)
   ) {
-    const gone = explained(`no server has the service address ${removed.subject ?? ''}`);
-    return { ...gone, setting: hasVanished ? blindSpotOf(run, outage, false) : undefined, isUnnoticed: true };
+    const gone = unnoticed(`no server has the service address ${removed.subject ?? ''}`);
+    return { ...gone, setting: hasVanished ? blindSpotOf(run, outage, false) : undefined };
   }
   if (!staysOnOneServer) return unknown;
 
@@ -278,23 +279,18 @@ export function silentWait(run: Run, outage: Outage, time: Period, unexplainedMs
     const atMs = Math.max(startMs, servingMs);
     const during = outage.endMs - endMs > longWaitMs ? `for ${inSeconds(endMs - atMs)} ` : '';
     return {
-      ...explained(
+      ...unnoticed(
         `${server} ${servesOthers ? `serves other clients, but ${failure} for ${outage.client}` : `has the service but ${failure}`}, and ${during}${noReaction}`,
       ),
       atMs,
       setting: fault?.setting ?? suspect,
-      isUnnoticed: true,
       isRefusing: failure === refusalText && !servesOthers,
     };
   }
   if (fault !== undefined)
-    return {
-      ...explained(`${fault.text}, and ${noReaction}`, fault.toMs),
-      setting: fault.setting,
-      isUnnoticed: true,
-    };
+    return { ...unnoticed(`${fault.text}, and ${noReaction}`, fault.toMs), setting: fault.setting };
   const slow = slowDiskIn(run, time);
   return slow === undefined
     ? unknown
-    : { ...explained(`each write needs several requests to the slow disk of ${slow}`), isUnnoticed: true };
+    : unnoticed(`each write needs several requests to the slow disk of ${slow}`);
 }

@@ -326,7 +326,10 @@ while [ ! -e "$here/go" ]; do sleep 0.02; done`,
 
   it('is ended when it takes too long, and its last words are told', () =>
     withPrograms(async ({ folder, script }) => {
-      await script('vagrant', "echo '1,sv01,ui,info,Waiting for SSH'; exec sleep 30");
+      await script(
+        'vagrant',
+        "echo '1,sv01,ui,info,Waiting for SSH'; echo 1,sv02,action,up,start; exec sleep 30",
+      );
       const error = await failureOf(run(folder, { timeoutMs: 400 }));
       expect(error).to.be.instanceOf(InfrastructureError);
       expect(error.message).to.equal(

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import {
-  rubyComment,
+  hashComment,
   rubyString,
   rubyStrings,
   rubyText,
@@ -37,12 +37,12 @@ describe('a Ruby literal', () => {
 describe('a Ruby comment', () => {
   for (const text of hostile)
     it(`of ${JSON.stringify(text)} is comment on every line`, () => {
-      for (const line of rubyComment(`on ${text} here`))
+      for (const line of hashComment(`on ${text} here`))
         expect(line).to.match(/^#( [^\p{C}\u2028\u2029]*)?$/u);
     });
 
   it('breaks long prose between words', () => {
-    const lines = rubyComment(`${'word '.repeat(50)}end`, 40);
+    const lines = hashComment(`${'word '.repeat(50)}end`, 40);
     expect(lines).to.have.length(7);
     expect(Math.max(...lines.map((line) => line.length))).to.be.at.most(42);
     expect(lines.map((line) => line.slice(2)).join(' ')).to.equal(`${'word '.repeat(50)}end`);
@@ -56,12 +56,12 @@ describe('a Ruby comment', () => {
     '"coding = utf-7',
   ])
     it(`gives Ruby no order by ${order}`, () => {
-      expect(rubyComment(order)).to.deep.equal([`# - ${order}`]);
+      expect(hashComment(order)).to.deep.equal([`# - ${order}`]);
     });
 
   it('gives Ruby no order between the marks of Emacs', () => {
-    expect(rubyComment('a -*- frozen_string_literal: true -*- b')[0]).to.not.contain('-*-');
-    expect(rubyComment('a -*-*- b')).to.deep.equal(['# a - * - * - b']);
+    expect(hashComment('a -*- frozen_string_literal: true -*- b')[0]).to.not.contain('-*-');
+    expect(hashComment('a -*-*- b')).to.deep.equal(['# a - * - * - b']);
   });
 });
 

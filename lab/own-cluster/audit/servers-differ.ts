@@ -1,0 +1,84 @@
+import { basename } from 'node:path/posix';
+import type { OwnCluster } from '../cluster.ts';
+import { sharedName } from '../formats/drbd-includes.ts';
+import { isWitness } from '../nodes.ts';
+import { placeText, statementsOf, type Line, type Source } from '../source.ts';
+import { finding, type AuditFinding } from './finding.ts';
+
+const mustMatch = ({ kind }: Source): boolean =>
+  /^(?:ha\.cf|haresources|corosync|drbd|exports|nfs\.conf|sbd)$/.test(kind);
+
+/** Removes `-n <node>` and the quotes from SBD_OPTS. Other lines stay as they are. */
+function withoutNodeName(line: string): string {
+  const options = /^(?:export )?SBD_OPTS=(.*)/.exec(line)?.[1]?.replace(/["']/g, '');
+  if (options === undefined) return line;
+  return `SBD_OPTS=${options.replace(/(?:^| )-n ?\S+/, '').trim()}`;
+}
+
+/** Leaves out the lines that name the server itself or its peer, because they are expected to differ. */
+const comparableLines = (source: Source): Line[] =>
+  statementsOf(source)
+    .filter(({ text }) => !/^(?:ucast|bindnetaddr|stonith)/i.test(text))
+    .map(({ text, at }) => ({ text: text.replace(/\s+/g, ' '), at }))
+    .filter(({ text }) => withoutNodeName(text) !== 'SBD_OPTS=');
+
+export function serversDiffer({ configurations: [first, ...otherServers] }: OwnCluster): AuditFinding[] {
+  const onlyIn = (one: Source, other: Source): AuditFinding[] => {
+    const known = new Set(comparableLines(other).map(({ text }) => withoutNodeName(text)));
+    return comparableLines(one)
+      .filter(({ text }) => !known.has(withoutNodeName(text)))
+      .map(({ text, at }) =>
+        finding('servers-differ', 'warning', at, {
+          message: `${other.file} does not have '${text}'.`,
+          consequence: 'The cluster behaves differently after a failover.',
+          remedy: 'Use the same file on both servers.',
+        }),
+      );
+  };
+  return otherServers
+    .flatMap(({ sources }) => sources)
+    .filter(mustMatch)
+    .flatMap((source) => {
+      const name = sharedName(otherServers, source.file);
+      const copies = first.sources.filter(({ file }) => basename(file) === basename(source.file));
+      const other = copies.find(({ file }) => sharedName([first], file) === name) ?? copies[0];
+      return other === undefined ? [] : [...onlyIn(source, other), ...onlyIn(other, source)].slice(0, 1);
+    });
+}
+
+/** Finds files in one server's folder whose content another server's folder lacks under any name. */
+export function missingCopies(cluster: OwnCluster): AuditFinding[] {
+  const { configurations } = cluster;
+  const ownerOf = ({ file }: Source) => configurations.find(({ folder }) => file.startsWith(`${folder}/`));
+  const all = [...new Set(configurations.flatMap(({ sources }) => sources))]
+    .filter(mustMatch)
+    // The header of the SBD disk is the same for all servers, so one copy is enough.
+    .filter(({ text }) => !text.includes('Timeout (msgwait)'));
+  return configurations.flatMap((server) => {
+    const own = all.filter((source) => (ownerOf(source) ?? server) === server);
+    if (isWitness(server, cluster)) return [];
+    const known = new Set(own.flatMap(comparableLines).map(({ text }) => text));
+    return all
+      .filter((source) => !own.some(({ file }) => basename(file) === basename(source.file)))
+      .flatMap((source) => comparableLines(source).find(({ text }) => !known.has(text)) ?? [])
+      .map(({ at }) =>
+        finding('servers-differ', 'warning', at, {
+          message: `The folder ${server.folder} lacks the file ${basename(at.file)}.`,
+          consequence: 'If that server lacks the file too, the service may not work there.',
+          remedy: 'Check that the server has this file, and add it to the folder.',
+        }),
+      );
+  });
+}
+
+export function differentSecrets({ secrets = [] }: OwnCluster): AuditFinding[] {
+  return secrets.flatMap(({ name, differs, places }) =>
+    differs && places[0] !== undefined
+      ? finding('servers-differ', 'warning', places[0].at, {
+          message: `The ${name} differs between ${places.map(({ at }) => placeText(at)).join(' and ')}.`,
+          consequence: 'The servers may reject each other.',
+          remedy: 'Set the same secret on all servers.',
+        })
+      : [],
+  );
+}
