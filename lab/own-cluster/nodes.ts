@@ -44,12 +44,13 @@ export function clusterMembersOf({ haCf, corosync, cib }: Configuration): NamedN
   return lists.toSorted((a, b) => b.length - a.length)[0] ?? [];
 }
 
-/** Returns true if a server defines no DRBD resource of its own, while two others do. It then presumably only votes. */
+/** Returns true if a server defines no DRBD resource of its own, and the others account for all replicas. It then presumably only votes. */
 export function isWitness(server: Configuration, { configurations }: OwnCluster): boolean {
   const withDisk = configurations.filter(({ drbd, folder }) =>
     drbd?.resources.some(({ at }) => at.file.startsWith(`${folder}/`)),
   );
-  return withDisk.length > 1 && !withDisk.includes(server);
+  const hostCounts = withDisk.flatMap(({ drbd }) => drbd?.resources.map(({ hosts }) => hosts.length) ?? []);
+  return withDisk.length >= Math.max(2, ...hostCounts) && !withDisk.includes(server);
 }
 
 export function corosyncNodes(corosync: Configuration['corosync']): NamedNode[] {

@@ -322,6 +322,19 @@ describe('lab audit of one folder for each server', () => {
     );
   });
 
+  it('expects the DRBD resource on a third replica', async () => {
+    const { 'files.res': _res, ...rest } = filesOf('three-nodes');
+    const hosts = ['files1', 'files2', 'witness'].map(
+      (name, n) => `on ${name} { node-id ${n}; address 198.51.100.1${n + 1}:7788; }`,
+    );
+    const server = {
+      ...rest,
+      'files.res': `resource files {\ndevice /dev/drbd0; disk /dev/sdb; meta-disk internal;\n${hosts.join('\n')}\nconnection-mesh { hosts files1 files2 witness; }\n}\n`,
+    };
+    const all = { ...below('files1', server), ...below('files2', server), ...below('witness', rest) };
+    expect(await problemsOf(folderWith(all))).to.include('servers-differ files1/files.res:1');
+  });
+
   it('accepts the same lines under another name, and one header of the SBD disk', async () => {
     expect(
       await differences(

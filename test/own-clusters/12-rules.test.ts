@@ -364,9 +364,14 @@ describe('the rules of the audit', () => {
       withoutDisk,
     );
   const shortOff = crm('delay=4', 'delay=30 pcmk_reboot_timeout=120 pcmk_off_timeout=30');
-  const withWeight = (weight: number) => {
+  const withWeight = (weight: number, more = '') => {
     const server = (priority: number) =>
-      edited(vrrp(`weight ${weight}`), 'etc/keepalived/conf.d/a.conf', 'nopreempt', `priority ${priority}`);
+      edited(
+        vrrp(`weight ${weight}`),
+        'etc/keepalived/conf.d/a.conf',
+        'nopreempt',
+        `priority ${priority}${more}`,
+      );
     return { ...below('web1', server(110)), ...below('web2', server(100)) };
   };
   const pingScore = (multiplier: number) =>
@@ -408,6 +413,7 @@ describe('the rules of the audit', () => {
     ],
     ['state-stays-behind', crm(' nfsserver ', ' systemd:nfs-server ', qdevice), qdevice],
     ['no-takeover', withWeight(2), withWeight(-20)],
+    ['no-takeover', withWeight(-2), withWeight(0, '\ntrack_file {\nlevel weight -2\n}')],
     ['stale-takeover', res('crm-fence-peer.sh', 'drbd-peer-outdater'), pacemaker],
     ['stale-takeover', res(/disk \{ fencing.*/, 'options { quorum 1; }', withoutHandlers), pacemaker],
     ['clients-unwatched', pingScore(1), pingScore(1000)],

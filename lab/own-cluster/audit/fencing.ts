@@ -203,7 +203,7 @@ export const fenceRace: Rule = (configuration) => {
   return finding('fence-race', 'warning', deviceToDelay.at, {
     message: `Each server fences the other ${seconds === 0 ? 'without a delay' : `after the same delay of ${seconds} s`}.`,
     consequence: 'When they lose contact, both can be switched off at once.',
-    remedy: `Set ${delay} on one device, or both priority-fencing-delay and the priority of a resource.`,
+    remedy: `Set ${seconds > 0 ? 'a longer ' : ''}${delay} on one device, or both priority-fencing-delay and the priority of a resource.`,
     set: [`${deviceToDelay.id}.${delay}=${seconds + 5}s`],
   });
 };

@@ -20,6 +20,7 @@ export const forcedPromotion: Rule = (configuration) =>
 function whyWeightsFail({ options }: Instance, { configurations }: OwnCluster): string | undefined {
   if (optionOf(options, 'nopreempt') && valueOf(options, 'state') !== 'MASTER')
     return 'nopreempt ignores that';
+  if (optionOf(options, 'track_file')) return undefined; // Its weight is multiplied by the number in the file.
   const routers = configurations.flatMap(({ keepalived }) =>
     (keepalived?.instances ?? [])
       .filter((each) => valueOf(each.options, 'virtual_router_id') === valueOf(options, 'virtual_router_id'))
