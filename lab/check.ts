@@ -1,5 +1,5 @@
 import { messageOf } from './util/errors.ts';
-import type { CheckResult, RunRecord, Verdict } from './results/record.ts';
+import { CheckResult, type RunRecord, type Verdict } from './results/record.ts';
 
 export interface Judgement {
   verdict: Verdict;
@@ -13,11 +13,15 @@ export interface Check {
   judge(record: RunRecord): Judgement;
 }
 
-/** Runs the checks. If a check throws, its verdict is `unknown` and its message names the error. */
+/** Runs the checks. If a check throws or returns no valid result, its verdict is `unknown` and its message says why. */
 export function judge(record: RunRecord, checks: readonly Check[]): CheckResult[] {
   return checks.map((check) => {
     try {
-      return { name: check.name, ...check.judge(record) };
+      const { data } = CheckResult.strip().safeParse({ name: check.name, ...check.judge(record) });
+      if (data !== undefined) return data;
+      throw new Error(
+        "judge must return { verdict: 'pass', 'fail' or 'unknown', message }, and not be async",
+      );
     } catch (error) {
       const message = `the check failed with an error: ${messageOf(error)}`;
       return { name: check.name, verdict: 'unknown', message };

@@ -1,7 +1,7 @@
 import type { ClientResult, NfsLock } from './record.ts';
 
 /** Errors that a web or database client normally gets while the server is down. They count as part of the outage, not as harmful. */
-const outageErrors = /^(?:HTTP\d+|E(?:CONN|HOST|NET)\w+|ETIMEDOUT|EPIPE|EBADMSG)$/;
+const outageErrors = /^(?:HTTP\d+|E(?:CONN|HOST|NET)\w+|ETIMEDOUT|EPIPE)$/;
 
 interface Circumstances {
   workload?: string | undefined;
@@ -22,9 +22,11 @@ export function harmfulErrors(
     workload === undefined
       ? lock !== null && lock !== 'none'
       : ['nfs-append', 'smb-append', 'block-append'].includes(workload);
+  // The HTTP writer reports EBADMSG if it reads back wrong data. For a probe, it only means a bad HTTP status.
+  const isOutage = (name: string) => (name === 'EBADMSG' ? workload !== 'http-put' : outageErrors.test(name));
   return Object.fromEntries(
     Object.entries(errors).filter(
-      ([name]) => (usesFilesOrDisk || !outageErrors.test(name)) && !(diskWasFull && name === 'ENOSPC'),
+      ([name]) => (usesFilesOrDisk || !isOutage(name)) && !(diskWasFull && name === 'ENOSPC'),
     ),
   );
 }

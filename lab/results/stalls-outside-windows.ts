@@ -22,8 +22,8 @@ export const limitOutsideWindows = (record: RunRecord): number =>
   Math.min(toleratedSeconds, maxStallIn(record) ?? Infinity);
 
 /**
- * Returns the stalls longer than `limitOutsideWindows` that end outside every window, or never end. Stalls before the first
- * window do not count. A stall that ends inside a window belongs to that window.
+ * Returns the stalls longer than `limitOutsideWindows` that end outside every window, or never end. A stall
+ * that ends inside a window belongs to that window.
  * @returns the longest first
  */
 export function stallsOutside(record: RunRecord): OutsideStall[] {
@@ -44,7 +44,7 @@ export function stallsOutside(record: RunRecord): OutsideStall[] {
 }
 
 /**
- * Returns the gaps of all clients from the first window on. A write that hangs for good leaves no sample. Its gap is taken to last
+ * Returns the gaps of all clients from the first fault or window on. A write that hangs for good leaves no sample. Its gap is taken to last
  * until the last window ends, or for as long as other clients kept writing. If that window did not see the write hang, the gap lasts
  * until lab stopped waiting for it.
  */
@@ -53,6 +53,8 @@ export function gapsOfRun({ clients, windows, events }: RunRecord): Gap[] {
   const unmeasuredHangs = events.filter(
     ({ kind, node }) => kind === 'write-hangs' && !stalls.some(({ client, open }) => open && client === node),
   );
+  const firstFaultMs = events.find(({ kind }) => kind === 'fault-injected')?.atMs ?? Infinity;
+  const fromMs = windows[0] && Math.min(windows[0].startMs, firstFaultMs);
   const lastWriteMs = Math.max(...clients.map(({ samples }) => samples.startMs.at(-1) ?? 0));
   return clients.flatMap((each) => {
     const { name: client, service, samples } = each;
@@ -61,7 +63,7 @@ export function gapsOfRun({ clients, windows, events }: RunRecord): Gap[] {
     const hungUntilMs = unmeasuredHangs.find(({ node }) => node === client)?.atMs;
     const knownUntilMs = hungUntilMs ?? (stoppedEarly ? lastWriteMs : 0);
     const untilMs = client === excludedClient ? endMs : Math.max(endMs, knownUntilMs);
-    return gapsOf(each, windows[0]?.startMs, untilMs).map((gap) => ({ ...gap, client, service }));
+    return gapsOf(each, fromMs, untilMs).map((gap) => ({ ...gap, client, service }));
   });
 }
 

@@ -7,7 +7,7 @@ import { noFailedOperation } from '../checks/no-failed-operation.ts';
 import { noKernelCrash } from '../checks/no-kernel-crash.ts';
 import { stallWhenOwed } from '../checks/stall-when-owed.ts';
 import { stallWithinBudget } from '../checks/stall-within-budget.ts';
-import { lossOf, type CheckResult, type RunRecord } from '../results/record.ts';
+import { lossOf, maxStallIn, type CheckResult, type RunRecord } from '../results/record.ts';
 import { stallsOutside } from '../results/stalls-outside-windows.ts';
 import { lacksReplicas } from '../results/twin-facts.ts';
 import type { Scenario } from '../scenario.ts';
@@ -43,7 +43,8 @@ export function judgeRun(
       : judge(record, checks);
   const judgeAlso = (more: readonly Check[]): CheckResult[] =>
     judge(record, more).filter((each) => !isNamedIn(own, each));
-  const others = judgeAlso(standardChecks);
+  const hasUncheckedLimit = maxStallIn(record) !== undefined && !isNamedIn(own, stallWhenOwed);
+  const others = judgeAlso([...standardChecks, ...(hasUncheckedLimit ? [stallWithinBudget] : [])]);
   // List these two checks only if they find something. Older records lack the events they need, so a pass would mislead.
   const crash = judgeAlso([noKernelCrash]).filter(({ verdict }) => verdict === 'fail');
   const notAtRest = judgeAlso([cameToRest]).filter(({ verdict }) => verdict !== 'pass');
@@ -54,6 +55,14 @@ export function judgeRun(
   const runResults = [...crash, ...own, ...others, ...notAtRest, ...extraResults].filter(
     (each) => !isNamedIn(inapplicable, each),
   );
+  // If a wait ran out, the remaining steps were skipped. Such a run must not pass, even if the cluster recovered later.
+  const timeout = record.events.find(({ kind }) => kind === 'not-recovered')?.text;
+  if (timeout !== undefined && overall(runResults, null) === 'pass')
+    runResults.push({
+      name: 'ran-to-end',
+      verdict: 'unknown',
+      message: `the scenario ended early: ${timeout}`,
+    });
   const results = [...runResults, ...judgeServices(record, runResults)];
   return { ...record, checks: results, verdict: overall(results, record.broken) };
 }

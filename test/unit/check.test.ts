@@ -13,6 +13,17 @@ describe('judging a record', () => {
     ]);
   });
 
+  it('takes a check that returns no valid result for unknown', () => {
+    const checks = [false, { verdict: 'failed', message: '' }, Promise.resolve(result('fail'))].map(
+      (each) => ({ name: 'own', judge: () => each as never }),
+    );
+    expect(
+      judge(exampleRecord(), checks)
+        .map(({ verdict }) => verdict)
+        .join(),
+    ).to.equal('unknown,unknown,unknown');
+  });
+
   it('takes a check that throws for unknown and goes on with the others', () => {
     const broken = {
       name: 'broken',

@@ -28,11 +28,15 @@ describe('stalls outside of the windows', () => {
     ]);
   });
 
-  it('are not what happened before the first window, nor what clients hardly notice', () => {
+  it('count before the first window only if a fault came first', () => {
     const record = exampleRecord();
-    expect(
-      stallsOutside({ ...record, windows: record.windows.filter(({ name }) => name === 'failback') }),
-    ).to.deep.equal([]);
+    record.windows = record.windows.filter(({ name }) => name === 'failback');
+    expect(stallsOutside(record).map(({ client }) => client)).to.have.members(['sv01', 'sv02']);
+    expect(stallsOutside({ ...record, events: [] })).to.deep.equal([]);
+  });
+
+  it('are not what clients hardly notice', () => {
+    const record = exampleRecord();
     const brief = record.clients.map((client) => ({
       ...client,
       samples: {

@@ -13,6 +13,7 @@ import {
   lostLocks,
   lostWrites,
   newErrors,
+  newlyUnknownChecks,
   notRun,
   outsidePrediction,
   brieflyTwoActive,
@@ -103,13 +104,14 @@ function failuresWithoutHistory({ runs, history }: CellFigures, leastHistory: nu
 }
 
 function cellVerdict(
-  { runs, unknown, broken, otherHost, missingRecords, history }: CellFigures,
+  figures: CellFigures,
   findings: readonly NightFinding[],
   leastHistory: number,
 ): CellJudgement['verdict'] {
   if (findings.some(({ weight }) => weight === 'regression')) return 'regressed';
-  const unusableRuns = unknown.length + broken.length + otherHost.length + missingRecords.length;
-  if (runs.length === 0) return unusableRuns > 0 ? 'unknown' : 'not-run';
+  const { runs, unknown, broken, otherHost, missingRecords, history } = figures;
+  if (missingRecords.length > 0 || newlyUnknownChecks(figures).length > 0) return 'unknown';
+  if (runs.length === 0) return [...unknown, ...broken, ...otherHost].length > 0 ? 'unknown' : 'not-run';
   if (history.length < leastHistory) return 'first-night';
   return findings.some(({ weight }) => weight === 'improvement') ? 'improved' : 'unchanged';
 }

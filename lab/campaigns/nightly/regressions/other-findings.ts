@@ -121,10 +121,12 @@ export function failureRateFindings(
   const now = { failed: fails.length, of: runs.length };
   const accepted = { failed: failedBefore, of: history.length };
   // In virtual time nothing fails by chance, so one more failure among the same repeats is enough.
-  const pairedFails = fails.filter((run) => isVirtual && counterpart(history, run)).flatMap(failsOf);
-  const moreOften = [...groupBy(pairedFails, (name) => name)].flatMap(([name, { length }]) =>
-    length > before.filter((names) => names.includes(name)).length ? name : [],
-  );
+  const compared = fails.filter((run) => !isVirtual || counterpart(history, run)).flatMap(failsOf);
+  const moreOften = [...groupBy(compared, (name) => name)].flatMap(([name, { length }]) => {
+    const earlier = before.filter((names) => names.includes(name)).length;
+    const pValue = fisherHigher({ ...now, failed: length }, { ...accepted, failed: earlier });
+    return (isVirtual ? length > earlier : pValue <= level / knownChecks.size) ? name : [];
+  });
   const which = moreOften.length === 0 ? '' : `; failed more often: ${listed(moreOften)}`;
   if (moreOften.length > 0 || fisherHigher(now, accepted) <= level)
     return [{ kind: 'verdict-rate', weight: 'regression', message: `${rates}${which}`, runs: idsOf(fails) }];
@@ -158,6 +160,15 @@ export function outsidePrediction({ runs }: CellFigures): NightFinding[] {
   return [{ kind: 'outside-prediction', weight: 'notice', message, runs: idsOf(outside) }];
 }
 
+/** Returns the checks that are unknown in all of tonight's runs, and in no accepted run. A run that fails anyway would hide them. */
+export function newlyUnknownChecks({ runs, history }: CellFigures): string[] {
+  const unknownIn = ({ failed }: RunSummary): string[] =>
+    failed.flatMap(({ name, verdict }) => (verdict === 'unknown' ? name : []));
+  const isNew = (name: string): boolean => history.length > 0 && !history.flatMap(unknownIn).includes(name);
+  const [first = [], ...others] = runs.map(unknownIn);
+  return first.filter((name) => isNew(name) && others.every((names) => names.includes(name)));
+}
+
 /** Returns a notice for each group of runs that have no usable result. */
 export function infrastructureNotices(figures: CellFigures): NightFinding[] {
   const { broken, unknown, otherHost, missingRecords } = figures;
@@ -170,6 +181,7 @@ export function infrastructureNotices(figures: CellFigures): NightFinding[] {
       broken.map(({ run }) => run),
     ),
     ...finding(`${counted(unknown.length, 'run')} with the verdict unknown`, idsOf(unknown)),
+    ...newlyUnknownChecks(figures).flatMap((name) => finding(`${name} is now unknown`, idsOf(figures.runs))),
     ...finding(
       `${counted(otherHost.length, 'run')} on another kind of host (${String(otherHost[0]?.hostClass)}) not compared`,
       idsOf(otherHost),

@@ -57,6 +57,36 @@ describe('a night that is as before', () => {
   });
 });
 
+describe('a cell that always fails', () => {
+  const failing = (...more: RunSummary['failed']): Partial<RunSummary> => ({
+    verdict: 'fail',
+    failed: [{ name: 'redundancy-restored', verdict: 'fail', message: '' }, ...more],
+  });
+  const verdictOf = (tonight: Partial<RunSummary>, ...history: RunSummary[][]) =>
+    judgeNight(nightWith(runsOf('tonight', asBefore, tonight), { history: new Map([[key, history.flat()]]) }))
+      .verdict;
+  const usual = runsOf('before', usualStalls, failing());
+
+  it('makes the night incomplete if its data is no longer verified', () => {
+    const unverified = failing({ name: 'no-acknowledged-write-lost', verdict: 'unknown', message: '' });
+    expect(verdictOf(unverified, usual)).to.equal('incomplete');
+    expect(verdictOf(unverified, usual, runsOf('once', [28], unverified))).to.equal('unchanged');
+  });
+
+  it('regresses if a rare split brain becomes the rule', () => {
+    const split = failing({ name: 'never-two-active', verdict: 'fail', message: '' });
+    expect(verdictOf(split, usual, runsOf('once', [28], split))).to.equal('regressed');
+    expect(verdictOf(split, usual, runsOf('often', usualStalls, split))).to.equal('unchanged');
+  });
+});
+
+describe('a night that lacks one of its records', () => {
+  it('is incomplete, because that run may have lost writes', () => {
+    const tonight = runsOf('tonight', asBefore);
+    expect(judgeNight(nightWith(tonight, { runs: tonight.slice(1) })).verdict).to.equal('incomplete');
+  });
+});
+
 describe('a stall that has shifted', () => {
   it('is a regression with the phase that grew, the setting and the change', () => {
     const tonight = withPhases(runsOf('tonight', slower), 20);
