@@ -179,6 +179,9 @@ export function exportsOf(configuration: Configuration): Export[] {
   return [...agentExports, ...configuration.exports];
 }
 
+export const writableExports = (configuration: Configuration): Export[] =>
+  exportsOf(configuration).filter(({ options }) => options.findLast((each) => /^r[ow]$/.test(each)) === 'rw');
+
 /** Returns the interval of each monitor in seconds, with its role. */
 export function monitorsOf({ operations }: Resource): { seconds: number; role: string }[] {
   return operations

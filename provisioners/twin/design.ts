@@ -49,7 +49,10 @@ export function designOf(given: OwnCluster, options: TwinOptions, addCaveat: Inp
   const [parseError] = given.unread;
   if (parseError !== undefined)
     throw new NoTwinError(parseError.at, parseError.reason, parseError.hint ?? '');
-  for (const { text, at } of given.unchecked)
+  for (const { text, at } of [
+    ...given.unchecked,
+    ...given.configurations.flatMap(({ keepalived }) => keepalived?.unchecked ?? []),
+  ])
     addCaveat(at, `${text}, so the twin may differ from your cluster.`);
   for (const each of differentSecrets(given))
     addCaveat(each, `${each.message} The twin uses one secret, so it cannot show what that breaks.`);

@@ -120,10 +120,18 @@ function heartbeatHints(input: Input, servers: Servers): Hint[] {
 
 function keepalivedHints({ configuration }: Input, servers: Servers): Hint[] {
   if (managerOf(configuration) !== 'keepalived') return [];
-  return (configuration.keepalived?.instances ?? []).map(({ options, at }) => {
+  return (configuration.keepalived?.instances ?? []).flatMap(({ options, at }): Hint[] => {
     const ends = [valueOf(options, 'unicast_src_ip'), valueOf(options, 'unicast_peer')];
     const ofServers = servers[vrrpOwner(configuration)] === servers[0] ? ends : ends.toReversed();
-    return { use: 'heartbeat', nic: valueOf(options, 'interface'), ofServers, at };
+    // keepalived does not start if it lacks any interface that its file names.
+    const others = options.flatMap(({ name, value, at: place }) => {
+      const nic = (name === 'track_interface' ? /^(\S+)/ : /\bdev (\S+)/).exec(value)?.[1];
+      const isFurther =
+        /^(?:track_interface|virtual_ipaddress_excluded|virtual_routes)$/.test(name) &&
+        ![undefined, 'lo', valueOf(options, 'interface')].includes(nic);
+      return isFurther ? ({ use: 'other', nic, at: place } as const) : [];
+    });
+    return [{ use: 'heartbeat', nic: valueOf(options, 'interface'), ofServers, at }, ...others];
   });
 }
 

@@ -58,7 +58,8 @@ export function serversOf({ configurations }: OwnCluster, input: Input): Servers
     for (const { file, kind } of serverFiles.sources) {
       const owner = configurations.find(({ folder }) => file.startsWith(`${folder}/`)) ?? serverFiles;
       const caveat = `The files of ${host} lack ${basename(file)}, so the twin gives it this one. Check that the real server has it.`;
-      if (owner !== serverFiles && !neededOnce.includes(kind)) input.addCaveat(firstLineOf(file), caveat);
+      const isNeeded = !neededOnce.includes(kind) && (kind !== 'drbd' || n < 2);
+      if (owner !== serverFiles && isNeeded) input.addCaveat(firstLineOf(file), caveat);
     }
     return {
       node: `${names[n] ?? ''}${new Set(names).size < names.length ? `-${n + 1}` : ''}`,

@@ -128,7 +128,9 @@ export function storageOf(
 }
 
 export function drbdNames(resources: readonly Resource[]): string[] {
-  return resources.flatMap(({ params }) => valueOf(params, 'drbd_resource') ?? []);
+  return resources
+    .flatMap(({ params }) => valueOf(params, 'drbd_resource') ?? [])
+    .filter((name) => name !== 'all');
 }
 
 function mountsOf({ configuration, addCaveat }: Input): Storage['mounts'] {

@@ -105,6 +105,7 @@ export const missingParts: Rule = (configuration, { simulations }, cluster) => {
       ({ text, at: place, source }) =>
         source === undefined && { text: `The script ${text} is not among the files`, at: place },
     ),
+    ...(keepalived?.unchecked ?? []),
     ...(keepalived?.lines ?? [])
       .filter(({ text }) => include.test(text) && !(isCollected && /^[^{]*\*[^{]*$/.test(text)))
       .map((each) => ({ ...each, text: `'${each.text.trim()}' matches none of these files` })),

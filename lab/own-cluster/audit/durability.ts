@@ -3,7 +3,7 @@ import type { Host } from '../formats/drbd.ts';
 import { membersOn, clusterMembersOf } from '../nodes.ts';
 import {
   drbdResourceOf,
-  exportsOf,
+  writableExports,
   isBelow,
   metaOf,
   resourcesOf,
@@ -18,9 +18,6 @@ import { drbdOptionLists } from './replication.ts';
 const areClusterNodes = (configuration: Configuration, hosts: readonly Host[]): boolean =>
   hosts.length > 0 &&
   hosts.every((host) => membersOn(clusterMembersOf(configuration), host, hosts).length > 0);
-
-const writableExports = (configuration: Configuration) =>
-  exportsOf(configuration).filter(({ options }) => options.findLast((each) => /^r[ow]$/.test(each)) === 'rw');
 
 /** Finds settings that acknowledge a write before it is safely stored on both servers. */
 export const earlyAcknowledgement: Rule = (configuration) => [

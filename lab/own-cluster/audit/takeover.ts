@@ -245,17 +245,23 @@ export const notMonitored: Rule = (configuration) => {
     (each) => serviceKinds.includes(kindOf(each)) || each.agent.startsWith('systemd:'),
   );
   if (manager !== 'pacemaker') {
-    const tracks = configuration.keepalived?.instances.some(
-      ({ options }) => valueOf(options, 'track_script', 'track_process') !== undefined,
+    const { instances = [], checks = [] } = configuration.keepalived ?? {};
+    const tracks = instances.some(({ options }) =>
+      options.some(
+        ({ name, value }) =>
+          name === 'track_process' ||
+          (name === 'track_script' && checks.some((each) => each.name === value.split(' ')[0])),
+      ),
     );
-    const isWatched =
-      tracks === true || resourcesOf(configuration).some(({ type }) => /^mon(?:it)?$/.test(type));
+    const isWatched = tracks || resourcesOf(configuration).some(({ type }) => /^mon(?:it)?$/.test(type));
     return services.slice(0, isWatched ? 0 : 1).map(({ id, at }) =>
       finding('unwatched', 'note', at, {
         message: `${manager ?? ''} watches the servers, but not ${id}.`,
         consequence: `Unless another program watches it, nothing restarts or moves it if it dies.`,
         remedy:
-          manager === 'heartbeat' ? 'Let mon or monit watch it, or use Pacemaker.' : 'Add a track_script.',
+          manager === 'heartbeat'
+            ? 'Let mon or monit watch it, or use Pacemaker.'
+            : 'Define a vrrp_script, and name it in track_script.',
         about: [id],
       }),
     );

@@ -119,6 +119,11 @@ export async function readCib(
   ];
   report.unread.push(...refused);
   report.unchecked.push(...skipped);
+  for (const [file, at] of scripts.flatMap(({ unpushed }) => [...unpushed]))
+    report.unchecked.push({
+      text: `This script does not push ${file} to the cluster; lab assumes that you do`,
+      at,
+    });
   const { configuration } = answer;
   const section = (tag: string): Element | undefined => childrenOf(configuration, tag)[0];
   const nodes = childrenOf(section('nodes'), 'node')

@@ -9,7 +9,7 @@ const prefix = new RegExp(String.raw`^[ \t]*${prefixPattern}[ \t]*`);
 const shellCommand = new RegExp(String.raw`^${program} configure\s+\w`);
 const hereDocument = new RegExp(String.raw`^${program}(?: configure)?\s*<<-?\s*['"\\]?(\w+)`);
 const definition =
-  /^(?:node|primitive|rsc_template|tag|fencing_topology|group|clone|ms|coll?ocation|order|location|property|rsc_defaults|op_defaults)\s+[\w$]/;
+  /^(?:node|primitive|rsc_template|tag|fencing_topology|group|clone|ms|master|coll?ocation|order|location|property|rsc_defaults|op_defaults)\s+[\w$]/;
 const quotedDelimiter = /<<-?\s*['"\\]/;
 const assignment = /^(?:export )?(\w+)=(["']?)([^$`"'\s]*)\2$/;
 const promptLine = new RegExp(`${prompt}.*`);

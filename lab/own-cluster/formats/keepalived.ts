@@ -25,6 +25,8 @@ export interface Keepalived {
   checks: { name: string; options: Option[] }[];
   /** The scripts that keepalived calls, with their paths on the servers. `source` is undefined if a script is not among the files. */
   scripts: (Line & { source: Source | undefined })[];
+  /** What lab cannot evaluate. */
+  unchecked: (Line & { remedy: string })[];
 }
 
 /** A vrrp_instance. `resources` lists its addresses and whatever its scripts promote, mount or start. `node` is always empty. */
@@ -40,6 +42,10 @@ interface Block extends Option {
 
 /** Matches the paths of system programs, as opposed to the user's scripts. */
 const systemProgramPath = /^\/(?:usr\/)?s?bin\/|^\/etc\/init\.d\//;
+
+const interpreter = /^(?:(?:\S*\/)?(?:sudo|env|(?:ba|da)?sh|perl|python[\d.]*)(?: -[eux]+)* )+/;
+/** Matches the path of a helper script, which another script calls or sources. */
+const helperPath = /[^\s"'`=;&|()]*\/[\w.-]+\.sh(?![\w.])|\/(?:etc\/keepalived|usr\/local\/s?bin)\/[\w./-]+/g;
 
 type Text = Pick<Source, 'file' | 'text'>;
 
@@ -65,13 +71,13 @@ export function joinKeepalived(root: Text, among: readonly Text[], chain: readon
 export function readKeepalived(source: Source, copied: readonly Source[], fstab?: Source): Keepalived {
   const lines = joinKeepalived(source, copied);
   const blocks = blocksOf(lines);
-  const scriptOf = ({ value, at }: Option): Keepalived['scripts'] => {
-    const [path = ''] = value.split(' ');
-    const found = copied.find(({ file }) => basename(file) === basename(path));
-    return path.startsWith('/') && (found !== undefined || !systemProgramPath.test(path))
-      ? [{ text: path, at, source: found }]
-      : [];
-  };
+  const { scripts, commandsOf, unchecked } = readScripts(blocks, copied);
+  for (const { at } of lines.filter(({ text }) => /^\s*[$@~]/.test(text)).slice(0, 1))
+    unchecked.push({
+      text: 'This file has variables ($), conditions (@) or loops (~), which lab does not evaluate',
+      at,
+      remedy: 'Write them out, in a copy of the file for each server.',
+    });
   const instances = blocks
     .filter(({ name }) => name === 'vrrp_instance')
     .map(({ value: name, at, children }): Instance => {
@@ -82,22 +88,52 @@ export function readKeepalived(source: Source, copied: readonly Source[], fstab?
       const options = optionsOf([...(group?.children ?? []), ...children]);
       const commands = options
         .filter((each) => each.name === 'notify_master' || each.name === 'notify')
-        .flatMap((each) => {
-          const script = scriptOf(each)[0]?.source;
-          return script === undefined ? [{ text: each.value, at: each.at }] : statementsOf(script);
-        });
+        .flatMap(({ value }) => commandsOf.get(value) ?? []);
       const addresses = options
         .filter((each) => each.name === 'virtual_ipaddress')
         .flatMap((each) => addressOf(each, options));
       return { name, node: '', at, options, resources: [...addresses, ...resourcesIn(commands, fstab)] };
     });
-  const scripts = optionsOf(blocks.flatMap(({ children }) => children)).filter(({ name }) =>
-    /^(?:notify\w*|(?:startup_|shutdown_)?script)$/.test(name),
-  );
   const checks = blocks
     .filter(({ name }) => name === 'vrrp_script')
     .map(({ value: name, children }) => ({ name, options: optionsOf(children) }));
-  return { source, lines, instances, checks, scripts: scripts.flatMap(scriptOf) };
+  return { source, lines, instances, checks, scripts, unchecked };
+}
+
+/** Finds the scripts that keepalived.conf calls. `commandsOf` maps each of its command lines to the commands that it runs. */
+function readScripts(blocks: readonly Block[], copied: readonly Source[]) {
+  const scripts: Keepalived['scripts'] = [];
+  const unchecked: Keepalived['unchecked'] = [];
+  const sourceOf = (path: string) => copied.find(({ file }) => basename(file) === basename(path));
+  // Returns a command, followed by those of its helper scripts. A helper without a full path is assumed to be in `folder`.
+  const withHelpers = (line: Line, folder: string, seen: Set<Source>): Line[] => [
+    line,
+    ...(line.text.match(helperPath) ?? []).flatMap((written) => {
+      const path = /^\/[\w./-]+\/[\w.-]+$/.test(written) ? written : join(folder, basename(written));
+      const helper = sourceOf(path);
+      if (helper === undefined && path.endsWith('.sh') && !scripts.some(({ text }) => text === path))
+        unchecked.push({ text: `The script ${path} is not among the files`, at: line.at, remedy: 'Add it.' });
+      if (helper === undefined || seen.has(helper)) return [];
+      seen.add(helper);
+      scripts.push({ text: path, at: line.at, source: helper });
+      return statementsOf(helper).flatMap((each) => withHelpers(each, dirname(path), seen));
+    }),
+  ];
+  const commandsOf = new Map<string, Line[]>();
+  for (const { name, value, at } of optionsOf(blocks.flatMap(({ children }) => children))) {
+    if (!/^(?:notify\w*|(?:startup_|shutdown_)?script)$/.test(name)) continue;
+    const [path = ''] = value.replace(interpreter, '').split(' ');
+    const script = sourceOf(path);
+    const isScript = path.startsWith('/') && (script !== undefined || !systemProgramPath.test(path));
+    if (isScript) scripts.push({ text: path, at, source: script });
+    const commands = isScript && script ? statementsOf(script) : [{ text: value, at }];
+    const seen = new Set(script && [script]);
+    commandsOf.set(
+      value,
+      commands.flatMap((each) => withHelpers(each, dirname(path), seen)),
+    );
+  }
+  return { scripts, commandsOf, unchecked };
 }
 
 /**
@@ -171,11 +207,20 @@ function mountOf(command: string, fstab: Source | undefined): Record<string, str
     /^(?!.*(?:\b(?:echo|logger|printf|remount)\b|[: ]\/\/|:\/)).*(?<![\w-])mount( .*)/.exec(command) ?? [];
   const [first, second] = words.replace(/\d?>.*/, '').match(/(?<= )(?:\/|UUID=|LABEL=)\S*/g) ?? [];
   if (first === undefined || (second !== undefined && /^\/(?!dev\/)/.test(first))) return undefined;
-  if (second !== undefined) return { directory: second, device: first, fstype: /-t +(\w+)/.exec(words)?.[1] };
-  const entries = (fstab === undefined ? [] : statementsOf(fstab)).map(({ text }) => text.split(/\s+/));
-  const [device, directory = first, fstype] =
-    entries.find((each) => each.includes(first.replace(/\/$/, ''))) ?? [];
-  return { directory, device, fstype };
+  const trimmed = (path: string): string => path.replace(/(?<=.)\/$/, '');
+  const entries = (fstab ? statementsOf(fstab) : []).map(({ text }) => text.split(/\s+/).map(trimmed));
+  const [device, directory = first, fstype, options] =
+    entries.find((each) => each[1] === trimmed(first)) ??
+    entries.find((each) => each[0] === trimmed(first)) ??
+    [];
+  // With both a device and a folder, mount(8) ignores the options in fstab.
+  return second === undefined
+    ? { directory, device, fstype, options }
+    : {
+        directory: second,
+        device: first,
+        fstype: /-t +(\w+)/.exec(words)?.[1] ?? (fstype === 'auto' ? undefined : fstype),
+      };
 }
 
 /** Returns the resources that commands promote, mount or start. The commands are not run, so a branch that is never taken counts too. */
@@ -196,8 +241,9 @@ function resourcesIn(commands: readonly Line[], fstab: Source | undefined): Reso
         operands?.match(/(?<!\S)\w\S*/g)?.slice(0, program === 'drbdadm' ? undefined : 1) ?? [];
       const mount = mountOf(command, fstab);
       const units =
-        /\bsystemctl (?:-\S+ +)*(?:re)?start ([\w@. -]+)/.exec(command)?.[1] ??
-        /(?:\bservice |\/etc\/init\.d\/)([\w.-]+) (?:re)?start\b/.exec(command)?.[1];
+        /\bsystemctl (?:-\S+ +)*(?:(?:re)?start|(?<=--now )enable|enable(?=.* --now)) ([\w@. -]+)/.exec(
+          command,
+        )?.[1] ?? /(?:\bservice |\/etc\/init\.d\/)([\w.-]+) (?:re)?start\b/.exec(command)?.[1];
       const force = /--force|--overwrite-data-of-peer/.test(command) ? 'true' : undefined;
       return [
         ...promoted.map((name) => resource('drbddisk', { drbd_resource: name, force }, at)),

@@ -20,7 +20,9 @@ export interface Export {
 export function readExports(source: Source): Export[] {
   return statementsOf(source).flatMap(({ text, at }) => {
     const [, quoted, plain, rest = ''] = /^(?:"(\/[^"]*)"|(\/\S*))\s*(.*)$/.exec(text) ?? [];
-    const directory = quoted ?? plain;
+    const directory = (quoted ?? plain)?.replace(/\\[01][0-7]{2}/g, (code) =>
+      String.fromCharCode(parseInt(code.slice(1), 8)),
+    );
     const hint = 'write /directory clients(options)';
     if (directory === undefined) throw unreadable(at, 'an export must begin with its directory', hint);
     const defaults: string[] = [];

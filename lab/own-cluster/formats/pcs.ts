@@ -10,6 +10,8 @@ export interface PcsScript {
   nodes: { name: string; addresses: string[]; at: Place }[];
   /** The pcs commands and Corosync options that lab does not evaluate, although they may affect the cluster. */
   skipped: Line[];
+  /** For each file of `pcs -f`, the first change that the script does not push to the cluster. */
+  unpushed: Map<string, Place>;
   /** Commands of other programs. */
   foreign: Line[];
   /** Variables that the script uses, but does not set. */
@@ -24,7 +26,8 @@ const changesNothing =
 const unexpandedVariable = /\$(?:\{[^}]*\}|\([^)]*\)?|\w+)/g;
 
 export function readPcsScript(source: Source): PcsScript {
-  const script: PcsScript = { commands: [], nodes: [], skipped: [], foreign: [], placeholders: [] };
+  const unpushed = new Map<string, Place>();
+  const script: PcsScript = { commands: [], nodes: [], skipped: [], unpushed, foreign: [], placeholders: [] };
   const variables = new Map<string, string>();
   const stripComment = (line: string): string => line.replace(/("[^"]*"|'[^']*')|(?<!\S)#.*/g, '$1');
   for (const { text, at } of statementsOf(source, stripComment))
@@ -50,6 +53,9 @@ export function readPcsScript(source: Source): PcsScript {
       const [unknown] = given.join(' ').match(unexpandedVariable) ?? [];
       if (isForPcs && unknown !== undefined && !changesNothing.test(command))
         script.placeholders.push({ text: unknown, at });
+      const file = all.find((_, n) => all[n - 1] === '-f');
+      if (isForPcs && file && changesCib.test(command)) unpushed.set(file, unpushed.get(file) ?? at);
+      if (/^cluster \S*push/.test(command)) for (const word of given) unpushed.delete(word);
       if (name !== undefined) variables.set(name, value);
       else if (!isForPcs) script.foreign.push({ text: statement.trim(), at });
       else if (changesNothing.test(command)) continue;

@@ -2,6 +2,7 @@ import { posix } from 'node:path';
 import { encodingOf } from '../../util/config-file.ts';
 import { count, listed } from '../../util/counted.ts';
 import { UsageError } from '../../util/errors.ts';
+import { groupBy } from '../../util/group-by.ts';
 import { joinKeepalived } from '../formats/keepalived.ts';
 import { unreadable, type Line, type Source, type UnreadableError } from '../source.ts';
 import { byServer } from '../choose-sources.ts';
@@ -60,6 +61,11 @@ export async function collect(path: string): Promise<Collected> {
       ]),
     ),
   );
+  // Add the shell scripts that these call in turn.
+  const byName = groupBy(files, ({ file }) => posix.basename(file));
+  for (const name of referenced)
+    for (const { text } of byName.get(name) ?? [])
+      for (const helper of text.match(/(?<=\/)[\w.-]+\.sh\b/g) ?? []) referenced.add(helper);
   const variables = variablesOf(texts);
   const collected: Collected = { sources: [], others: [], unchecked: [], unread: [] };
   const linkTargets = new Set(

@@ -1,7 +1,7 @@
 interface CorosyncOptions {
   tokenMs: number;
   /** Each address of a node is one link. */
-  nodes: readonly { id: number; name: string; addresses: readonly string[] }[];
+  nodes: readonly { id: number; name: string; addresses: readonly string[]; votes?: string | undefined }[];
   /** The complete `quorum` section (default: a section for two nodes). */
   quorum?: string | undefined;
   logFile: string;
@@ -42,11 +42,12 @@ export function corosyncConf(options: CorosyncOptions): string {
     '}',
     '',
     'nodelist {',
-    ...options.nodes.flatMap(({ id, name, addresses }) => [
+    ...options.nodes.flatMap(({ id, name, addresses, votes }) => [
       '    node {',
       ...addresses.map((each, link) => `        ring${link}_addr: ${each}`),
       `        name: ${name}`,
       `        nodeid: ${id}`,
+      ...(votes === undefined ? [] : [`        quorum_votes: ${votes}`]),
       '    }',
     ]),
     '}',

@@ -3,6 +3,7 @@ import { optionOf, placeText, valueOf, type Option, type Source } from '../../..
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { weightedChecks, joinKeepalived } from '../../../lab/own-cluster/formats/keepalived.ts';
+import { shellQuote } from '../../../lab/util/shell-quote.ts';
 import { file, run } from '../../parts/guest/steps.ts';
 import { keepsNoData } from '../helpers.ts';
 import { NoTwinError, plainWord } from '../input.ts';
@@ -71,7 +72,10 @@ export function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] 
     run(nodes, `Start ${hasDrbd ? 'DRBD and ' : ''}keepalived at every boot`, [
       ...(hasDrbd ? ["echo 'drbdadm up all' >>/usr/local/lib/lab/disks.sh"] : []),
       ...(layout.configuration.sources.some(({ kind }) => kind === 'fstab') ? layout.storage.mounts : []).map(
-        ({ device, directory, type }) => `echo '${device} ${directory} ${type} noauto 0 0' >>/etc/fstab`,
+        ({ device, directory, type, resource }) => {
+          const options = [valueOf(resource.params, 'options') ?? [], 'noauto'].flat().join();
+          return `echo ${shellQuote(`${device} ${directory} ${type} ${options} 0 0`)} >>/etc/fstab`;
+        },
       ),
       'systemctl enable keepalived.service',
     ]),

@@ -77,8 +77,9 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, given:
   );
   const paths = layout.networks.heartbeat;
   const nodes = layout.servers.map((server, s) => {
-    const [address = '', ...further] = paths.map(({ addresses }) => addresses[s] ?? '');
-    return { id: nodeIdOf(layout, server), name: server.member, addresses: [address, ...further] };
+    const addresses = paths.map((each) => each.addresses[s] ?? '');
+    const { member: name, entry } = server;
+    return { id: nodeIdOf(layout, server), name, addresses, votes: valueOf(entry, 'quorum_votes') };
   });
   return corosyncConf({
     tokenMs: numberSetting(settings, 'token'),

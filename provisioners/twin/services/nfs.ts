@@ -1,7 +1,7 @@
 import { isIPv4 } from 'node:net';
 import { posix } from 'node:path';
 import type { Export } from '../../../lab/own-cluster/formats/nfs.ts';
-import { exportsOf, isBelow, resourcesOf } from '../../../lab/own-cluster/resources.ts';
+import { exportsOf, isBelow, resourcesOf, writableExports } from '../../../lab/own-cluster/resources.ts';
 import { isOn, valueOf, nameOf, optionOf, sourcesOf } from '../../../lab/own-cluster/source.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
@@ -91,15 +91,17 @@ export function nfsClientSetup(layout: Layout, plainClients: readonly Client[]):
   const { configuration, storage, group, networks } = layout;
   const all = exportsOf(configuration);
   const mounts = storage.mounts.filter(({ resource }) => group.includes(resource));
-  const writable = all.filter(
-    (each) => each.options.includes('rw') && mounts.some((mount) => isBelow(each.directory, mount.directory)),
-  );
+  const writable = writableExports(configuration)
+    .filter((each) => mounts.some((mount) => isBelow(each.directory, mount.directory)))
+    .filter(
+      ({ options }) => !/\bsec=/.test(options.join()) || /\bsec=[\w:]*(?:sys|none)/.test(options.join()),
+    );
   const [chosen] = writable;
   if (chosen === undefined)
     throw new NoTwinError(
       layout.mainFile,
       `a writable export on the replicated disk is missing; the exports are: ${all.map((each) => each.directory).join(', ') || 'none'}`,
-      'add /etc/exports, or set twin.export in lab.yaml',
+      "add /etc/exports, or set twin.export in lab.yaml; the twin's clients have no Kerberos, so they need sec=sys",
     );
   const root =
     all.find((each) => each.options.some((option) => /^fsid=(?:0|root)$/.test(option)))?.directory ?? '/';
