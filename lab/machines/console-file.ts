@@ -13,15 +13,11 @@ export async function consoleBytes(file: string): Promise<number> {
  * and is read from the beginning.
  */
 export async function lastConsoleLines(file: string, lines: number, fromByte = 0): Promise<string> {
-  const handle = await open(file).catch(() => undefined);
+  await using handle = await open(file).catch(() => undefined);
   if (handle === undefined) return '';
-  try {
-    const { size } = await handle.stat();
-    const from = Math.max(fromByte > size ? 0 : fromByte, size - tailBytes);
-    const buffer = Buffer.alloc(size - from);
-    const { bytesRead } = await handle.read(buffer, 0, buffer.length, from);
-    return buffer.toString('utf8', 0, bytesRead).trimEnd().split('\n').slice(-lines).join('\n');
-  } finally {
-    await handle.close();
-  }
+  const { size } = await handle.stat();
+  const from = Math.max(fromByte > size ? 0 : fromByte, size - tailBytes);
+  const buffer = Buffer.alloc(size - from);
+  const { bytesRead } = await handle.read(buffer, 0, buffer.length, from);
+  return buffer.toString('utf8', 0, bytesRead).trimEnd().split('\n').slice(-lines).join('\n');
 }

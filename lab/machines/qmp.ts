@@ -62,10 +62,8 @@ export async function connectQmp(path: string, owner: string, timeoutMs = 10_000
   const command: Qmp['command'] = async (name, args = {}, commandTimeoutMs = 10_000) => {
     if (socket.destroyed) throw closed();
     const id = nextId++;
-    const answer = new Promise((resolve, reject) => {
-      pending.set(id, { resolve, reject });
-      socket.write(`${JSON.stringify({ execute: name, arguments: args, id })}\n`);
-    });
+    const answer = new Promise((resolve, reject) => pending.set(id, { resolve, reject }));
+    socket.write(`${JSON.stringify({ execute: name, arguments: args, id })}\n`);
     try {
       return await inTime(`${owner}: QEMU to answer ${name}`, commandTimeoutMs, 'no answer', answer);
     } finally {

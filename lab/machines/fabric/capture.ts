@@ -1,4 +1,4 @@
-import { createWriteStream, type WriteStream } from 'node:fs';
+import { createWriteStream } from 'node:fs';
 import { once } from 'node:events';
 import { hostFailure } from '../../util/errors.ts';
 import { hasVirtualTime, labClock } from '../../util/lab-clock.ts';
@@ -45,22 +45,16 @@ export async function startCapture(segment: Segment, file: string): Promise<Capt
     frames++;
   };
   const removeTap = addTap(segment, tap);
-  let stopped: Promise<void> | undefined;
+  const closed = new Promise<void>((resolve) => stream.once('close', resolve));
   return {
     stop: async () => {
       removeTap();
-      await (stopped ??= finish(stream));
+      stream.end();
+      await closed;
       if (failure !== undefined) throw hostFailure(`the capture ${file} is incomplete`, failure);
       return { file, frames, missed };
     },
   };
-}
-
-async function finish(stream: WriteStream): Promise<void> {
-  if (stream.closed) return;
-  const closed = new Promise<void>((resolve) => stream.once('close', resolve));
-  stream.end();
-  await closed;
 }
 
 function fileHeader(): Buffer {

@@ -76,7 +76,7 @@ export function serveControl(shared: ControlState, socket: Socket): void {
         return id;
       }
       case 'stopCapture':
-        return (await stopCapture(shared, request.capture)) ?? null;
+        return await stopCapture(shared, request.capture);
       case 'takePart':
         if (shared.time === undefined) return null;
         participant ??= shared.time.join();
@@ -122,13 +122,10 @@ export function serveControl(shared: ControlState, socket: Socket): void {
   });
 }
 
-/** Stops a capture and forgets it; returns undefined if no capture has this id. */
-async function stopCapture(
-  shared: ControlState,
-  id: string,
-): Promise<{ file: string; frames: number } | undefined> {
+/** Stops a capture and forgets it; returns null if no capture has this id. */
+async function stopCapture(shared: ControlState, id: string) {
   const capture = shared.captures.get(id);
-  if (capture === undefined) return undefined;
+  if (capture === undefined) return null;
   shared.captures.delete(id);
   const { file, frames, missed } = await capture.stop();
   if (missed > 0) shared.fabric.log(`capture ${file}: ${missed} frames are missing, the disk was slow`);

@@ -1,6 +1,6 @@
 import { labClock } from '../../util/lab-clock.ts';
 import { dropRuleOf, passesAtOnce, refreshRules, type Path } from './path.ts';
-import { maxQueueBytes, writeFrame, type Port } from './port.ts';
+import { maxQueueBytes, type Port } from './port.ts';
 
 /** Delayed frames, and the timer that releases them. Node's timers are accurate to about 1 ms. */
 export interface DelayLine {
@@ -55,19 +55,15 @@ export function discardTo(line: DelayLine, port: Port): void {
   }
 }
 
-export function stopDelayLine(line: DelayLine): void {
-  line.cancel();
-  line.paths.clear();
-}
-
 function send(path: Path, frames: Path['waiting']): void {
   const dropRule = dropRuleOf(path);
   dequeue(path, frames);
   if (dropRule !== undefined) dropRule.hits += frames.length;
-  else {
-    path.to.socket?.cork();
-    for (const { bytes } of frames) writeFrame(path.to, bytes);
-    path.to.socket?.uncork();
+  else if (path.to.socket !== undefined) {
+    path.to.framesToNode += frames.length;
+    path.to.socket.cork();
+    for (const { bytes } of frames) path.to.socket.write(bytes);
+    path.to.socket.uncork();
   }
 }
 

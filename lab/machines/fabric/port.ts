@@ -158,10 +158,3 @@ export function flush(port: Port): void {
 function compact(span: Buffer): Buffer {
   return span.length * 2 < span.buffer.byteLength ? Buffer.from(span) : span;
 }
-
-/** Writes one delayed frame, including its length prefix. */
-export function writeFrame(port: Port, bytes: Buffer): void {
-  if (port.socket === undefined) return;
-  port.framesToNode++;
-  port.socket.write(bytes);
-}

@@ -41,7 +41,7 @@ export async function startFabric(settings: FabricSettings): Promise<{ pid: numb
   const draft = `${configPath}.${randomUUID()}`;
   await writeFile(draft, `${JSON.stringify(config, null, 2)}\n`, { mode: 0o600 });
   await rename(draft, configPath);
-  const log = await open(join(directory, logFile), 'a+', 0o600);
+  await using log = await open(join(directory, logFile), 'a+', 0o600);
   const child = spawnDetached(new URL('main.ts', import.meta.url), configPath, {
     stdio: ['ignore', log.fd, log.fd],
     cwd: '/',
@@ -59,8 +59,6 @@ export async function startFabric(settings: FabricSettings): Promise<{ pid: numb
   } catch (error) {
     if (exitReason === undefined && !(error instanceof HostError)) child.kill('SIGKILL');
     throw error;
-  } finally {
-    await log.close();
   }
 }
 
@@ -74,7 +72,11 @@ export async function stopFabric(directory: string): Promise<void> {
     if (running === undefined || !isAlive(running)) break;
     try {
       process.kill(running.pid, signal);
-      await waitForExit(running);
+      await waitFor(
+        `fabric ${running.pid} to exit`,
+        () => (isAlive(running) ? { done: false, state: 'still running' } : { done: true, value: undefined }),
+        { timeoutMs: stopTimeoutMs, everyMs: pollEveryMs, clock: hostClock },
+      );
     } catch (error) {
       if (signal === 'SIGKILL' && isAlive(running)) throw error;
     }
@@ -86,14 +88,6 @@ export async function stopFabric(directory: string): Promise<void> {
 
 function isAlive({ pid, startedAt }: ProcessIdentity): boolean {
   return identify(pid)?.startedAt === startedAt;
-}
-
-async function waitForExit(fabric: ProcessIdentity): Promise<void> {
-  await waitFor(
-    `fabric ${fabric.pid} to exit`,
-    () => (isAlive(fabric) ? { done: false, state: 'still running' } : { done: true, value: undefined }),
-    { timeoutMs: stopTimeoutMs, everyMs: pollEveryMs, clock: hostClock },
-  );
 }
 
 async function waitUntilItAnswers(

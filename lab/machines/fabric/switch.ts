@@ -1,7 +1,7 @@
 import type { Duplex } from 'node:stream';
 import { labClock } from '../../util/lab-clock.ts';
 import type { FabricConfig } from './config.ts';
-import { createDelayLine, discardTo, hold, stopDelayLine, type DelayLine } from './delay-line.ts';
+import { createDelayLine, discardTo, hold, type DelayLine } from './delay-line.ts';
 import type { FabricPort } from './fabric.ts';
 import { admit, pathBetween, refused } from './path.ts';
 import { addPort, createSegment, queueFrame, type Port, type Segment } from './port.ts';
@@ -52,6 +52,7 @@ export interface Switched {
  */
 export function switchChunk(fabric: Switch, port: Port, chunk: Buffer, touched: Port[]): Switched {
   const atMs = labClock.nowMs();
+  const segment = port.network;
   const size = chunk.length;
   let start = 0;
   let garbage: string | undefined;
@@ -61,38 +62,19 @@ export function switchChunk(fabric: Switch, port: Port, chunk: Buffer, touched: 
       garbage = `a frame of ${length} bytes is not possible`;
       break;
     }
-    const end = start + lengthBytes + length;
+    const frame = start + lengthBytes;
+    const end = frame + length;
     if (end > size) break;
-    switchFrame(fabric, port, chunk, start, end, atMs, touched);
+    port.framesFromNode++;
+    learn(segment, port, macAt(chunk, frame + 6));
+    for (const tap of segment.taps) tap(port, chunk, frame, end, atMs);
+    const target = isGroup(chunk, frame) ? undefined : portOf(segment, port, macAt(chunk, frame));
+    if (target !== undefined) forward(fabric, port, target, chunk, start, end, atMs, touched);
+    else for (const other of segment.ports) forward(fabric, port, other, chunk, start, end, atMs, touched);
     start = end;
   }
   if (start > 0) port.lastFrameFromNodeMs = atMs;
   return { consumedBytes: start, garbage };
-}
-
-function switchFrame(
-  fabric: Switch,
-  port: Port,
-  chunk: Buffer,
-  start: number,
-  end: number,
-  atMs: number,
-  touched: Port[],
-): void {
-  const segment = port.network;
-  const frame = start + lengthBytes;
-  port.framesFromNode++;
-  learn(segment, port, macAt(chunk, frame + 6));
-  for (const tap of segment.taps) tap(port, chunk, frame, end, atMs);
-  const targetMac = macAt(chunk, frame);
-  const target = isGroup(chunk, frame) ? undefined : portOf(segment, port, targetMac);
-  if (target === port) return;
-  if (target !== undefined) {
-    forward(fabric, port, target, chunk, start, end, atMs, touched);
-    return;
-  }
-  for (const other of segment.ports)
-    if (other !== port) forward(fabric, port, other, chunk, start, end, atMs, touched);
 }
 
 function forward(
@@ -105,7 +87,7 @@ function forward(
   atMs: number,
   touched: Port[],
 ): void {
-  if (to.socket === undefined) return;
+  if (to === from || to.socket === undefined) return;
   if (from.network.rules.length > 0 || from.network.delayedFrames > 0) {
     const path = pathBetween(from, to);
     const leavesMs = admit(path, end - start - lengthBytes, atMs, fabric.random);
@@ -186,7 +168,8 @@ export function portStates(fabric: Switch): FabricPort[] {
 /** Closes all ports and ends all timers. */
 export function closeSwitch(fabric: Switch): void {
   for (const port of fabric.ports) if (port.socket !== undefined) unplug(fabric, port, port.socket);
-  stopDelayLine(fabric.delayLine);
+  fabric.delayLine.cancel();
+  fabric.delayLine.paths.clear();
   for (const segment of fabric.segments.values()) {
     for (const { cancel } of segment.rules) cancel();
     segment.rules = [];

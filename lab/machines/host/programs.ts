@@ -42,15 +42,15 @@ export function findProgram(name: string, path: string): string | undefined {
 
 /** Returns the requirements that are not installed. Starts no process, so it is cheap enough for every command. */
 export function missingRequirements(host: HostKind, wanted = requirements): Requirement[] {
-  return wanted.filter((each) => isNeeded(each, host) && whereIs(each, host) === undefined);
+  return neededOn(host, wanted).filter((each) => whereIs(each, host) === undefined);
 }
 
 export function installCommandFor(missing: readonly Requirement[], host: HostKind): string {
   return installRequirementsCommand(missing, packageManagerOf(host.osRelease, host.platform), host);
 }
 
-function isNeeded(requirement: Requirement, host: Pick<HostKind, 'root'>): boolean {
-  return requirement.who === 'everyone' || !host.root;
+function neededOn({ root }: HostKind, wanted: readonly Requirement[]): Requirement[] {
+  return wanted.filter(({ who }) => who === 'everyone' || !root);
 }
 
 export function whereIs(requirement: Requirement, host: Pick<HostKind, 'path'>): string | undefined {
@@ -79,9 +79,8 @@ export interface FoundRequirement {
 
 /** Returns the path and version of each requirement. For root, skips those that only other users need. */
 export function findRequirements(host: HostKind, wanted = requirements): Promise<FoundRequirement[]> {
-  const needed = wanted.filter((each) => isNeeded(each, host));
   return Promise.all(
-    needed.map(async (requirement) => {
+    neededOn(host, wanted).map(async (requirement) => {
       const where = whereIs(requirement, host);
       const version = where && requirement.version && (await versionOf(where, requirement.version.argument));
       return { requirement, where, version };

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { InfrastructureError, messageOf } from '../../util/errors.ts';
 import { cachedBuild } from '../../util/cached-build.ts';
-import { connectFabric } from '../../machines/fabric/client.ts';
+import { connectFabric, type FabricConnection } from '../../machines/fabric/client.ts';
 import { shortLivedFabricSettings } from '../../machines/fabric/config.ts';
 import { startFabric, stopFabric } from '../../machines/fabric/start.ts';
 import { processorId } from '../../machines/host/processor.ts';
@@ -90,7 +90,7 @@ async function bootAndFreeze(
       commandSocket: fabricSockets(runtime, 'base').commands.guest,
       ...(timeKindOf(accelerator) === 'virtual' ? { gateSocket: fabricSockets(runtime, 'base').gate } : {}),
     };
-    const endFabric = await startBaseFabric(runtime, spec);
+    const fabric = await startBaseFabric(runtime, spec);
     try {
       const qmp = await startMachine(spec);
       try {
@@ -101,7 +101,8 @@ async function bootAndFreeze(
         await quitMachine(qmp, spec.files);
       }
     } finally {
-      await endFabric();
+      fabric.close();
+      await stopFabric(runtime);
     }
   } finally {
     await endMachine(machineSockets(runtime, 'base'));
@@ -109,8 +110,8 @@ async function bootAndFreeze(
   }
 }
 
-/** Starts a fabric for the base machine alone, and joins its virtual clock, if it has one. @returns a function that ends the fabric */
-async function startBaseFabric(runtime: string, spec: MachineSpec): Promise<() => Promise<void>> {
+/** Starts a fabric for the base machine alone, and joins its virtual clock, if it has one. */
+async function startBaseFabric(runtime: string, spec: MachineSpec): Promise<FabricConnection> {
   const sockets = fabricSockets('', 'base').commands; // Without a folder, because the fabric takes bare file names.
   await startFabric({
     directory: runtime,
@@ -123,10 +124,7 @@ async function startBaseFabric(runtime: string, spec: MachineSpec): Promise<() =
   });
   const fabric = await connectFabric(runtime);
   await fabric.takePart();
-  return async () => {
-    fabric.close();
-    await stopFabric(runtime);
-  };
+  return fabric;
 }
 
 /** Waits until the boot is complete, and loads the programs that provisioning uses into the page cache, which the clones inherit. */

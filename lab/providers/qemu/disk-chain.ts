@@ -18,19 +18,15 @@ export async function backingFiles(labFolder: string): Promise<Set<string>> {
 
 /** Returns the backing file of an overlay, from its qcow2 header (docs/interop/qcow2.rst in QEMU); undefined if there is none. */
 async function backingFile(disk: string): Promise<string | undefined> {
-  const file = await open(disk).catch(() => undefined);
+  await using file = await open(disk).catch(() => undefined);
   if (file === undefined) return undefined;
-  try {
-    const header = Buffer.alloc(20);
-    await file.read(header, 0, header.length, 0);
-    if (header.toString('latin1', 0, 4) !== 'QFI\xfb') return undefined;
-    const nameOffset = Number(header.readBigUInt64BE(8));
-    const name = Buffer.alloc(Math.min(header.readUInt32BE(16), 1023)); // qcow2 limits the name to 1023 bytes.
-    if (nameOffset === 0 || name.length === 0) return undefined;
-    await file.read(name, 0, name.length, nameOffset);
-    const backing = resolve(dirname(disk), name.toString('utf8'));
-    return await realpath(backing).catch(() => backing);
-  } finally {
-    await file.close();
-  }
+  const header = Buffer.alloc(20);
+  await file.read(header, 0, header.length, 0);
+  if (header.toString('latin1', 0, 4) !== 'QFI\xfb') return undefined;
+  const nameOffset = Number(header.readBigUInt64BE(8));
+  const name = Buffer.alloc(Math.min(header.readUInt32BE(16), 1023)); // qcow2 limits the name to 1023 bytes.
+  if (nameOffset === 0 || name.length === 0) return undefined;
+  await file.read(name, 0, name.length, nameOffset);
+  const backing = resolve(dirname(disk), name.toString('utf8'));
+  return await realpath(backing).catch(() => backing);
 }

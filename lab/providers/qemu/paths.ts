@@ -61,10 +61,7 @@ export function isOwnFolder(directory: string): boolean {
 }
 
 /** Files of one node inside the lab's state folder. QEMU writes its memory and device state to `saved` for a snapshot. */
-export function nodeFiles(
-  stateDirectory: string,
-  node: string,
-): Record<'directory' | 'disk' | 'console' | 'saved', string> {
+export function nodeFiles(stateDirectory: string, node: string) {
   const directory = join(stateDirectory, 'nodes', node);
   const at = (name: string): string => join(directory, name);
   return { directory, disk: at('disk.qcow2'), console: at('console.log'), saved: at('saved') };

@@ -1,4 +1,3 @@
-import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { InfrastructureError, messageOf } from '../../util/errors.ts';
 import { consoleBytes, lastConsoleLines } from '../../machines/console-file.ts';
@@ -6,7 +5,7 @@ import { SshMachine, type SshEndpoint } from '../../machines/ssh.ts';
 import { wake } from '../../machines/wake.ts';
 import type { Lab, LabRequest, ShellAccess } from '../../provider.ts';
 import { serversOf, nodeNamed } from '../../machines/topology.ts';
-import { makeFolder } from '../../util/make-folder.ts';
+import { writeFiles } from '../../util/files.ts';
 import { isFencedOff, hasFenceServerIfNeeded, startFencing, untilFencingWorks } from './fencing/client.ts';
 import { fencingFiles, type FenceConfig } from './fencing/files.ts';
 import { guestNetwork } from './guest-network.ts';
@@ -141,7 +140,9 @@ export function openVagrantLab(setup: VagrantSetup, { checkEveryMs }: { checkEve
       await progress.step('take a snapshot of all nodes', async () => {
         for (const each of machines) each.disconnect();
         await hypervisor.takeSnapshot(machineIds, name);
-        await markSnapshotComplete(directory, name);
+        // This file shows that the hypervisor has saved every node.
+        const marker = join('snapshots', name, 'complete');
+        await writeFiles(directory, new Map([[marker, `${new Date().toISOString()}\n`]]));
       });
       await Promise.all(names.map((node) => reachable(node, bootTimeoutMs, signal)));
       for (const server of serversOf(topology))
@@ -186,11 +187,4 @@ function endpointOf(
 /** The file to which the hypervisor writes the serial console of a node. */
 export function consoleFile(directory: string, node: string): string {
   return join(directory, 'nodes', node, 'console.log');
-}
-
-/** Writes a file that marks the snapshot `name` as complete: the hypervisor has saved every node. */
-async function markSnapshotComplete(directory: string, name: string): Promise<void> {
-  const folder = join(directory, 'snapshots', name);
-  await makeFolder(folder);
-  await writeFile(join(folder, 'complete'), `${new Date().toISOString()}\n`);
 }

@@ -1,8 +1,8 @@
 import { InfrastructureError, UsageError } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
-import type { Hypervisor, MachineId } from '../vagrant/hypervisor.ts';
+import { hasPower, type Hypervisor, type MachineId } from '../vagrant/hypervisor.ts';
 import { requireInfo, pause, powerOff, powerOn, resume, stateOf, retryWhileRefused } from './machines.ts';
-import { hasSnapshot, restoreSnapshot, takeSnapshot } from './snapshots.ts';
+import { commonSnapshots, restoreSnapshot, takeSnapshot } from './snapshots.ts';
 import { parseVersion, type VirtualBoxTools } from './tools.ts';
 
 /** Controls machines through VBoxManage. An id is a machine's UUID or name. */
@@ -29,10 +29,9 @@ export function virtualboxHypervisor(tools: VirtualBoxTools): Hypervisor {
       const number = String(nicNumber(machine, nic));
       const cable = wanted === 'up' ? 'on' : 'off';
       const state = await stateOf(tools, machine.id);
-      const command =
-        state === 'running' || state === 'paused'
-          ? ['controlvm', machine.id, `setlinkstate${number}`, cable]
-          : ['modifyvm', machine.id, `--cableconnected${number}`, cable];
+      const command = hasPower(state)
+        ? ['controlvm', machine.id, `setlinkstate${number}`, cable]
+        : ['modifyvm', machine.id, `--cableconnected${number}`, cable];
       await retryWhileRefused('locked', () => tools.manage(command));
       const actual = await linkState(machine, nic);
       if (actual !== wanted)
@@ -41,7 +40,7 @@ export function virtualboxHypervisor(tools: VirtualBoxTools): Hypervisor {
     linkState,
     sshPort: async (id) => (await requireInfo(tools, id)).sshPort,
     takeSnapshot: (machines, name) => takeSnapshot(tools, machines, name),
-    hasSnapshot: (machines, name) => hasSnapshot(tools, machines, name),
+    hasSnapshot: async (machines, name) => (await commonSnapshots(tools, machines, name)) !== undefined,
     restoreSnapshot: (machines, name) => restoreSnapshot(tools, machines, name),
     facts: async () => {
       const { version } = parseVersion(await tools.manage(['--version']));

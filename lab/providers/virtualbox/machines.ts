@@ -87,10 +87,7 @@ export async function powerOff(tools: VirtualBoxTools, id: string): Promise<void
 /** Starts a machine that is off, continues a saved machine from its saved state, or resumes a paused machine. */
 export async function powerOn(tools: VirtualBoxTools, id: string): Promise<void> {
   const state = await stateOf(tools, id);
-  if (state === 'paused') {
-    await resume(tools, id);
-    return;
-  }
+  if (state === 'paused') return resume(tools, id);
   const start = (): Promise<string> => tools.manage(['startvm', id, '--type', 'headless'], startTimeoutMs);
   if (state !== 'running') await changeState(tools, id, 'running', () => retryWhileRefused('locked', start));
   await waitForState(tools, id, 'running');

@@ -69,15 +69,6 @@ export async function takeSnapshot(
   }
 }
 
-/** Whether all machines have a snapshot of this name and all were taken together. */
-export async function hasSnapshot(
-  tools: VirtualBoxTools,
-  machines: readonly MachineId[],
-  name: string,
-): Promise<boolean> {
-  return (await commonSnapshots(tools, machines, name)) !== undefined;
-}
-
 /**
  * Restores all machines: cuts their power, restores disks and memory, starts them paused (those at the client end of a serial line
  * last), and resumes them together. If one machine fails, all are powered off.
@@ -213,7 +204,7 @@ async function discard(
 }
 
 /** Finds the newest moment for which all machines have a snapshot, and returns the UUID of each machine's snapshot. */
-async function commonSnapshots(
+export async function commonSnapshots(
   tools: VirtualBoxTools,
   machines: readonly MachineId[],
   name: string,

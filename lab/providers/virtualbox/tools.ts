@@ -113,12 +113,9 @@ export async function runVBoxManage(
       `${command} ${result.how}`,
       'end the processes VBoxSVC and VBoxHeadless if they hang',
     );
-  throw refusalOf(command, `${result.stderr}\n${refusalOnStdout(result.stdout)}`, result.status);
-}
-
-/** Some refusals go to stdout, mixed with the normal output. */
-function refusalOnStdout(stdout: string): string {
-  return /^This machine does not have any snapshots/m.exec(stdout)?.[0] ?? '';
+  // Some refusals go to stdout, mixed with the normal output.
+  const onStdout = /^This machine does not have any snapshots/m.exec(result.stdout)?.[0] ?? '';
+  throw refusalOf(command, `${result.stderr}\n${onStdout}`, result.status);
 }
 
 /**

@@ -4,8 +4,8 @@ import type { LabClock } from '../../../util/lab-clock.ts';
 import { createHeap } from './heap.ts';
 import {
   aloneUntilNs,
+  ask,
   createGuestClock,
-  look,
   nextNs,
   run,
   type GuestClock,
@@ -185,7 +185,8 @@ export function startClockScheduler({ quantumNs, clockUsers, collect, log }: Opt
     const served = readyGuests();
     for (const { gate } of served) gate.serve();
     await changeSince(seen, limitMs);
-    await awaitBatch(served.filter(({ state }) => state === 'at gate').map(look));
+    // Fetch each machine's time and state again, because a monitor command or SSH may have woken it.
+    await awaitBatch(served.filter(({ state }) => state === 'at gate').map((guest) => ask(guest, 'report')));
   };
 
   const runRounds = async (): Promise<void> => {

@@ -114,10 +114,7 @@ export function openGate(node: string, socket: Duplex, { onReport, onSolo, onEnd
   return {
     ask: (...instruction) =>
       new Promise((resolve, reject) => {
-        if (ended !== undefined) {
-          reject(ended);
-          return;
-        }
+        if (ended !== undefined) throw ended;
         isServing = false;
         send(...instruction);
         pending = { number: lastNumber, resolve, reject };

@@ -92,12 +92,7 @@ export async function run(guest: GuestClock, untilNs: number, soloRounds = 0): P
   await ask(guest, 'run', untilNs - offsetNs, deliveries, soloRounds);
 }
 
-/** Fetches the machine's time and state again after `gate.serve`, during which a monitor command or SSH may have woken it. */
-export async function look(guest: GuestClock): Promise<void> {
-  await ask(guest, 'report');
-}
-
-async function ask(guest: GuestClock, ...instruction: Parameters<Gate['ask']>): Promise<void> {
+export async function ask(guest: GuestClock, ...instruction: Parameters<Gate['ask']>): Promise<void> {
   guest.isReplyPending = true;
   try {
     applyReport(guest, await guest.gate.ask(...instruction));

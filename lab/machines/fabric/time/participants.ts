@@ -43,12 +43,6 @@ export function createParticipants(publishTime: () => void, reschedule: () => vo
     notified.delete(participant);
     sleep.wake();
   };
-  const afterRound = (nowNs: number): void => {
-    // Always publish the time, because a participant also reads it when a host event such as Ctrl-C wakes it.
-    publishTime();
-    for (const [participant, sleep] of participants)
-      if (sleep !== undefined && (notified.has(participant) || sleep.untilNs <= nowNs)) wake(participant);
-  };
   return {
     untilNs: () => {
       if (pauseCount > 0 || participants.size === 0) return undefined;
@@ -63,7 +57,12 @@ export function createParticipants(publishTime: () => void, reschedule: () => vo
       return untilNs;
     },
     isPaced: () => [...participants.values()].some((sleep) => sleep?.isPaced === true),
-    afterRound,
+    afterRound: (nowNs) => {
+      // Always publish the time, because a participant also reads it when a host event such as Ctrl-C wakes it.
+      publishTime();
+      for (const [participant, sleep] of participants)
+        if (sleep !== undefined && (notified.has(participant) || sleep.untilNs <= nowNs)) wake(participant);
+    },
     join: () => {
       const participant: Participant = {
         sleep: (untilMs, isPaced) =>

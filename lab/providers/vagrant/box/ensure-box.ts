@@ -72,7 +72,9 @@ export async function boxOfImage(
   freeMibIn = freeSpaceMib,
 ): Promise<PackedBox> {
   const name = boxName(image, platform);
-  const id = `${name.replace('lab/', '')}-${provider}-${formatHash(provider, platform.name)}`;
+  // The hash of the disk format and metadata goes into the cache path but not the box name, which only identifies the guest system.
+  const formatHash = shortHash(JSON.stringify(boxFormat(provider, platform.name, 2 ** 30)), 8);
+  const id = `${name.replace('lab/', '')}-${provider}-${formatHash}`;
   await makePrivateFolder(boxes);
   return await cachedBuild(
     {
@@ -86,7 +88,7 @@ export async function boxOfImage(
       find: () => cachedBox(boxes, id, provider),
       build: async ({ work, out }, inner) => {
         requireDiskSpace(boxes, boxSpaceMib, freeMibIn(boxes));
-        const target = join(out, fileOf(provider));
+        const target = join(out, `${provider}.box`);
         const packing = { image: image.disk, provider, hostName: platform.name, work, target };
         const sha256 = await packBox(packing, inner, signal).catch((error: unknown) => {
           if (error instanceof Error && 'code' in error && error.code === 'ENOSPC')
@@ -104,20 +106,10 @@ export async function boxOfImage(
 
 /** Returns undefined if the box is not in the cache, or is incomplete. */
 async function cachedBox(boxes: string, id: string, provider: BoxProvider): Promise<PackedBox | undefined> {
-  const file = join(boxes, id, fileOf(provider));
+  const file = join(boxes, id, `${provider}.box`);
   const box = await readJson(join(boxes, id, 'box.json'), BoxJson);
   const found = await stat(file).catch(() => undefined);
   return box !== undefined && found?.size === box.bytes ? { file, ...box } : undefined;
-}
-
-function fileOf(provider: BoxProvider): string {
-  return `${provider}.box`;
-}
-
-/** Hashes the disk format and metadata. The hash goes into the cache path but not the box name, which only identifies the guest system. */
-function formatHash(provider: BoxProvider, hostName: string): string {
-  const definition = boxFormat(provider, hostName, 2 ** 30);
-  return shortHash(JSON.stringify(definition), 8);
 }
 
 function requirePrograms(): void {

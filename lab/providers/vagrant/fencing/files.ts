@@ -5,9 +5,7 @@ import { fencingSchema } from '../../../machines/fabric/fencing.ts';
 import { networkEventSchema } from '../../../machines/fabric/network-event.ts';
 
 /** Returns the files through which `lab` and the fence server of a cluster talk. The folder exists only if the cluster uses fencing. */
-export function fencingFiles(
-  directory: string,
-): Record<'folder' | 'config' | 'lock' | 'events' | 'log', string> {
+export function fencingFiles(directory: string) {
   const folder = join(directory, 'fencing');
   return {
     folder,

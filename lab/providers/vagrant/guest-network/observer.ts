@@ -1,6 +1,6 @@
 import { labClock } from '../../../util/lab-clock.ts';
 import { InfrastructureError, UsageError } from '../../../util/errors.ts';
-import { frameWatch, type FrameWatch } from '../../../machines/fabric/frame-watch.ts';
+import { frameWatch } from '../../../machines/fabric/frame-watch.ts';
 import {
   filterSchema,
   type NetworkEvent,
@@ -39,8 +39,10 @@ export function guestObserver(
     for (const key of [node, `${node} ${network}`])
       lastFrames.set(key, Math.max(atMs, lastFrames.get(key) ?? -Infinity));
   };
-  const listen: LabNetwork['observe'] = async (filter, report) => {
-    const captures = await startCaptures(requestsFor(guests, filter, report, noteFrame));
+  const observe: LabNetwork['observe'] = async (given, report) => {
+    const filter = filterSchema.safeParse(given);
+    if (!filter.success) throw new UsageError(`invalid filter: ${schemaProblems(filter.error).join('; ')}`);
+    const captures = await startCaptures(requestsFor(guests, filter.data, report, noteFrame));
     const listening = {
       stop: async () => {
         observations.delete(listening);
@@ -52,14 +54,10 @@ export function guestObserver(
   };
 
   return {
-    observe: async (given, onNetworkEvent) => {
-      const filter = filterSchema.safeParse(given);
-      if (!filter.success) throw new UsageError(`invalid filter: ${schemaProblems(filter.error).join('; ')}`);
-      return await listen(filter.data, onNetworkEvent);
-    },
+    observe,
     lastFrameFromMs: async (node, network) => {
       if (observations.size === 0) {
-        startingCapture ??= listen({}, () => undefined).finally(() => {
+        startingCapture ??= observe({}, () => undefined).finally(() => {
           startingCapture = undefined;
         });
         await startingCapture;
@@ -101,7 +99,7 @@ function requestsFor(
         macsOn(guests, node, network).map((mac) => [mac.replaceAll(':', ''), node.name] as const),
       ),
     );
-    const watch: FrameWatch = frameWatch(filter, report);
+    const watch = frameWatch(filter, report);
     const isDuplicate = duplicateDetector();
     const listeners = clientsOf(topology).filter((client) => nicsOn(client, network).length > 0);
     return listeners.flatMap((client) =>

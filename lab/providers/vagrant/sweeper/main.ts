@@ -8,10 +8,8 @@ const [folder] = process.argv.slice(2);
 if (folder === undefined) throw new Error('the sweeper needs a folder');
 await text(process.stdin);
 // If another `lab` process holds the lock by now, that process has removed the machine, and this one can give up.
-const lock = await holdLock(`${folder}.lock`, 'removing the machine of a killed lab', { waitMs: 10_000 });
-try {
-  // Retry, because Vagrant refuses while the vagrant command of the killed process is still exiting.
-  await pRetry(() => removeScratchMachine(folder), { retries: 60, minTimeout: 1000, maxTimeout: 10_000 });
-} finally {
-  await lock.release();
-}
+await using _lock = await holdLock(`${folder}.lock`, 'removing the machine of a killed lab', {
+  waitMs: 10_000,
+});
+// Retry, because Vagrant refuses while the vagrant command of the killed process is still exiting.
+await pRetry(() => removeScratchMachine(folder), { retries: 60, minTimeout: 1000, maxTimeout: 10_000 });

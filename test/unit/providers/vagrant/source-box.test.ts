@@ -3,7 +3,7 @@ import { debian12 } from '../../../../lab/machines/platforms/debian-12.ts';
 import { debianSarge } from '../../../../lab/machines/platforms/debian-sarge.ts';
 import { newerTwinSystem, twinSystem } from '../../../../lab/machines/platforms/twin-system.ts';
 import { vagrantInstallHint } from '../../../../lab/providers/vagrant/diagnose.ts';
-import { preparationScripts } from '../../../../lab/providers/vagrant/preparation.ts';
+import { preparationScripts } from '../../../../lab/providers/vagrant/prepared-box.ts';
 import { sourceBox, type BoxHost } from '../../../../lab/providers/vagrant/source-box.ts';
 import { HostError } from '../../../../lab/util/errors.ts';
 
