@@ -1,59 +1,44 @@
 import type { CommandUnknownOpts, Help, Option } from '@commander-js/extra-typings';
 import type { Examples } from './program.ts';
 
-/** Every command, as `lab --help` shows them. */
-export const commandGroups = [
-  {
-    title: 'Clusters',
-    commands: [
-      { name: 'collect', summary: 'copy the files of your own cluster from its servers' },
-      { name: 'audit', summary: 'find problems in the files of your own cluster' },
-      { name: 'up', summary: 'start a cluster' },
-      { name: 'down', summary: 'stop a cluster' },
-      { name: 'status', summary: 'show running clusters and their health' },
-      { name: 'ssh', summary: 'open a shell on a node, or run a command' },
-      { name: 'logs', summary: 'show consoles and logs' },
-    ],
+/** The summary of every command, under the headings of `lab --help`. */
+export const commandGroups: Readonly<Record<string, Record<string, string>>> = {
+  Clusters: {
+    collect: 'copy the files of your own cluster from its servers',
+    audit: 'find problems in the files of your own cluster',
+    up: 'start a cluster',
+    down: 'stop a cluster',
+    status: 'show running clusters and their health',
+    ssh: 'open a shell on a node, or run a command',
+    logs: 'show consoles and logs',
   },
-  {
-    title: 'Experiments',
-    commands: [
-      { name: 'scenario', summary: 'run a failure scenario and measure the clients' },
-      { name: 'hunt', summary: 'search for faults that lose data or the service' },
-      { name: 'replay', summary: 'repeat a run in virtual time, to the end or to a moment' },
-      { name: 'inject', summary: 'break something by hand' },
-      { name: 'heal', summary: 'undo what is broken' },
-      { name: 'sweep', summary: 'run a scenario with different settings and plot the stall' },
-      { name: 'nightly', summary: 'run everything unattended and report regressions' },
-    ],
+  Experiments: {
+    scenario: 'run a failure scenario and measure the clients',
+    hunt: 'search for faults that lose data or the service',
+    replay: 'repeat a run in virtual time, to the end or to a moment',
+    inject: 'break something by hand',
+    heal: 'undo what is broken',
+    sweep: 'run a scenario with different settings and plot the stall',
+    nightly: 'run everything unattended and report regressions',
   },
-  {
-    title: 'Results',
-    commands: [
-      { name: 'explain', summary: 'show where the time went' },
-      { name: 'compare', summary: 'compare two runs or two nights' },
-      { name: 'report', summary: 'redraw or merge reports' },
-      { name: 'baseline', summary: 'show or change what nights are compared with' },
-      { name: 'prune', summary: 'delete old runs, images and frozen clusters' },
-    ],
+  Results: {
+    explain: 'show where the time went',
+    compare: 'compare two runs or two nights',
+    report: 'redraw or merge reports',
+    baseline: 'show or change what nights are compared with',
+    prune: 'delete old runs, images and frozen clusters',
   },
-  {
-    title: 'Files',
-    commands: [
-      { name: 'vagrantfile', summary: 'write a Vagrantfile for a cluster' },
-      { name: 'plan', summary: 'print the provisioning steps as a runbook or shell scripts' },
-      { name: 'image', summary: 'build the system image, or a Vagrant box from it' },
-    ],
+  Files: {
+    vagrantfile: 'write a Vagrantfile for a cluster',
+    plan: 'print the provisioning steps as a runbook or shell scripts',
+    image: 'build the system image, or a Vagrant box from it',
   },
-  {
-    title: '',
-    commands: [
-      { name: 'list', summary: 'list stacks, scenarios, faults, settings, providers, labs, runs' },
-      { name: 'doctor', summary: 'check what this host can run' },
-      { name: 'completion', summary: 'print a completion script for bash, zsh or fish' },
-    ],
+  '': {
+    list: 'list stacks, scenarios, faults, settings, providers, labs, runs',
+    doctor: 'check what this host can run',
+    completion: 'print a completion script for bash, zsh or fish',
   },
-] as const;
+};
 
 export function examplesText(examples: Examples): string {
   return `\nExamples:\n${columns(examples)}`;
@@ -77,10 +62,10 @@ export const helpLayout: Partial<Help> = {
 };
 
 function overview(program: CommandUnknownOpts): string {
-  const groups = commandGroups.map(({ title, commands }) =>
+  const groups = Object.entries(commandGroups).map(([title, summaries]) =>
     [
       ...(title === '' ? [] : [title]),
-      columns(commands.map(({ name, summary }) => [name.padEnd(12), summary])),
+      columns(Object.entries(summaries).map(([name, summary]) => [name.padEnd(12), summary])),
     ].join('\n'),
   );
   return [

@@ -7,18 +7,12 @@ interface CommandModule {
   examples: Examples;
 }
 
-interface KnownCommand {
-  name: string;
-  summary: string;
-  /** Adds the command to the program. Its module is imported only now, so that lab starts fast. */
-  addTo: (program: Program, context: CliContext) => Promise<Subcommand>;
-}
-
-export const knownCommands: KnownCommand[] = commandGroups.flatMap((group) =>
-  group.commands.map(({ name, summary }) => ({
+export const knownCommands = Object.values(commandGroups).flatMap((summaries) =>
+  Object.entries(summaries).map(([name, summary]) => ({
     name,
     summary,
-    addTo: async (program, context) => {
+    /** Adds the command to the program. Its module is imported only now, so that lab starts fast. */
+    addTo: async (program: Program, context: CliContext): Promise<Subcommand> => {
       // Use this file's extension: .ts when run from source, .js when compiled.
       const file = new URL(`commands/${name}${extname(import.meta.url)}`, import.meta.url);
       const { define, examples } = (await import(file.href)) as CommandModule;

@@ -1,6 +1,6 @@
 import type { CellJudgement, Judgement, NightFinding } from '../../lab/results/judgement.ts';
 import type { Attempt, NightCell } from '../../lab/results/night.ts';
-import type { NightPoint, NightReport } from '../../lab/results/night-report.ts';
+import type { NightReport } from '../../lab/results/night-report.ts';
 import type { Verdict } from '../../lab/results/record.ts';
 import type { RunSummary } from '../../lab/results/run-summary.ts';
 import { counted } from '../../lab/util/counted.ts';
@@ -10,37 +10,10 @@ import { shortSeconds, signedPercent, signedSeconds } from '../shared/figures.ts
 import { phaseLabel } from '../../lab/results/phases.ts';
 
 /** One attempt at a run of a cell. */
-export interface RunView {
-  attempt: Attempt;
-  /** null if the record is missing or unreadable. */
-  summary: RunSummary | null;
-  /** Always `unknown` after an infrastructure failure, whatever the checks say, and if there is no record. */
-  verdict: Verdict;
-  /** The run's page, relative to the page of the night; null if there is none. */
-  page: string | null;
-}
+export type RunView = ReturnType<typeof runView>;
 
 /** The report data for a cell, i.e. one scenario on one stack. */
-export interface CellView {
-  /** An anchor for links within a page, e.g. `cell-3`. It is generated, so that a cell's key never becomes part of the markup. */
-  id: string;
-  cell: NightCell;
-  /** The row of the matrix: stack, edition and label, as in the cell's key. */
-  row: string;
-  judged: CellJudgement;
-  /** Regressions first. */
-  findings: readonly NightFinding[];
-  runs: readonly RunView[];
-  measured: readonly RunView[];
-  infrastructure: readonly RunView[];
-  verdicts: Readonly<Record<Verdict, number>>;
-  /** The median stall tonight, and in the accepted history; null if no stall was measured. */
-  medianSeconds: number | null;
-  beforeSeconds: number | null;
-  history: readonly RunSummary[];
-  trend: readonly NightPoint[];
-  leftOut: readonly { repeats: number; why: string }[];
-}
+export type CellView = ReturnType<typeof cellView>;
 
 /** Something that was planned and not measured, or a record that cannot be used. */
 export interface Gap {
@@ -55,39 +28,29 @@ export interface Gap {
 }
 
 /** The data of a night, prepared for all report formats. */
-export interface NightView {
-  report: NightReport;
-  /** Names of rows and columns of the matrix, in the order of the plan. */
-  rows: readonly string[];
-  scenarios: readonly string[];
-  /** Returns the cells in a row of the matrix, one for each scenario. */
-  cellsInRow(row: string): (CellView | undefined)[];
-  cells: readonly CellView[];
-  regressed: readonly CellView[];
-  /** Cells that did not regress, but have an improvement or a notice. */
-  noticed: readonly CellView[];
-  gaps: readonly Gap[];
-  /** Settings, packages and providers that differ from the accepted history; the change that affects the most cells comes first. */
-  changes: readonly { change: string; cells: readonly CellView[] }[];
-}
+export type NightView = ReturnType<typeof nightView>;
 
-export function nightView(report: NightReport): NightView {
+export function nightView(report: NightReport) {
   const cells = report.night.cells.map((cell, i) => cellView(cell, `cell-${i + 1}`, report));
   const scenarios = [...new Set(cells.map(({ cell }) => cell.scenario))];
   return {
     report,
+    /** Names of rows and columns of the matrix, in the order of the plan. */
     rows: [...new Set(cells.map(({ row }) => row))],
     scenarios,
-    cellsInRow: (row) =>
+    /** Returns the cells in a row of the matrix, one for each scenario. */
+    cellsInRow: (row: string) =>
       scenarios.map((name) => cells.find((each) => each.row === row && each.cell.scenario === name)),
     cells,
     regressed: cells.filter(({ judged }) => judged.verdict === 'regressed'),
+    /** Cells that did not regress, but have an improvement or a notice. */
     noticed: cells.filter(
       ({ judged, findings }) =>
         judged.verdict !== 'regressed' &&
         findings.some(({ kind }) => kind !== 'infrastructure' && kind !== 'not-run'),
     ),
     gaps: gapsOf(cells, report),
+    /** Settings, packages and providers that differ from the accepted history; the change that affects the most cells comes first. */
     changes: [...new Set(cells.flatMap(({ judged }) => judged.suspects))]
       .map((change) => ({ change, cells: cells.filter(({ judged }) => judged.suspects.includes(change)) }))
       .sort((a, b) => b.cells.length - a.cells.length),
@@ -110,7 +73,7 @@ function gap(kind: Gap['kind'], name: string, runs: string, why: string): Gap {
   return { kind, name, runs, why, text: `${kind}: ${name}${runs === '' ? '' : `, ${runs}`}: ${why}` };
 }
 
-function cellView(cell: NightCell, id: string, report: NightReport): CellView {
+function cellView(cell: NightCell, id: string, report: NightReport) {
   const { night, judgement } = report;
   const judged = judgement.cells.find((each) => each.cell === cell.key) ?? notJudged(cell.key);
   const runs = night.attempts
@@ -119,15 +82,19 @@ function cellView(cell: NightCell, id: string, report: NightReport): CellView {
   const measured = runs.filter(({ attempt }) => attempt.outcome === 'measured');
   const count = (verdict: Verdict): number => measured.filter((run) => run.verdict === verdict).length;
   return {
+    /** An anchor for links within a page, e.g. `cell-3`. It is generated, so that a cell's key never becomes part of the markup. */
     id,
     cell,
+    /** The row of the matrix: stack, edition and label, as in the cell's key. */
     row: cell.key.endsWith(`/${cell.scenario}`) ? cell.key.slice(0, -cell.scenario.length - 1) : cell.key,
     judged,
+    /** Regressions first. */
     findings: [...judged.findings].sort((a, b) => sortRank[a.weight] - sortRank[b.weight]),
     runs,
     measured,
     infrastructure: runs.filter(({ attempt }) => attempt.outcome === 'infrastructure'),
     verdicts: { pass: count('pass'), fail: count('fail'), unknown: count('unknown') },
+    /** The median stall tonight, and in the accepted history; null if no stall was measured. */
     medianSeconds: distributionOf(judged.now)?.median ?? null,
     beforeSeconds: distributionOf(judged.before)?.median ?? null,
     history: report.history.get(cell.key) ?? [],
@@ -140,12 +107,15 @@ function cellView(cell: NightCell, id: string, report: NightReport): CellView {
 
 const sortRank = { regression: 0, notice: 1, improvement: 2 };
 
-function runView(attempt: Attempt, report: NightReport): RunView {
+function runView(attempt: Attempt, report: NightReport) {
   const summary = report.runs.find(({ id }) => id === attempt.run) ?? null;
   return {
     attempt,
+    /** null if the record is missing or unreadable. */
     summary,
+    /** Always `unknown` after an infrastructure failure, whatever the checks say, and if there is no record. */
     verdict: summary === null ? 'unknown' : shownVerdict(summary),
+    /** The run's page, relative to the page of the night; null if there is none. */
     page: relativeOnly(report.pages.get(attempt.run)),
   };
 }

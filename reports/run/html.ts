@@ -1,8 +1,6 @@
 import type { RunRecord } from '../../lab/results/record.ts';
-import { environmentSection, standInSection } from './html/circumstances.ts';
 import { h, raw, type Html } from '../shared/html.ts';
-import { eventSection } from './html/events.ts';
-import { checkSection, clientSection, faultSection, finalSection } from './html/facts.ts';
+import * as facts from './html/facts.ts';
 import { changeSection } from './html/changes.ts';
 import { latencySection } from './html/latency.ts';
 import { script } from './html/script.ts';
@@ -26,13 +24,13 @@ export function renderHtml(record: RunRecord): string {
 ${storySection(record)}${latencySection(record)}
 ${changeSection(record)}
 ${stallSections(record)}
-${standInSection(record)}${clientSection(record)}
+${facts.standInSection(record)}${facts.clientSection(record)}
 ${holderSection(record)}
-${eventSection(record)}
-${checkSection(record)}
-${faultSection(record)}
-${finalSection(record)}
-${environmentSection(record)}
+${facts.eventSection(record)}
+${facts.checkSection(record)}
+${facts.faultSection(record)}
+${facts.finalSection(record)}
+${facts.environmentSection(record)}
 </main>
 <footer class="note"><p>Run ${record.id}, record schema ${record.schema}.</p></footer>
 <script>${raw(script)}</script>`;

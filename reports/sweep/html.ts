@@ -30,24 +30,14 @@ ${brokenSection(sweep.cells)}
 
 function windowSection(sweep: Sweep, name: string): Html {
   const id = `window-${sweep.windows.indexOf(name) + 1}`;
+  const figures = ['Median', 'Worst', 'Spread (IQR)', 'Floor', 'Predicted', 'Band'];
+  const head = [...sweep.axes.map((axis) => axis.name), ...figures, 'Runs'];
+  const rows = sweep.cells.map((cell) => cellRow(cell, name, sweep));
+  const numeric = figures.map((_, i) => i + sweep.axes.length);
   return h`<section aria-labelledby="${id}"><h2 id="${id}">Stall in ${name}</h2>
 ${sweepCharts(sweep, name)}
 ${chartLegend}
-${table(
-  `Stall in ${name}`,
-  [
-    ...sweep.axes.map((axis) => axis.name),
-    'Median',
-    'Worst',
-    'Spread (IQR)',
-    'Floor',
-    'Predicted',
-    'Band',
-    'Runs',
-  ],
-  sweep.cells.map((cell) => cellRow(cell, name, sweep)),
-  { numeric: [0, 1, 2, 3, 4, 5].map((i) => i + sweep.axes.length) },
-)}</section>`;
+${table(`Stall in ${name}`, head, rows, { numeric })}</section>`;
 }
 
 function cellRow(cell: SweptCell, name: string, { axes }: Sweep): Content[] {

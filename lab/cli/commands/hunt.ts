@@ -36,7 +36,7 @@ import {
   setOption,
   stackArgument,
 } from '../options.ts';
-import { print, printJson, tell } from '../output.ts';
+import { printResult, tell } from '../output.ts';
 import { progressOf } from '../terminal/progress.ts';
 import { auditStack } from '../load/built-in-files.ts';
 import { jobsOf, withRunner, type Runner } from '../workers/runner.ts';
@@ -215,8 +215,7 @@ async function finish(
 ): Promise<void> {
   await writeReports(folder, hunt);
   const paths = { folder: relative(context.cwd, folder), results: relative(context.cwd, dirname(folder)) };
-  if (options.json === true)
-    printJson(context, { ...hunt, runs: undefined, verdict: huntVerdict(hunt), folder });
-  else print(context, huntText(hunt, paths, Math.min(context.stdout.columns ?? 110, 110)));
+  const text = huntText(hunt, paths, Math.min(context.stdout.columns ?? 110, 110));
+  printResult(context, options, { ...hunt, runs: undefined, verdict: huntVerdict(hunt), folder }, text);
   context.exitWith(exitCode[huntVerdict(hunt)]);
 }

@@ -168,12 +168,10 @@ async function runListing(
   for (const key of keys)
     ensureKnown(key, filter[key], [...known[key], ...runs.flatMap((run) => run[key] ?? [])]);
   const wanted = runs.filter((run) => keys.every((key) => (filter[key] ?? run[key]) === run[key]));
+  const failures = unreadable.map(({ run, problem }) => ({ run, verdict: 'unreadable', problem }));
   return {
-    data: [...wanted, ...unreadable.map(({ run, problem }) => ({ id: run, verdict: 'unreadable', problem }))],
-    rows: [
-      ...wanted.map(runRow),
-      ...unreadable.map(({ run, problem }) => ({ run, verdict: 'unreadable', problem })),
-    ],
+    data: [...wanted, ...failures.map(({ run, ...rest }) => ({ id: run, ...rest }))],
+    rows: [...wanted.map(runRow), ...failures],
   };
 }
 

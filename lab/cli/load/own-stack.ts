@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { z } from 'zod';
@@ -8,6 +7,7 @@ import type { OwnStack } from '../../run/lab-folder.ts';
 import type { Setting, Stack } from '../../stack.ts';
 import { rememberStackFile, resolveSettings } from '../../stack/settings.ts';
 import { LabError, messageOf } from '../../util/errors.ts';
+import { shortHash } from '../../util/short-hash.ts';
 import { schemaProblems, oneOf, strictShape } from '../../util/strict-schema.ts';
 import { stackNamed, stacks } from '../registry.ts';
 import { checkedExport, isPath, ownExports, invalidFile, type OwnExports } from './own-file.ts';
@@ -162,12 +162,10 @@ function defaultPlan(stack: Stack, edition: Edition): Plan {
 
 /** Returns a hash that changes whenever the stack would build a different cluster. */
 function planHash(stack: Stack): string {
-  const text = JSON.stringify(
-    stack.editions.map((edition) => [
-      defaultPlan(stack, edition),
-      stack.topology(edition),
-      ...(stack.twin === undefined ? [] : [stack.platform(edition)]),
-    ]),
-  );
-  return createHash('sha256').update(text).digest('hex');
+  const clusters = stack.editions.map((edition) => [
+    defaultPlan(stack, edition),
+    stack.topology(edition),
+    ...(stack.twin === undefined ? [] : [stack.platform(edition)]),
+  ]);
+  return shortHash(JSON.stringify(clusters), 64);
 }

@@ -128,25 +128,24 @@ function shardsOf(options: NightOptions, labs: number, cells: number): number {
 
 /** Returns the options to pass to every CI job, so that all shards plan the same night, with the same seed. */
 function optionsForJobs(options: NightOptions, { seed }: PreparedNight['night']): string[] {
-  const flags = (
-    [
-      'config',
-      'stacks',
-      'scenarios',
-      'repeat',
-      'jobs',
-      'budget',
-      'out',
-      'provider',
-      'time',
-      'client',
-      'load',
-    ] as const
-  ).flatMap((name) => {
+  const passedOn = [
+    'config',
+    'stacks',
+    'scenarios',
+    'repeat',
+    'jobs',
+    'budget',
+    'out',
+    'provider',
+    'time',
+    'client',
+    'load',
+    'maxStall',
+  ] as const;
+  const flags = passedOn.flatMap((name) => {
     const value = options[name];
-    return value === undefined ? [] : [`--${name}`, String(value)];
+    return value === undefined ? [] : [`--${name.replace('maxStall', 'max-stall')}`, String(value)];
   });
   const set = (options.set ?? []).flatMap((each) => ['--set', each]);
-  const maxStallFlag = options.maxStall === undefined ? [] : ['--max-stall', options.maxStall];
-  return ['--seed', String(seed), ...flags, ...maxStallFlag, ...set];
+  return ['--seed', String(seed), ...flags, ...set];
 }

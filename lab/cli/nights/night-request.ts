@@ -18,7 +18,6 @@ import { isPath } from '../load/own-file.ts';
 import { loadScenario } from '../load/own-scenario.ts';
 import { stackFrom, type ChosenStack } from '../load/own-stack.ts';
 import { ensureFilesTrusted, ensureTrusted } from '../load/trusted-file.ts';
-import type { NightHost } from '../../campaigns/nightly/plan-night.ts';
 
 /** The settings of a night, merged from the command line, the environment and nightly.yaml. */
 export interface NightRequest extends NewNight {
@@ -91,21 +90,12 @@ export async function nightProvider(
   return { provider, choice };
 }
 
-interface OwnParts extends Pick<NightHost, 'stacks' | 'scenarios' | 'ownStacks'> {
-  /** The request, with the paths of stack and scenario files replaced by their names. */
-  request: NightRequest;
-}
-
 /**
  * Loads the user's own stack and scenario files that nightly.yaml or the command line refer to.
  * @param file path of the night's configuration file
  * @throws UsageError if a file cannot be loaded
  */
-export async function loadUserFiles(
-  request: NightRequest,
-  context: CliContext,
-  file = nightlyFile,
-): Promise<OwnParts> {
+export async function loadUserFiles(request: NightRequest, context: CliContext, file = nightlyFile) {
   const { cwd } = context;
   const { loadedConfig, choice } = request;
   const { config } = loadedConfig;
@@ -150,6 +140,7 @@ export async function loadUserFiles(
     scenarios: listed && (await namesFromFile(listed)),
   };
   return {
+    /** The request, with the paths of stack and scenario files replaced by their names. */
     request: {
       ...request,
       loadedConfig: { ...loadedConfig, config: configWithNames },

@@ -11,10 +11,7 @@ import { flatSteps } from '../terminal/progress.ts';
 import { variantNameOf } from '../../campaigns/nightly/lab-name.ts';
 import { packed } from '../../../reports/shared/terminal-text.ts';
 
-type RepeatState =
-  'pending' | 'measured' | 'running' | 'pass' | 'fail' | 'unknown' | 'infrastructure' | 'left-out';
-
-const symbols: Record<RepeatState, string> = {
+const symbols = {
   pending: '·',
   measured: '•',
   running: '▶',
@@ -24,6 +21,7 @@ const symbols: Record<RepeatState, string> = {
   infrastructure: '!',
   'left-out': '–',
 };
+type RepeatState = keyof typeof symbols;
 
 /** A cell shows one symbol per repeat up to this many repeats. With more, it shows a count such as `3/10`. */
 const maxSymbols = 4;

@@ -1,6 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
 import { printable } from '../../util/printable.ts';
-import type { Paint } from '../../../reports/shared/terminal-text.ts';
 import { painter } from '../output.ts';
 import type { OutputStream } from '../program.ts';
 
@@ -17,19 +16,6 @@ export interface ScreenOptions {
   nowMs?: () => number;
 }
 
-export interface Screen {
-  nowMs: () => number;
-  paint: Paint;
-  /** Prints a permanent line above the rows. */
-  line: (text: string) => void;
-  /** Shows a row until it is removed. */
-  add: (row: Row) => void;
-  remove: (row: Row) => void;
-  /** Hides the rows while `work` runs, so that it can print to the same terminal, on stdout or stderr. */
-  aside: <T>(work: () => Promise<T>) => Promise<T>;
-  end: () => void;
-}
-
 const frames = ['⠋', '⠙', '⠹', '⠸', '⠼', '⠴', '⠦', '⠧', '⠇', '⠏'];
 const redrawEveryMs = 100;
 
@@ -41,7 +27,7 @@ const redrawEveryMs = 100;
 export function openScreen(
   { stream, style, nowMs = () => performance.now() }: ScreenOptions,
   head: () => readonly string[] = () => [],
-): Screen {
+) {
   const openedMs = nowMs();
   const rows = new Set<Row>();
   let drawnLines = 0;
@@ -78,17 +64,20 @@ export function openScreen(
   return {
     nowMs,
     paint: painter(style === 'live'),
-    line: (text) => {
+    /** Prints a permanent line above the rows. */
+    line: (text: string) => {
       if (style === 'live') redraw(`${text}\n`);
       else stream.write(`[+${((nowMs() - openedMs) / 1000).toFixed(1)} s] ${text}\n`);
     },
-    add: (row) => {
+    /** Shows a row until it is removed. */
+    add: (row: Row) => {
       if (style === 'live') timer ??= setInterval(animate, redrawEveryMs).unref();
       rows.add(row);
       redraw();
     },
-    remove: (row) => rows.delete(row),
-    aside: (work) => {
+    remove: (row: Row) => rows.delete(row),
+    /** Hides the rows while `work` runs, so that it can print to the same terminal, on stdout or stderr. */
+    aside: <T>(work: () => Promise<T>) => {
       hideCount += 1;
       redraw();
       return work().finally(() => (hideCount -= 1));

@@ -168,14 +168,10 @@ ${rows.map(
 <figcaption>Stall of each run; the line is the median.</figcaption></figure>`;
 }
 
-interface Scale {
-  ticks: number[];
-  x(seconds: number): string;
-  label(seconds: number): string;
-}
+type Scale = ReturnType<typeof scaleOf>;
 
 /** Returns an axis for the values, with steps of 1, 2 or 5. */
-function scaleOf(values: readonly number[]): Scale {
+function scaleOf(values: readonly number[]) {
   const least = Math.min(...values);
   const most = Math.max(...values);
   const span = Math.max(most - least, most * 0.1, 0.1);
@@ -189,8 +185,8 @@ function scaleOf(values: readonly number[]): Scale {
   const digits = Math.max(0, -Math.floor(Math.log10(step) + 1e-9));
   return {
     ticks,
-    x: (seconds) => (((seconds - from) / (to - from)) * chartWidth).toFixed(1),
-    label: (seconds) => `${seconds.toFixed(digits)} s`,
+    x: (seconds: number) => (((seconds - from) / (to - from)) * chartWidth).toFixed(1),
+    label: (seconds: number) => `${seconds.toFixed(digits)} s`,
   };
 }
 

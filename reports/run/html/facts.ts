@@ -1,13 +1,14 @@
 import { lacksReplicas } from '../../../lab/results/twin-facts.ts';
 import { listMissingWrites } from '../../../lab/results/missing-writes.ts';
 import type { ClientResult, RunRecord } from '../../../lab/results/record.ts';
+import type { TimelineEvent } from '../../../lab/results/timeline.ts';
 import { moment, shortSeconds } from '../../shared/figures.ts';
 import { count, counted } from '../../../lab/util/counted.ts';
 import { groupBy } from '../../../lab/util/group-by.ts';
 import { errorList } from '../verdict.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
 import { stallIn } from '../stall-sentences.ts';
-import { collapsible, table, verdictBadge } from '../../shared/page.ts';
+import { collapsible, relativeUrl, table, valueTable, verdictBadge } from '../../shared/page.ts';
 
 const maxErrorRows = 40;
 
@@ -147,4 +148,99 @@ export function errorStretchesOf({ samples }: Pick<ClientResult, 'samples'>): Er
     else Object.assign(last, { toMs: endMs, operations: last.operations + 1 });
   }
   return stretches;
+}
+
+/**
+ * Settings, host, clocks, versions and files of a run. The <details> are rendered open, for print and for pages without JavaScript;
+ * the script closes them on a screen.
+ */
+export function environmentSection(record: RunRecord): Html {
+  const { provider, accelerator, host } = record;
+  const clocks = record.clocks.map((each) => [
+    each.node,
+    each.readings,
+    `± ${each.uncertaintyMs.toFixed(1)} ms`,
+  ]);
+  const clockTable = table('Clocks', ['Node', 'Readings', 'Uncertainty'], clocks, { numeric: [1, 2] });
+  const files = record.files.map((file) => h`<li><a href="${relativeUrl(file)}">${file}</a></li>`);
+  return h`<section aria-labelledby="circumstances"><h2 id="circumstances">Environment</h2>
+${collapsible('Settings', valueTable('Settings', 'Setting', record.settings))}
+${collapsible('Host', valueTable('Host', 'What', { provider, accelerator, ...host }))}
+${collapsible('Versions', versions(record))}
+${collapsible('Clocks', clocks.length === 0 ? h`<p class="note">No clock was read.</p>` : clockTable)}
+${record.load !== null && collapsible('CPU time', cpuTime(record.load))}
+${collapsible('Files', h`<ul class="files">${files}</ul>`)}
+</section>`;
+}
+
+/** Which processes got CPU time late, and who else used this host. */
+function cpuTime({ watchdogs, late, steal, others }: NonNullable<RunRecord['load']>): Html {
+  const peakSteal = steal.reduce((worst, stretch) => Math.max(worst, stretch.share), 0);
+  const peakOfOthers = (others ?? []).reduce((worst, stretch) => Math.max(worst, stretch.share), 0);
+  const rows = watchdogs.map((each) => [
+    each.of,
+    each.wakes,
+    late.filter((wake) => wake.of === each.of).length,
+    `${each.worstLateMs.toFixed(0)} ms`,
+  ]);
+  const delays = table('Watchdogs', ['Process', 'Wake-ups', 'Late', 'Longest delay'], rows, {
+    numeric: [1, 2, 3],
+  });
+  return h`${rows.length === 0 ? h`<p class="note">CPU time was not measured.</p>` : delays}
+${steal.length > 0 && h`<p>Withheld by the hypervisor: up to ${(peakSteal * 100).toFixed(1)} %.</p>`}
+${others !== null && others.length > 0 && h`<p>Used by other programs: up to ${(peakOfOthers * 100).toFixed(1)} %.</p>`}`;
+}
+
+/** A row for each program and a column for each node. Programs whose versions differ are marked. */
+function versions(record: RunRecord): Html {
+  const nodes = Object.keys(record.versions);
+  const programs = [...new Set(nodes.flatMap((node) => Object.keys(record.versions[node] ?? {})))].sort();
+  if (programs.length === 0) return h`<p class="note">No versions were read.</p>`;
+  const rows = programs.map((program) => {
+    const found = nodes.map((node) => record.versions[node]?.[program]);
+    const differ = new Set(found.filter((version) => version !== undefined)).size > 1;
+    const name = differ ? h`${program} <em class="tag">differs</em>` : program;
+    return [name, ...found.map((version) => version ?? '–')];
+  });
+  return table('Versions per node', ['Program', ...nodes], rows);
+}
+
+/** Where a twin differs from the user's cluster. */
+export function standInSection({ twin }: RunRecord): Html {
+  if (twin === undefined) return h``;
+  return h`<section aria-labelledby="stand-ins"><h2 id="stand-ins">Stand-ins of the twin</h2>
+<ul>${twin.standIns.map(({ file, line, text }) => h`<li>${text} <code>${file}:${line}</code></li>`)}</ul></section>`;
+}
+
+/** Everything that happened, as a table; with JavaScript it can be filtered by source, node and text. */
+export function eventSection(record: RunRecord): Html {
+  if (record.events.length === 0) return h``;
+  const events = [...record.events].sort((a, b) => a.atMs - b.atMs);
+  const sources = [...new Set(events.map((event) => event.source))].sort();
+  const nodes = [...new Set(events.flatMap((event) => event.node ?? []))].sort();
+  return h`<section aria-labelledby="timeline"><h2 id="timeline">Events</h2>
+<form class="filter" id="event-filter" hidden>
+${dropdown('source', 'Source', 'all sources', sources)}
+${dropdown('node', 'Node', 'all nodes', nodes)}
+<label>Text <input type="search" name="text" placeholder="any text" autocomplete="off"></label>
+<label class="tick-box"><input type="checkbox" name="logs" checked> log lines</label>
+<output name="shown" aria-live="polite">${counted(events.length, 'event')}</output></form>
+<div class="scroll tall" role="region" tabindex="0" aria-labelledby="timeline"><table class="events" id="events">
+<thead><tr><th scope="col" class="num">Time</th><th scope="col"><span title="uncertainty of the time">±</span></th><th scope="col">Source</th><th scope="col">Node</th><th scope="col">Event</th></tr></thead>
+<tbody>${events.map(eventRow)}</tbody></table></div></section>`;
+}
+
+function dropdown(name: string, label: string, all: string, values: readonly string[]): Html {
+  return h`<label>${label} <select name="${name}"><option value="">${all}</option>${values.map(
+    (value) => h`<option value="${value}">${value}</option>`,
+  )}</select></label>`;
+}
+
+function eventRow(event: TimelineEvent): Html {
+  const isLog = event.kind === 'log';
+  const about: Content = event.subject !== undefined && h` <span class="subject">${event.subject}</span>`;
+  return h`<tr${isLog && h` class="log"`} data-source="${event.source}" data-node="${event.node ?? ''}"><td class="num">${moment(event.atMs)}</td><td class="num plus-minus note">${event.uncertaintyMs >= 0.05 && `± ${event.uncertaintyMs.toFixed(1)} ms`}</td><td class="source">${event.source}</td><td class="node">${event.node ?? ''}</td><td class="text">${
+    !isLog && h`<b>${event.kind}</b>${about} `
+  }${event.text}</td></tr>
+`;
 }
