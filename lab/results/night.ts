@@ -15,7 +15,7 @@ export const NightCell = z.strictObject({
   key: z.string(),
   stack: z.string(),
   edition: z.enum(['period', 'current']),
-  /** Distinguishes variants of the same stack in a night; null if there is only one variant. */
+  /** Distinguishes variants of the same stack in a night; null for the variant without a label. */
   label: z.string().nullable(),
   scenario: z.string(),
   /** Settings that were set explicitly; the rest are defaults. */

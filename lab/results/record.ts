@@ -48,7 +48,7 @@ export const Phase = z.strictObject({
   governedBy: z.string().optional(),
   /** The name of that setting. */
   setting: z.string().optional(),
-  /** What makes the client reconnect: its `retry` timer, or a `reset` by the server. `timeo` marks NFS clients, which wait for TCP or for the mount's timeout. */
+  /** What ends the client's wait. `retry`: its next retry. `reset`: the server resets the connection. `timeo`: for NFS, either a TCP retransmission or the mount's timeout. */
   timer: z.enum(['retry', 'timeo', 'reset']).optional(),
   /** Ways to shorten the phase; absent if none is known. */
   shorten: z.array(Advice).optional(),
@@ -301,7 +301,7 @@ export const NfsLock = z.strictObject({
 });
 export type NfsLock = z.infer<typeof NfsLock>;
 
-/** The result of one check. Its message has the values. */
+/** The result of one check. The message states the measurements behind the verdict. */
 export const CheckResult = z.strictObject({
   name: z.string(),
   verdict: Verdict,
@@ -331,7 +331,7 @@ export const RunRecord = z.strictObject({
   title: z.string(),
   /** The result of all checks. */
   verdict: Verdict,
-  /** Why the run could not be judged. The first line is the reason. */
+  /** What went wrong with the test setup, if anything. The first line is the reason. */
   broken: z.string().nullable(),
   /** Present if the worker process of the run died. This is not a failure of the cluster. */
   workerDied: z.literal(true).optional(),

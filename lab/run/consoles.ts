@@ -6,7 +6,7 @@ import { isKernelCrash } from '../results/log-lines.ts';
 /** A node that sends no frame for this long is considered down. */
 const silentMs = 3000;
 
-/** Returns a function that scans the consoles for panics and halts (e.g. by a DRBD handler) since now. The logs may miss these. */
+/** Remembers where each console ends. The returned function scans later output for panics and halts, which the logs may miss. */
 export async function watchConsoles(lab: Lab, journal: Journal): Promise<() => Promise<void>> {
   const fromBytes = new Map<string, number>();
   for (const { name } of lab.machines) fromBytes.set(name, await lab.consoleBytes(name));

@@ -41,7 +41,7 @@ export interface Manager {
   parse: Monitor['parse'];
   /** The manager's logs and configuration files that are saved with the record of a run. */
   files: readonly string[];
-  /** Checks the manager's status on a server. Put the membership condition first: `allMembers` ignores the others. */
+  /** Checks the manager's status on a server. The first condition must be cluster membership, because the wait for redundancy reads only that one. */
   status(server: string, others: readonly string[]): Reading<Health>;
   /** Lists what endangers the next takeover although the server is a member, such as a ban or a dead Corosync link. */
   obstacles?(server: string): Reading<Health>;

@@ -33,7 +33,7 @@ export const actions: readonly Step[] = [
   { do: 'kill-daemon', on: 'active', with: { signal: 'STOP' } },
   { do: 'interface-down', on: 'active' },
   { do: 'loss', on: 'active', with: { peer: 'standby', percent: 30 } },
-  { do: 'fence-device', on: 'standby', with: { act: 15 } },
+  { do: 'fence-device', on: 'standby', with: { act: 15 } }, // The device takes 15 s to cut the power.
   { do: 'slow-start', on: 'active' },
   { do: 'kill-daemon', on: 'standby' },
   { do: 'flap', on: 'active' },
@@ -84,7 +84,7 @@ export function canBeNextStep(
   const managerFaults = ['stop-service', 'kill-daemon', 'slow-start'];
   const isManagerDown = unhealed.some((each) => managerFaults.includes(each.do));
   if (isManagerDown && [...managerFaults, 'move'].includes(action.do)) return false;
-  // These actions need the file system mounted on the `active` server, so require a healthy cluster (the situation `whole`).
+  // These actions need the file system mounted on the `active` server, so require the normal state with one active server and one standby (`whole`).
   if (/^(?:move|busy-)/.test(action.do) && !servers.situations.includes('whole')) return false;
   return targets.every((role) => !down.includes(role)) && !unhealed.some((each) => each.do === action.do);
 }

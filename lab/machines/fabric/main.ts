@@ -92,7 +92,7 @@ async function main(configPath: string | undefined): Promise<void> {
   };
   const listenForGuest = async (name: string, serve: (line: Duplex) => void): Promise<void> => {
     const server = await listen(join(directory, name), (socket) => {
-      if (!config.endsWithoutClients) trackClient(socket);
+      if (!config.endsWithoutClients) trackClient(socket); // Unless the fabric is short-lived, a connected guest keeps it running.
       serve(time?.open(name, socket) ?? socket);
     });
     servers.push(server);

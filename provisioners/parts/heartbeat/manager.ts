@@ -46,10 +46,10 @@ export function heartbeat(settings: Settings, options: HeartbeatOptions): Manage
     heartbeatIntervalMs: 1000 * numberSetting(settings, 'keepalive'),
     failsBack: flagSetting(settings, 'autoFailback'),
     joinSeconds: initdead + (options.drbdWait?.seconds ?? 0),
-    // No monitors or retries to wait for. `quietMs` covers heartbeat's sleep of deadtime plus 1 s before it restarts itself.
+    // How long heartbeat can be silent before it acts. Its longest silence is a sleep of deadtime plus 1 s before it restarts itself.
     waits: {
       quietMs: detectionMs + 1000,
-      faultyMs: 0, // Apart from deadtime, heartbeat has no timeout that a fault can trigger.
+      faultyMs: 0, // The longest timer that runs only during a fault; heartbeat has none.
       startMs: bootAlone.waitMs,
       retryMs: { resource: [], fencing: [] },
       governedBy: { 'wait-for-peer': bootAlone.from },

@@ -83,7 +83,7 @@ function comparedText(cells: readonly CellJudgement[]): string {
     .filter(({ verdict }) => verdict === 'unchanged')
     .flatMap(({ cell, shift }) => (shift === null ? [] : [{ cell, share: shift.share }]))
     .sort((a, b) => Math.abs(b.share) - Math.abs(a.share));
-  const isVirtual = compared.some(({ shift }) => shift?.pValue === null);
+  const isVirtual = compared.some(({ shift }) => shift?.pValue === null); // Runs in virtual time are compared exactly, so they have no p-value.
   const shift =
     moved !== undefined
       ? `; ${moved.cell}: ${moved.message}${suspectsText(moved.suspects)}`

@@ -89,7 +89,7 @@ const linkLine = /\[(?:KNET|TOTEM) *\]|\bLink \S+ dead|^heartbeat:/;
 
 /**
  * Returns the log lines in a time range that may explain a problem: from `node`, or from all servers if `node` is undefined.
- * By default, only errors are returned. With `resource`, its other messages are returned too; to get those of all resources, pass the string 'any'.
+ * By default, only errors are returned. With `resource`, its other messages are returned too; 'any' selects the messages that belong to no particular resource agent.
  */
 export function quotesOf(
   run: Run,

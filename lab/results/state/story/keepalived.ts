@@ -60,13 +60,13 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
     holder === undefined
       ? `${node} serves no client ${toMs === Infinity ? 'although it is' : `for ${inSeconds(toMs - atMs)} after it becomes`} master`
       : `DRBD on ${holder} stays primary, so ${node} cannot promote it`;
-  // If DRBD was promoted quickly, quote only what was logged afterwards. With the dummy name `any`, progress messages are quoted too.
+  // If DRBD was promoted quickly, quote only what was logged afterwards. `resource: 'any'` includes messages that are not errors.
   const promotedMs = nextMs(run, atMs, { kind: 'promoted', node });
   const fromMs = promotedMs < atMs + longWaitMs ? promotedMs : atMs - 2 * longWaitMs;
   const quotes = quotesOf(run, holder ?? node, [fromMs, toMs - 100], holder ? {} : { resource: 'any' });
   const category = toMs - atMs > 3 * longWaitMs || holder !== undefined ? 'trouble' : 'step';
   const startScript = citeLines(run, /^notify(?:_master)? /, node) ?? 'the notify_master script';
-  const script =
+  const likelyCause =
     holder === undefined
       ? (timerOfWait(run, atMs, toMs, node) ?? startScript)
       : stopScriptOf(run, holder, atMs);
@@ -88,7 +88,7 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
       atMs: atMs + 1,
       text,
       category,
-      setting: script,
+      setting: likelyCause,
       quotes,
       waits: [{ fromMs: atMs, toMs, because: text }],
     },
@@ -111,13 +111,13 @@ function stopScriptOf(run: Run, node: string, atMs: number): string {
 }
 
 /** Reports the FAULT state. If no script failed, the log gives no cause, so the `track_*` lines of keepalived.conf are cited. */
-const faultState: Teller = ({ node, atMs, shows }, run) => {
+const faultState: Teller = ({ node, atMs }, run) => {
   const check = before(run, atMs + 1, { shows: 'check-failed', node });
   const script = check !== undefined && check.atMs > atMs - 1000 ? check.resource : undefined;
   const setting = script === undefined ? citeLines(run, /^track_(?!script)/, node) : undefined;
   const toMs = nextMs(run, atMs, { kind: 'became-backup', node }, { kind: 'became-master' });
   const peerChangesState: Pattern = (each) =>
-    each.node !== node && (each.shows === shows || each.kind === 'became-backup');
+    each.node !== node && (each.shows === 'fault-state' || each.kind === 'became-backup');
   const peerEvent = before(run, atMs, peerChangesState);
   const text = `keepalived on ${node} enters the FAULT state`;
   // If this server is the standby, its FAULT state does not affect the clients until the master drops the address.
@@ -127,7 +127,7 @@ const faultState: Teller = ({ node, atMs, shows }, run) => {
     [1000, longWaitMs].every((ms) => serversThat(stateAt(run, atMs + ms), hasAddress).length === 0) &&
     !hadService(run, node, atMs) &&
     (after(run, atMs, { kind: 'became-master' })?.node ?? node) === node &&
-    nextMs(run, atMs, { shows }) > atMs + longWaitMs;
+    nextMs(run, atMs, { shows: 'fault-state' }) > atMs + longWaitMs; // No other server enters FAULT soon afterwards.
   const [fromMs, because] =
     peerEvent?.shows === 'fault-state'
       ? [atMs, 'keepalived is in the FAULT state on both servers']
@@ -136,6 +136,7 @@ const faultState: Teller = ({ node, atMs, shows }, run) => {
         : [releasedMs, `keepalived on ${node} is in the FAULT state, and cannot take over`];
   const waits = fromMs < toMs ? [{ fromMs, toMs, because }] : [];
   const quotes = quotesOf(run, node, [atMs - longWaitMs, atMs - 0.001]);
+  // If this event is not already reported as the cause of a wait, report it as what stopped the service.
   const stopsService = waits.length === 0 && hadService(run, node, atMs);
   const entry = { text, category: 'trouble', setting, quotes, waits, stopsService } as const;
   const rise = Number(run.settings[`${script ?? ''}.rise`]);
