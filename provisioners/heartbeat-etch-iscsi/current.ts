@@ -12,15 +12,7 @@ import { timeSection } from '../parts/guest/clock.ts';
 import { mysqlSteps } from '../parts/guest/mysql.ts';
 import { file, fstabCommands, packages, run, startService, wait } from '../parts/guest/steps.ts';
 import { systemTitle } from '../parts/guest/system.ts';
-import {
-  checkSection,
-  drbdSection,
-  heartbeatSteps,
-  metaDisk,
-  nfsServerSection,
-  nfsStateSteps,
-  nfsStateText,
-} from '../parts/heartbeat/nfs-howto.ts';
+import * as howto from '../parts/heartbeat/nfs-howto.ts';
 import { awaitDisk, initiatorTimes, iscsidConf, loginCommand } from '../parts/iscsi/iscsi-initiator.ts';
 import { targetConf, targetDropIn, targetResourceScript } from '../parts/iscsi/iscsi-target.ts';
 import { defaultNfsTimes } from '../parts/nfs/nfs-client.ts';
@@ -48,8 +40,8 @@ export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
       bonding(settings),
       disks(settings),
       timeSection(machines, layout.haLog, section.time),
-      nfsServerSection(section.nfs, settings, defaultNfsTimes),
-      drbdSection(section.drbdInstall, machines, settings, { disk: volumePath(layout.volume) }),
+      howto.nfsServerSection(section.nfs, settings, defaultNfsTimes),
+      howto.drbdSection(section.drbdInstall, machines, settings, { disk: volumePath(layout.volume) }),
       replicatedDevice(settings),
       {
         title: 'MySQL',
@@ -62,9 +54,9 @@ export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
         title: 'heartbeat',
         articleSection: section.heartbeat,
         text: 'Both servers have the same files.',
-        steps: heartbeatSteps(machines, nic, settings, secrets, extraResources),
+        steps: howto.heartbeatSteps(machines, nic, settings, secrets, extraResources),
       },
-      checkSection(section.tests, nic, extraResources),
+      howto.checkSection(section.tests, nic, extraResources),
       initiator(settings),
       nfsClients,
     ],
@@ -99,7 +91,7 @@ function disks(settings: Settings): PlanSection {
       image: layout.dataImage,
       sizeMib: firstExtentMib + sizeMib + layout.spareMib,
     },
-    metaDisk(sizeMib),
+    howto.metaDisk(sizeMib),
   ];
   return {
     title: 'Disks and volumes of the servers',
@@ -118,10 +110,10 @@ function replicatedDevice(settings: Settings): PlanSection {
   return {
     title: 'First start of DRBD, and content of its device',
     articleSection: section.drbdSetup,
-    text: nfsStateText,
+    text: howto.nfsStateText,
     steps: [
       ...firstStart(resource),
-      ...nfsStateSteps({
+      ...howto.nfsStateSteps({
         ...(ha ? { title: 'Create the export and the LUNs, and move /var/lib/nfs' } : {}),
         commands: ha ? createLuns(settings) : [],
         timeoutMs: 300_000,

@@ -19,14 +19,8 @@ const current = Topology.parse({
 });
 
 export function bondedServer(name: string, network: string, address: string): Node {
-  return {
-    ...node(
-      name,
-      'server',
-      slaves.map((slave) => ({ name: slave, network, promiscuous: true })),
-    ),
-    bonds: [{ name: 'bond0', slaves, network, address }],
-  };
+  const nics = slaves.map((slave) => ({ name: slave, network, promiscuous: true }));
+  return { ...node(name, 'server', nics), bonds: [{ name: 'bond0', slaves, network, address }] };
 }
 
 export const topology = (settings?: Settings): Topology => withSerialLine(current, settings);

@@ -29,7 +29,6 @@ export const article: Article = {
 
 /** Section titles of the article, as it prints them. */
 export const section = {
-  introduction: '0 Einleitung',
   setup: '1 Mein Setup',
   base: '2 Basis-Installation von server1 und server2',
   time: '3 Synchronisation der System-Zeit',

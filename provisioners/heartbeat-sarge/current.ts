@@ -9,15 +9,7 @@ import { timeSection } from '../parts/guest/clock.ts';
 import { fstabCommands, packages, run } from '../parts/guest/steps.ts';
 import { systemTitle } from '../parts/guest/system.ts';
 import { hasSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
-import {
-  checkSection,
-  drbdSection,
-  heartbeatSteps,
-  metaDisk,
-  nfsServerSection,
-  nfsStateSteps,
-  nfsStateText,
-} from '../parts/heartbeat/nfs-howto.ts';
+import * as howto from '../parts/heartbeat/nfs-howto.ts';
 import { mountRespondsStep, nfsMountOptions, nfsTimes } from '../parts/nfs/nfs-client.ts';
 import { section } from './article.ts';
 import { layout, topology } from './layout.ts';
@@ -50,8 +42,8 @@ export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
       },
       disks(settings),
       timeSection(machines, layout.haLog, section.time),
-      nfsServerSection(section.nfs, settings, nfsTimes(settings)),
-      drbdSection(section.drbdInstall, machines, settings),
+      howto.nfsServerSection(section.nfs, settings, nfsTimes(settings)),
+      howto.drbdSection(section.drbdInstall, machines, settings),
       {
         title: 'First start of DRBD',
         articleSection: section.drbdSetup,
@@ -61,16 +53,16 @@ export function currentPlan(settings: Settings, secrets: Secrets): PlanContent {
       {
         title: 'State of the NFS server',
         articleSection: section.nfsState,
-        text: nfsStateText,
-        steps: nfsStateSteps(),
+        text: howto.nfsStateText,
+        steps: howto.nfsStateSteps(),
       },
       {
         title: 'heartbeat',
         articleSection: section.heartbeat,
         text: `Both servers have the same files. heartbeat uses ${layout.nic}${serial ? ' and the serial line' : ''}.`,
-        steps: heartbeatSteps(machines, layout.nic, settings, secrets),
+        steps: howto.heartbeatSteps(machines, layout.nic, settings, secrets),
       },
-      checkSection(section.tests, layout.nic),
+      howto.checkSection(section.tests, layout.nic),
       client(settings),
     ],
   };
@@ -82,7 +74,7 @@ function disks(settings: Settings): PlanSection {
     title: 'Disks of the servers',
     articleSection: section.base,
     text: 'Files behind loop devices replace the two partitions of the article, one for the data and one for the meta-data of DRBD.',
-    steps: loopDiskSteps([data, metaDisk(data.sizeMib)]),
+    steps: loopDiskSteps([data, howto.metaDisk(data.sizeMib)]),
   };
 }
 

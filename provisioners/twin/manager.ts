@@ -1,5 +1,5 @@
 import type { Resource } from '../../lab/own-cluster/cluster.ts';
-import type { PlanSection } from '../../lab/stack/plans/plan.ts';
+import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import type { Ending } from '../../lab/results/phases.ts';
 import type { Secrets, Settings } from '../../lab/stack.ts';
 import type { HealthCheck, Manager } from '../model/cluster-model.ts';
@@ -13,8 +13,8 @@ export interface ManagerDesign {
   title: string;
   preferred: Server;
   validate(settings: Settings): string[];
-  /** Returns the plan section that sets up the manager. `serves` is a command that succeeds on the active server. */
-  section(settings: Settings, secrets: Secrets, serves: string): PlanSection;
+  /** Returns the steps that set up the manager. `serves` is a command that succeeds on the active server. */
+  steps(settings: Settings, secrets: Secrets, serves: string): PlanStep[];
   /** The events that show that a resource runs. */
   started(resource: Resource): Ending[];
   model(settings: Settings): Manager;

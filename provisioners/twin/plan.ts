@@ -68,7 +68,7 @@ export function sectionsOf(design: Design, settings: Settings, secrets: Secrets)
       ...prepared.flatMap(({ initialData }) => initialData),
       ...tickleFolders.map(({ folder }) => `mkdir -p ${folder}`),
     ]),
-    manager.section(settings, secrets, servesCommand(design)),
+    { title: manager.title, steps: manager.steps(settings, secrets, servesCommand(design)) },
     // Clients with a mount (`attach`) stay connected. Wait until portblock has saved their connections, which it resets after a failover. Other clients do not stay connected.
     {
       title: 'Clients',

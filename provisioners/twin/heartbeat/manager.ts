@@ -75,21 +75,18 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
         ? ['heartbeat does not start if initdead is below deadtime']
         : []),
     ],
-    section: (settings, secrets, serves) => ({
-      title: 'heartbeat',
-      steps: [
-        ...heartbeatSteps(layout, settings, secrets),
-        wait(
-          [preferred.node],
-          'the service to run',
-          `${serves} || { grep -E 'ERROR|CRIT' /var/log/syslog | tail; false; }`,
-          {
-            timeoutMs: 120_000 + 1000 * numberSetting(settings, 'initdead'),
-            hopeless: givenUp(layout, preferred.node),
-          },
-        ),
-      ],
-    }),
+    steps: (settings, secrets, serves) => [
+      ...heartbeatSteps(layout, settings, secrets),
+      wait(
+        [preferred.node],
+        'the service to run',
+        `${serves} || { grep -E 'ERROR|CRIT' /var/log/syslog | tail; false; }`,
+        {
+          timeoutMs: 120_000 + 1000 * numberSetting(settings, 'initdead'),
+          hopeless: givenUp(layout, preferred.node),
+        },
+      ),
+    ],
     model: (settings) => {
       const secondsOf = (name: string): number =>
         Number(settings[`drbd.${name}`] ?? valueOf(storage.resources[0]?.options, name) ?? 0);

@@ -33,17 +33,14 @@ export function keepalivedManager(layout: Layout): ManagerDesign {
     preferred,
     validate: (settings) =>
       Number(settings['advert_int'] ?? 1) > 0 ? [] : ['advert_int must be a number of seconds'],
-    section: (settings, _secrets, serves) => ({
-      title: 'keepalived',
-      steps: [
-        ...keepalivedSteps(layout, settings),
-        run([preferred.node], 'Start keepalived', [startUnit('keepalived.service')]),
-        wait([preferred.node], 'the service to run', `${serves} || { tail ${clusterLog}; false; }`, {
-          hopeless: givenUp(layout, preferred.node),
-        }),
-        run(layout.nodes, 'Start it on the other server', [startUnit('keepalived.service')]),
-      ],
-    }),
+    steps: (settings, _secrets, serves) => [
+      ...keepalivedSteps(layout, settings),
+      run([preferred.node], 'Start keepalived', [startUnit('keepalived.service')]),
+      wait([preferred.node], 'the service to run', `${serves} || { tail ${clusterLog}; false; }`, {
+        hopeless: givenUp(layout, preferred.node),
+      }),
+      run(layout.nodes, 'Start it on the other server', [startUnit('keepalived.service')]),
+    ],
     started: (resource) => startEvents[kindOf(resource)] ?? [['connection-accepted'], ['service-holder']],
     model: (settings) => modelOf(layout, settings),
   };

@@ -50,30 +50,27 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
     title: 'Pacemaker',
     preferred,
     validate: (settings) => sbdSettingProblems(layout, settings),
-    section: (settings, secrets, serves) => ({
-      title: 'Pacemaker',
-      steps: [
-        ...corosyncSteps(layout, settings, secrets),
-        file(first, cibFile, cibOf(layout, cib, preferred, settings)),
-        run(first, 'Load the configuration', [
-          ...(layout.system.release === 12 ? [] : upgrade),
-          `cibadmin --replace --scope configuration --xml-file ${cibFile}`,
-        ]),
-        wait(first, 'the service to run', `${serves} || { sleep 2; crm_mon -1r; ss -ltn; false; }`, {
-          timeoutMs: 1000 * startTimeoutSeconds,
-          hopeless: givenUp(
-            layout,
-            timesOf(settings, /\.failure-timeout$/).some((each) => each > 0 && each < startTimeoutSeconds),
-          ),
-        }),
-        wait(first, 'Pacemaker to be idle', idleCommand),
-        run(first, 'Check that every resource could start', [noFailedStartCommand]),
-        run(first, 'Remove the constraint that chose the first server', [
-          `cibadmin --delete --xml-text '<rsc_location id="${initialLocationId}"/>'`,
-        ]),
-        wait(first, 'Pacemaker to be idle', idleCommand),
-      ],
-    }),
+    steps: (settings, secrets, serves) => [
+      ...corosyncSteps(layout, settings, secrets),
+      file(first, cibFile, cibOf(layout, cib, preferred, settings)),
+      run(first, 'Load the configuration', [
+        ...(layout.system.release === 12 ? [] : upgrade),
+        `cibadmin --replace --scope configuration --xml-file ${cibFile}`,
+      ]),
+      wait(first, 'the service to run', `${serves} || { sleep 2; crm_mon -1r; ss -ltn; false; }`, {
+        timeoutMs: 1000 * startTimeoutSeconds,
+        hopeless: givenUp(
+          layout,
+          timesOf(settings, /\.failure-timeout$/).some((each) => each > 0 && each < startTimeoutSeconds),
+        ),
+      }),
+      wait(first, 'Pacemaker to be idle', idleCommand),
+      run(first, 'Check that every resource could start', [noFailedStartCommand]),
+      run(first, 'Remove the constraint that chose the first server', [
+        `cibadmin --delete --xml-text '<rsc_location id="${initialLocationId}"/>'`,
+      ]),
+      wait(first, 'Pacemaker to be idle', idleCommand),
+    ],
     health: supportHealth(layout),
     started: ({ id }) => [['resource-started', id]],
     model: (settings) => {
