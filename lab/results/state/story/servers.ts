@@ -226,14 +226,17 @@ const stoppedItself =
 
 const withoutQuorum: Teller = ({ node, atMs, shows }, run) => {
   const acquired = { kind: 'quorum-acquired', node } as const;
-  const toMs = nextMs(run, atMs, acquired);
   const waitsForAll = shows === 'waits-for-all';
+  // Only Pacemaker reports quorum, and its start may be delayed. Corosync's wait is over once all peers see the server as a member.
+  const peers = Object.keys(stateAt(run, atMs).servers).filter((name) => name !== node);
+  const joinsMs = peers.map((peer) => nextMs(run, atMs, { kind: 'peer-active', node: peer, subject: node }));
+  const [acquiredMs, joinedMs] = [nextMs(run, atMs, acquired), Math.max(...joinsMs)];
+  const toMs = waitsForAll && peers.length > 0 && joinedMs < acquiredMs - longWaitMs ? joinedMs : acquiredMs;
   const isRepeat = waitsForAll && before(run, atMs, { node, shows }, acquired)?.shows === shows;
   if (toMs - atMs < longWaitMs || isRepeat) return [];
   // If the peer is serving, ignore a short wait: Pacemaker may just be slow to report quorum.
   if (waitsForAll && toMs - atMs < 6 * longWaitMs && isServed(run, atMs)) return [];
-  const isPair =
-    Object.keys(stateAt(run, atMs).servers).length === 2 && settingNames(run, 'qdevice.*').length === 0;
+  const isPair = peers.length === 1 && settingNames(run, 'qdevice.*').length === 0;
   const implied = settingOf(run, ['two_node']);
   const setting = waitsForAll
     ? (settingOf(run, ['wait_for_all']) ??

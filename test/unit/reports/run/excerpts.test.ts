@@ -73,7 +73,7 @@ describe("excerpts of the user's files", () => {
 
   it('fits on the screen beside the story', () => {
     const scripts = scriptsOf({ 'start.sh': filler(9), nightly: filler(10), orders: filler(11) });
-    for (const name of Object.keys(causes).slice(-38))
+    for (const name of Object.keys(causes).slice(-39))
       expect(
         renderTerminal(galleryRun(name), layout, scripts).trimEnd().split('\n'),
         name,
