@@ -35,11 +35,14 @@ export function overall(results: readonly CheckResult[], broken: string | null):
 }
 
 /** Combines several judgements into one, which has the worst of their verdicts and the messages of all judgements with that verdict. */
-export function worstFirst(judgements: readonly Judgement[]): Judgement {
+export function combineJudgements(judgements: readonly Judgement[]): Judgement {
   const verdict = worstVerdict(judgements);
   const messages = judgements.filter((each) => each.verdict === verdict).map((each) => each.message);
   return { verdict, message: messages.length === 0 ? 'there was nothing to check' : messages.join('; ') };
 }
+
+/** The former name, which users' own checks may import. */
+export const worstFirst = combineJudgements;
 
 function worstVerdict(judgements: readonly { verdict: Verdict }[]): Verdict {
   if (judgements.some((each) => each.verdict === 'fail')) return 'fail';

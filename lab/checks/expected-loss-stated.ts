@@ -1,4 +1,4 @@
-import { worstFirst, type Check, type Judgement } from '../check.ts';
+import { combineJudgements, type Check, type Judgement } from '../check.ts';
 import { independentReads } from '../results/missing-writes.ts';
 import type { ClientResult } from '../results/record.ts';
 
@@ -10,7 +10,7 @@ export const expectedLossStated: Check = {
   name: 'expected-loss-stated',
   judge({ clients }) {
     if (clients.length === 0) return { verdict: 'unknown', message: 'no client wrote anything' };
-    return worstFirst(clients.map(judgeClient));
+    return combineJudgements(clients.map(judgeClient));
   },
 };
 

@@ -1,4 +1,4 @@
-import { worstFirst, type Check, type Judgement } from '../check.ts';
+import { combineJudgements, type Check, type Judgement } from '../check.ts';
 import type { FaultResult } from '../results/record.ts';
 
 /** Checks that every fault took effect and was healed. Without evidence of an effect, the verdict is `unknown`. */
@@ -6,7 +6,7 @@ export const faultsProven: Check = {
   name: 'faults-proven',
   judge({ faults }) {
     if (faults.length === 0) return { verdict: 'unknown', message: 'no fault was injected' };
-    return worstFirst(faults.map(judgeFault));
+    return combineJudgements(faults.map(judgeFault));
   },
 };
 

@@ -1,4 +1,4 @@
-import { worstFirst, type Check, type Judgement } from '../check.ts';
+import { combineJudgements, type Check, type Judgement } from '../check.ts';
 import type { ClientResult, RunRecord, Load } from '../results/record.ts';
 import { inSeconds, sum } from '../results/figures.ts';
 import { groupBy } from '../util/group-by.ts';
@@ -33,7 +33,7 @@ export const measurementSound: Check = {
     const firstFaultMs = firstDisturbance(record);
     // Ignore writes that were due while the writers were starting up, i.e. before `schedule-kept`. Older records lack this event.
     const started = record.events.find(({ source, kind }) => source === 'lab' && kind === 'schedule-kept');
-    return worstFirst([
+    return combineJudgements([
       judgeHost(record),
       ...judgeLoad(record, firstFaultMs),
       judgeClocks(record),

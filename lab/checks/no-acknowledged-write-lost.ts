@@ -1,4 +1,4 @@
-import { worstFirst, type Check, type Judgement } from '../check.ts';
+import { combineJudgements, type Check, type Judgement } from '../check.ts';
 import {
   independentReads,
   listMissingWrites,
@@ -14,7 +14,7 @@ export const noAcknowledgedWriteLost: Check = {
   judge(record) {
     const { clients, unseenLoss } = record;
     if (clients.length === 0) return { verdict: 'unknown', message: 'no client wrote anything' };
-    const { verdict, message } = worstFirst([
+    const { verdict, message } = combineJudgements([
       ...clients.map(judgeClient),
       ...unreadReplicas(record).map((text): Judgement => ({ verdict: 'unknown', message: text })),
     ]);

@@ -1,7 +1,7 @@
 import type { Check, Judgement } from '../check.ts';
 import type { RunRecord } from '../results/record.ts';
-import { isTrouble } from '../results/state/story/happening.ts';
-import { happeningsOf } from '../results/state/story/happenings.ts';
+import { isTrouble } from '../results/state/story/story-line.ts';
+import { storyLinesOf } from '../results/state/story/story-lines.ts';
 
 /** Checks that the service ends up on the server that the scenario and the settings predict, and only there. */
 export const serviceOnExpectedNode: Check = {
@@ -49,7 +49,7 @@ function untestedTakeover({ faults, tenures: holdingPeriods, events }: RunRecord
 function missedTakeover(server: string, record: RunRecord): string | undefined {
   const servingPeriods = record.tenures.filter(({ of }) => of !== 'replica'); // `tenures`: who held what, and when.
   if (servingPeriods.length === 0 || servingPeriods.some(({ node }) => node === server)) return undefined;
-  const { happenings: storyLines } = happeningsOf(record);
+  const { storyLines } = storyLinesOf(record);
   const firstTrouble = storyLines.find(isTrouble);
   return `${server} did not take over${firstTrouble === undefined ? '' : `: ${firstTrouble.text}`}`;
 }

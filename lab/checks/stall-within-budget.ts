@@ -1,4 +1,4 @@
-import { worstFirst, type Check, type Judgement } from '../check.ts';
+import { combineJudgements, type Check, type Judgement } from '../check.ts';
 import type { RunRecord, Window } from '../results/record.ts';
 import { limitOutsideWindows, stallsOutside, type OutsideStall } from '../results/stalls-outside-windows.ts';
 import { becauseIn } from '../results/state/story/outages.ts';
@@ -12,7 +12,7 @@ export const stallWithinBudget: Check = {
     const outside = stallsOutside(record);
     const judgements = record.windows.flatMap((window) => judgeWindow(window, record, outside));
     const strayStall = outside.find((stall) => stall.window === null);
-    return worstFirst(strayStall ? [...judgements, judgeOutside(strayStall, record)] : judgements);
+    return combineJudgements(strayStall ? [...judgements, judgeOutside(strayStall, record)] : judgements);
   },
 };
 

@@ -61,7 +61,7 @@ const table = {
     ends: [['resource-starting', 'drbd']],
   },
 
-  // something fails (lab/run/analysis/proven-phases.ts)
+  // something fails (lab/run/analysis/verified-phases.ts)
   replica: { label: 'wait for the replica', endsWhen: 'DRBD gives up on its peer', colour: 3, ends: [] },
   'failed-start': { label: 'failed start', endsWhen: 'the start has failed', colour: 6, ends: [] },
   trouble: {

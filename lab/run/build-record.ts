@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { explainStall } from './analysis/explain-stall.ts';
 import { markersOf } from './analysis/window-markers.ts';
-import { withProvenPhases } from './analysis/proven-phases.ts';
+import { withVerifiedPhases } from './analysis/verified-phases.ts';
 import { isLog, runLogsOf } from '../results/run-logs.ts';
 import { historyOf, type StateChange } from '../results/state/history.ts';
 import { readBacksOf } from './writers/written-records.ts';
@@ -66,7 +66,7 @@ export function buildRecord(material: RunMaterial): RunRecord {
   const first = windows[0];
   for (const fault of stage.faults) fault.proof.push(...detectionEvidence(fault, events));
   const syslogs = [...material.logs].filter(([file]) => isLog(file));
-  return withProvenPhases({
+  return withVerifiedPhases({
     ...empty,
     id: runId(journal.startedAt, spec, scenario),
     // The random delay before the first fault.

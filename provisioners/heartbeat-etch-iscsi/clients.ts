@@ -4,7 +4,7 @@ import type { Health, Settings } from '../../lab/stack.ts';
 import { flagSetting } from '../../lab/stack/settings.ts';
 import { hexToken } from '../../lab/util/lab-token.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
-import type { Clients, Reachable, Stored } from '../model/cluster-model.ts';
+import type { Clients, Reachable, ReplicaReader } from '../model/cluster-model.ts';
 import { relativeToMount, parseEncoded, replicaReader } from '../model/replicas.ts';
 import { clientsReadEachOther, filesIn, onEachClient } from '../parts/cluster/clients.ts';
 import { clients } from '../parts/cluster/machines.ts';
@@ -76,7 +76,7 @@ export function lunClients(settings: Settings): Clients {
 }
 
 /** Returns a function that reads the writers' records from the LUN files: on both replicas with `ha`, otherwise on the first server. */
-export function storedInLuns(ha: boolean): Stored {
+export function storedInLuns(ha: boolean): ReplicaReader {
   const fileOf = (client: string): string => lunFiles(ha)[lunOf(client)] ?? '/dev/null';
   if (ha)
     return replicaReader(layout, (writers) =>

@@ -156,10 +156,10 @@ export interface ServiceModel {
   /** The machines that use the service (default: all clients). */
   clientNames?: readonly string[];
   /** Reads the writers' records on the servers; absent if they write none. */
-  stored?: Stored | undefined;
+  stored?: ReplicaReader | undefined;
 }
 
-export type Stored = (
+export type ReplicaReader = (
   lab: Reachable,
   active: string,
   writers: readonly WriterData[],

@@ -3,7 +3,7 @@ import type { ReadBackResult } from '../../lab/stack.ts';
 import { LabError, messageOf } from '../../lab/util/errors.ts';
 import { shellQuote } from '../../lab/util/shell-quote.ts';
 import { parseProcDrbd } from '../parts/cluster/drbd.ts';
-import type { Reachable, Stored } from './cluster-model.ts';
+import type { Reachable, ReplicaReader } from './cluster-model.ts';
 import { serverNames } from './server-state.ts';
 
 export type FileContents = ReadBackResult['texts'];
@@ -61,7 +61,7 @@ export function relativeToMount(path: string, { mountPoint }: { mountPoint: stri
 export function filesOn(
   replica: Replica & { mountPoint: string },
   onServer: (path: string) => string,
-): Stored {
+): ReplicaReader {
   return replicaReader(replica, (writers) =>
     printEncoded(writers.map(({ path }) => relativeToMount(onServer(path), replica))),
   );
@@ -72,7 +72,10 @@ export function filesOn(
  * `cutOff` marks a replica that is not UpToDate. Errors in reading one are ignored: its server may be off or resyncing.
  * @param script returns the script that `runOnReplicaCopy` runs, which prints a line of base64 for each writer
  */
-export function replicaReader(replica: Replica, script: (writers: readonly WriterData[]) => string): Stored {
+export function replicaReader(
+  replica: Replica,
+  script: (writers: readonly WriterData[]) => string,
+): ReplicaReader {
   return async (lab, active, writers, signal) => {
     const { minor } = replica;
     const readState = async (): Promise<string> =>

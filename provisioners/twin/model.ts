@@ -7,7 +7,7 @@ import type { PhaseMarker, Settings } from '../../lab/stack.ts';
 import type { Daemon } from '../../lab/stack/fault-targets.ts';
 import { phase } from '../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../lab/stack/settings.ts';
-import type { ClusterModel, Manager, ServiceModel, Volume, Stored } from '../model/cluster-model.ts';
+import type { ClusterModel, Manager, ServiceModel, Volume, ReplicaReader } from '../model/cluster-model.ts';
 import { addressPart, mountPart, portPart } from '../model/parts.ts';
 import { drbdDefaultResyncMib } from '../parts/cluster/drbd.ts';
 import { mountDaemon } from '../parts/nfs/service.ts';
@@ -167,7 +167,7 @@ function startsOf(
 }
 
 /** Returns a function that reads the writers' data from the replicas or the shared disk, resolving the user's mounts and LVs. */
-function storedRecords(layout: Layout, records: Records): Stored {
+function storedRecords(layout: Layout, records: Records): ReplicaReader {
   const { storage } = layout;
   return async (lab, active, writers, signal) => {
     const { mount, path } = mountOf(storage.mounts, records.path);

@@ -3,7 +3,7 @@ import { withImplied } from '../../lab/results/implied-settings.ts';
 import type { RunRecord, Window } from '../../lab/results/record.ts';
 import type { RunSummary } from '../../lab/results/run-summary.ts';
 import { phasesOf, versionsOfRun } from '../../lab/results/summarise.ts';
-import { firstDifferenceOf, type FirstDifference } from './parting.ts';
+import { firstDifferenceOf, type FirstDifference } from './first-difference.ts';
 import { phaseChanges, type PhaseChange } from '../night/phases.ts';
 import { thousandths } from '../../lab/util/statistics.ts';
 import { shownVerdict } from '../run/verdict.ts';

@@ -1,7 +1,7 @@
 import { basename } from 'node:path/posix';
 import type { RunRecord } from '../../lab/results/record.ts';
-import type { Happening } from '../../lab/results/state/story/happening.ts';
-import { happeningsOf } from '../../lab/results/state/story/happenings.ts';
+import type { StoryLine } from '../../lab/results/state/story/story-line.ts';
+import { storyLinesOf } from '../../lab/results/state/story/story-lines.ts';
 import { definitionOf } from '../../lab/results/state/story/name-settings.ts';
 import type { Script } from '../../lab/results/twin-facts.ts';
 import { withoutTokens } from '../../lab/util/secrets.ts';
@@ -13,7 +13,7 @@ import { mainOutage } from './stall-sentences.ts';
  * phase. `lab` cannot see inside a running script, so it shows the code without blaming a particular line.
  */
 export function excerptLines(record: RunRecord, scripts: Script[], height: number, width: number): string[] {
-  const { story = happeningsOf(record).happenings, startMs = Infinity, windows } = mainOutage(record) ?? {};
+  const { story = storyLinesOf(record).storyLines, startMs = Infinity, windows } = mainOutage(record) ?? {};
   const phases = (windows ?? record.windows).flatMap((window) => window.phases);
   const resources = story.flatMap(({ resource }) => resource ?? []);
   const definitions = [...new Set(resources.flatMap((each) => definitionOf(record, each) ?? []))];
@@ -47,7 +47,7 @@ const namesIn = ({ text }: { text: string }): string[] =>
  * Renders as much of a script as fits, centred on the first line that is cited in the story or that resembles a quoted message.
  * If there is no such line, shows the start of the script, or nothing if less than half of it fits.
  */
-function renderExcerpt(code: Script, story: readonly Happening[], height: number, width: number): string[] {
+function renderExcerpt(code: Script, story: readonly StoryLine[], height: number, width: number): string[] {
   const notes = story.map(({ setting }) => setting).join();
   // Search the code for the first and last 15 characters of each logged message, because the middle is often a variable.
   const ends = story

@@ -1,7 +1,7 @@
 import { isFindingId } from '../../lab/own-cluster/audit/catalogue.ts';
 import { maxStallIn, type RunRecord } from '../../lab/results/record.ts';
 import { serverAt } from '../../lab/results/state/story/find-events.ts';
-import { happeningsOf } from '../../lab/results/state/story/happenings.ts';
+import { storyLinesOf } from '../../lab/results/state/story/story-lines.ts';
 import { managerOf } from '../../lab/results/state/story/name-settings.ts';
 import type { KeptFinding } from '../../lab/results/twin-facts.ts';
 import { printable } from '../../lab/util/printable.ts';
@@ -86,7 +86,7 @@ const isFrozenUnderSbd = (record: RunRecord): boolean =>
   'sbd.watchdogTimeout' in record.settings &&
   record.events.some(
     ({ kind, subject = '', atMs }) =>
-      kind === 'fence-confirmed' && serverAt(happeningsOf(record), subject, atMs)?.power === 'frozen',
+      kind === 'fence-confirmed' && serverAt(storyLinesOf(record), subject, atMs)?.power === 'frozen',
   );
 
 const preventionAdvice = {

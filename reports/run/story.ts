@@ -1,7 +1,7 @@
 import { withoutNumbers, type Quote } from '../../lab/results/log-lines.ts';
 import { hasLoss, type RunRecord } from '../../lab/results/record.ts';
-import { isSame, isTrouble, longWaitMs, type Happening } from '../../lab/results/state/story/happening.ts';
-import { happeningsOf } from '../../lab/results/state/story/happenings.ts';
+import { isSame, isTrouble, longWaitMs, type StoryLine } from '../../lab/results/state/story/story-line.ts';
+import { storyLinesOf } from '../../lab/results/state/story/story-lines.ts';
 import { outagesOf } from '../../lab/results/state/story/outages.ts';
 import { printable } from '../../lab/util/printable.ts';
 import { moment, shortSeconds } from '../shared/figures.ts';
@@ -29,17 +29,17 @@ export interface StoryRow {
   /** What the software logged, or the operator's command. */
   quotes?: string[];
   /** Decides whether the row is kept when space is short. `trigger` is a fault or an operator's command. */
-  category?: Happening['category'];
+  category?: StoryLine['category'];
 }
 
 /** Returns the stories of the outages that phases alone do not explain, in order of time. */
 export function storiesOf(record: RunRecord): Story[] {
   const outages = outagesOf(record);
-  const { happenings } = happeningsOf(record);
-  const hasLostWrites = happenings.length > 0 && hasLoss(record.clients);
-  if (outages.length === 0 && (hasLostWrites || happenings.some(isTrouble))) {
+  const { storyLines } = storyLinesOf(record);
+  const hasLostWrites = storyLines.length > 0 && hasLoss(record.clients);
+  if (outages.length === 0 && (hasLostWrites || storyLines.some(isTrouble))) {
     const title = 'What happened (times count from the start of the run)';
-    return [{ title, seconds: 0, windows: [], isMain: true, rows: rowsOf(happenings, 0) }];
+    return [{ title, seconds: 0, windows: [], isMain: true, rows: rowsOf(storyLines, 0) }];
   }
   const worstOutage = mainOutage(record);
   const shown = outages.filter(
@@ -70,25 +70,25 @@ export function storiesOf(record: RunRecord): Story[] {
  * Builds the rows of a story. An event that occurs three times or more gets one row with a count. Each log line is quoted only once, but a
  * command is always shown.
  */
-export function rowsOf(story: readonly Happening[], zeroMs: number): StoryRow[] {
+export function rowsOf(story: readonly StoryLine[], zeroMs: number): StoryRow[] {
   const seen = new Set<string>();
   const isNew = (text: string): boolean => seen.size < seen.add(text).size;
   const at = (ms: number): number => Math.round(ms - zeroMs) / 1000;
-  const quoted = ({ node, program, text, times, atMs }: Quote, row: Happening): string => {
+  const quoted = ({ node, program, text, times, atMs }: Quote, row: StoryLine): string => {
     const source = [row.text.includes(node) ? '' : node, program].filter(Boolean).join(' ');
     const needsOwnTime = atMs !== undefined && Math.abs(atMs - row.atMs) >= longWaitMs;
     const note = times > 1 ? ` (${times}+ times)` : needsOwnTime ? ` (at ${at(atMs).toFixed(1)} s)` : '';
     return (source && `${source}: `) + text + note;
   };
-  return story.flatMap((happening) => {
-    const { atMs, text, setting = '', quotes = [], category } = happening;
-    const same = story.filter((each) => isSame(each, happening));
-    if (same.length > 2 && same[0] !== happening) return [];
+  return story.flatMap((storyLine) => {
+    const { atMs, text, setting = '', quotes = [], category } = storyLine;
+    const same = story.filter((each) => isSame(each, storyLine));
+    if (same.length > 2 && same[0] !== storyLine) return [];
     const count =
       same.length > 2 ? ` (${same.length} times, until ${at(same.at(-1)?.atMs ?? 0).toFixed(1)} s)` : '';
     const lines = withFirstTwoInTimeOrder(quotes)
       .filter((each) => category === 'trigger' || isNew(withoutNumbers(each.text)))
-      .map((each) => quoted(each, happening));
+      .map((each) => quoted(each, storyLine));
     const note = isNew(setting) ? setting : '';
     return { at: at(atMs), event: text + count, note, quotes: lines, category };
   });
@@ -175,7 +175,7 @@ export const essentialHeight = ({ rows }: Story, screen: Screen): number =>
   1 + linesAt(rows, essentials, screen).length;
 
 /** Fits a story into about `maxLines` lines by dropping minor rows. If it is still too long, refers to `lab explain`. */
-export function storyLines({ title, rows }: Story, maxLines: number, screen: Screen): string[] {
+export function renderStory({ title, rows }: Story, maxLines: number, screen: Screen): string[] {
   const versions = detailLevels.map((level) => linesAt(rows, level, screen));
   const room = Math.max(maxLines - 1, Math.min(6, linesAt(rows, essentials, screen).length));
   const shortest = versions.at(-1) ?? [];

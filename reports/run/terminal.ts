@@ -22,7 +22,7 @@ import { excerptLines } from './excerpts.ts';
 import { isSurprising, predictionLine } from './explain/prediction.ts';
 import { confirmedFindings, findingLines, preventionSentence } from './findings.ts';
 import { failedStallCheck, stallIn } from './stall-sentences.ts';
-import { essentialHeight, storiesOf, storyLines, type Story } from './story.ts';
+import { essentialHeight, storiesOf, renderStory, type Story } from './story.ts';
 import { phaseParts, type PhasePart } from './phase-parts.ts';
 import {
   brokenDetail,
@@ -74,7 +74,7 @@ function storyAndExcerpts(
       ? excerptLines(record, scripts, spare, screen.width)
       : [];
   const excerpts = titled('From your files', lines, screen.paint);
-  return [[...storyLines(story, room - excerpts.length, screen), ...excerpts]];
+  return [[...renderStory(story, room - excerpts.length, screen), ...excerpts]];
 }
 
 /** The verdict, what happened, and every check that did not pass. */

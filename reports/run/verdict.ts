@@ -17,8 +17,8 @@ import {
   type Window,
 } from '../../lab/results/record.ts';
 import { historyOf, promotesOldData, secondsWithoutSafeServer } from '../../lab/results/state/history.ts';
-import { isTrouble } from '../../lab/results/state/story/happening.ts';
-import { happeningsOf } from '../../lab/results/state/story/happenings.ts';
+import { isTrouble } from '../../lab/results/state/story/story-line.ts';
+import { storyLinesOf } from '../../lab/results/state/story/story-lines.ts';
 import { outagesOf } from '../../lab/results/state/story/outages.ts';
 import { sum } from '../../lab/results/figures.ts';
 import { capitalised, listed, shortSeconds } from '../shared/figures.ts';
@@ -142,12 +142,12 @@ function incidentSentences(record: RunRecord, summarySoFar: string): string[] {
     (record.verdict !== 'pass' && summarySoFar === '') ||
     leadingCheck(record) !== undefined ||
     mainOutage(record) === undefined;
-  const { happenings } = happeningsOf(record);
-  const first = needsFirstProblem ? happenings.find(isTrouble) : undefined;
+  const { storyLines } = storyLinesOf(record);
+  const first = needsFirstProblem ? storyLines.find(isTrouble) : undefined;
   const shown = storiesOf(record).find(({ isMain }) => isMain)?.rows ?? [];
   const texts = [
-    ...happenings.filter((each) => each.category === 'serious' || each === first),
-    ...happenings.filter(
+    ...storyLines.filter((each) => each.category === 'serious' || each === first),
+    ...storyLines.filter(
       ({ endsRunningServer, text }) =>
         endsRunningServer && !shown.some(({ event }) => event.startsWith(text)),
     ),

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { judge, overall, worstFirst } from '../../lab/check.ts';
+import { judge, overall, combineJudgements } from '../../lab/check.ts';
 import type { CheckResult, Verdict } from '../../lab/results/record.ts';
 import { exampleRecord } from '../fixtures/record.ts';
 
@@ -60,13 +60,18 @@ describe('the verdict of a run', () => {
 
 describe('several judgements as one', () => {
   it('are the worst of them, with the messages of all that gave it', () => {
-    expect(worstFirst([result('pass'), result('fail'), result('unknown'), result('fail')])).to.deep.equal({
+    expect(
+      combineJudgements([result('pass'), result('fail'), result('unknown'), result('fail')]),
+    ).to.deep.equal({
       verdict: 'fail',
       message: 'it is fail; it is fail',
     });
   });
 
   it('are unknown when there are none', () => {
-    expect(worstFirst([])).to.deep.equal({ verdict: 'unknown', message: 'there was nothing to check' });
+    expect(combineJudgements([])).to.deep.equal({
+      verdict: 'unknown',
+      message: 'there was nothing to check',
+    });
   });
 });

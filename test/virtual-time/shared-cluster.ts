@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect } from 'chai';
 import type { RunRecord } from '../../lab/results/record.ts';
-import { firstDifferenceOf } from '../../reports/compare/parting.ts';
+import { firstDifferenceOf } from '../../reports/compare/first-difference.ts';
 import { lab, removeWorkFolder, workFolder, type Outcome } from '../e2e/rig.ts';
 import { lend, quickCluster, setOptions } from '../frozen-clusters.ts';
 

@@ -1,4 +1,4 @@
-import { worstFirst, type Judgement } from '../../check.ts';
+import { combineJudgements, type Judgement } from '../../check.ts';
 import { callInWords, longestGapMs, type Application } from '../../results/applications.ts';
 import { maxStallIn, type RunRecord } from '../../results/record.ts';
 import { count, counted } from '../../util/counted.ts';
@@ -49,5 +49,5 @@ export function judgeCalls(
         (failed === 0 ? `, and none of ${counted(errors.length, 'call')} failed` : ''),
     });
   const messages = [...parts.map(({ message }) => message), ...extraFacts];
-  return { ...worstFirst(parts), message: messages.join('; ') };
+  return { ...combineJudgements(parts), message: messages.join('; ') };
 }

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { firstDifferenceOf } from '../../../reports/compare/parting.ts';
+import { firstDifferenceOf } from '../../../reports/compare/first-difference.ts';
 import { firstDifferenceLines } from '../../../reports/compare/text.ts';
 import { moment } from '../../../reports/shared/figures.ts';
 import { maxStallIn, type RunRecord } from '../../results/record.ts';

@@ -12,7 +12,7 @@ import { readRecordFile } from '../../results/store/record-files.ts';
 import type { CliContext } from '../program.ts';
 import { tell } from '../output.ts';
 import { judgeRun } from '../../run/judge-run.ts';
-import { withProvenPhases } from '../../run/analysis/proven-phases.ts';
+import { withVerifiedPhases } from '../../run/analysis/verified-phases.ts';
 import { scenarios } from '../registry.ts';
 import type { FinishedRun } from '../../run/run-once.ts';
 
@@ -111,5 +111,5 @@ export function judgedAgain(record: RunRecord): RunRecord {
   const checks = scenarios.find(({ name }) => name === record.scenario)?.checks;
   // `events-kept` says that the run exceeded the event limit. It cannot be recomputed from the record, so copy it.
   const storedResults = checks && record.checks.filter(({ name }) => name === 'events-kept');
-  return judgeRun(withProvenPhases(record), checks, storedResults);
+  return judgeRun(withVerifiedPhases(record), checks, storedResults);
 }

@@ -67,7 +67,7 @@ async function main(configPath: string | undefined): Promise<void> {
 
   let idle: NodeJS.Timeout | undefined;
   let idleMs = Math.max(config.idleMs, firstClientMs);
-  const trackClient = (socket: Socket): void => {
+  const stayUpFor = (socket: Socket): void => {
     idleMs = config.idleMs;
     clients.add(socket);
     clearTimeout(idle);
@@ -85,14 +85,14 @@ async function main(configPath: string | undefined): Promise<void> {
 
   const listenForClients = async (name: string, serve: (socket: Socket) => void): Promise<void> => {
     const server = await listen(join(directory, name), (socket) => {
-      trackClient(socket);
+      stayUpFor(socket);
       serve(socket);
     });
     servers.push(server);
   };
   const listenForGuest = async (name: string, serve: (line: Duplex) => void): Promise<void> => {
     const server = await listen(join(directory, name), (socket) => {
-      if (!config.endsWithoutClients) trackClient(socket); // Unless the fabric is short-lived, a connected guest keeps it running.
+      if (!config.endsWithoutClients) stayUpFor(socket); // Unless the fabric is short-lived, a connected guest keeps it running.
       serve(time?.open(name, socket) ?? socket);
     });
     servers.push(server);

@@ -162,9 +162,9 @@ function appliesTo(block: Resource, address: Resource): boolean {
 }
 
 /** Finds addresses that can start before an exportfs resource. /etc/exports is safe: it is loaded before nfsd answers. */
-export const addressBeforeExport: Rule = (configuration, answers) => {
+export const addressBeforeExport: Rule = (configuration, toolResults) => {
   const startSequence =
-    possibleStarts(configuration, answers).find((each) =>
+    possibleStarts(configuration, toolResults).find((each) =>
       each.some(({ resource }) => kindOf(resource) === 'export'),
     ) ?? [];
   const prerequisitesOf = new Map(startSequence.map(({ resource, waitsFor }) => [resource, waitsFor]));
@@ -198,7 +198,7 @@ export const addressBeforeExport: Rule = (configuration, answers) => {
     return exposed.flatMap((address) => {
       const lateExport = exportNotAwaitedBy(address);
       if (lateExport === undefined) return [];
-      const severity = hasSafeAddress ? 'note' : missingConstraintSeverity(configuration, answers);
+      const severity = hasSafeAddress ? 'note' : missingConstraintSeverity(configuration, toolResults);
       return finding('address-before-export', severity, (address.parents[0] ?? address).at, {
         message: `The address ${address.id} can start before the export ${lateExport.id}, and stop after it.`,
         consequence: `${hasSafeAddress ? 'If clients mount this address, they' : 'Clients'} reach a server without the export, and get EACCES or ESTALE, even on a hard mount.`,

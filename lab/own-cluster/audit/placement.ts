@@ -24,9 +24,9 @@ export function missingConstraintSeverity(
   return cib?.isPartial === true || simulations?.doubt !== undefined ? 'warning' : 'serious';
 }
 
-export const notTiedToData: Rule = (configuration, answers) => {
+export const notTiedToData: Rule = (configuration, toolResults) => {
   const needs = storageNeedsOf(configuration);
-  const problems = possibleStarts(configuration, answers).flatMap((start) =>
+  const problems = possibleStarts(configuration, toolResults).flatMap((start) =>
     start.flatMap(({ resource, node, waitsFor }) =>
       (needs.get(resource) ?? []).flatMap(({ anyOf, isSure }) => {
         // The resource needs one of the storage resources in `anyOf`. If `isSure` is false, that need is only likely.
@@ -55,7 +55,7 @@ export const notTiedToData: Rule = (configuration, answers) => {
     const state = kindOf(data) === 'drbd' ? 'promoted' : 'started';
     const whileMissing = anyOf.length > 1 ? `none of ${names} is ${state}` : `${names} is not ${state}`;
     const colocationTarget = isPromotable(data) ? `the promoted role of ${outermostOf(data).id}` : data.id;
-    const severity = isSure ? missingConstraintSeverity(configuration, answers) : 'warning';
+    const severity = isSure ? missingConstraintSeverity(configuration, toolResults) : 'warning';
     return finding('not-tied-to-data', severity, resource.at, {
       message: lacksData
         ? `${resource.id} can start on ${node} while ${whileMissing} there.`
@@ -73,7 +73,7 @@ export const notTiedToData: Rule = (configuration, answers) => {
 };
 
 /** Reports resources that can start without any storage resource, and whose data location is unknown to lab. */
-export const unknownDataLocation: Rule = (configuration, answers) => {
+export const unknownDataLocation: Rule = (configuration, toolResults) => {
   const needs = storageNeedsOf(configuration);
   const all = [...needs.keys()];
   const neededByOthers = new Set([...needs.values()].flat().flatMap(({ anyOf }) => anyOf));
@@ -91,7 +91,7 @@ export const unknownDataLocation: Rule = (configuration, answers) => {
     ['other', ...serviceKinds].includes(kindOf(each)) &&
     // If the cluster mounts file systems, exports are left to the finding not-replicated.
     (kindOf(each) !== 'export' || mounts.length === 0);
-  const withoutStorage = possibleStarts(configuration, answers).flatMap((start) =>
+  const withoutStorage = possibleStarts(configuration, toolResults).flatMap((start) =>
     start.flatMap(({ resource, node, waitsFor }) => {
       if (!mayHaveData(resource)) return [];
       const data = isUnknownStorage(resource)
@@ -113,11 +113,11 @@ export const unknownDataLocation: Rule = (configuration, answers) => {
   );
 };
 
-export const addressElsewhere: Rule = (configuration, answers) => {
+export const addressElsewhere: Rule = (configuration, toolResults) => {
   const isService = ({ resource }: Activation): boolean =>
     !isInPlainClone(resource) &&
     (isPromotable(resource) || ['filesystem', 'other', ...serviceKinds].includes(kindOf(resource)));
-  const found = possibleStarts(configuration, answers).flatMap((start) => {
+  const found = possibleStarts(configuration, toolResults).flatMap((start) => {
     const services = start.filter(isService);
     const addresses = start.filter(
       ({ resource }) => kindOf(resource) === 'address' && !isInPlainClone(resource),
@@ -134,7 +134,7 @@ export const addressElsewhere: Rule = (configuration, answers) => {
     if (service === undefined) return [];
     const isSure =
       misplaced.length === addresses.length && services.some(({ resource }) => kindOf(resource) !== 'other');
-    const severity = isSure ? missingConstraintSeverity(configuration, answers) : 'warning';
+    const severity = isSure ? missingConstraintSeverity(configuration, toolResults) : 'warning';
     return misplaced.map(({ resource, node }) =>
       finding('address-elsewhere', severity, resource.at, {
         message: `The address ${resource.id} can run on ${node} while ${service.resource.id} runs on ${service.node}.`,

@@ -27,11 +27,11 @@ export const rejectedByPacemaker: Rule = (configuration) => {
     );
 };
 
-export const rejectedByAgent: Rule = (configuration, answers) => {
+export const rejectedByAgent: Rule = (configuration, toolResults) => {
   const { cib } = configuration;
   const userVersion = versionOf(configuration, 'resource-agents');
   // Skip what `runsTwice` and `neverPromoted` report, because they have clearer messages for the same mistakes.
-  const reported = [...runsTwice(configuration, answers), ...neverPromoted(configuration)].map(placeText);
+  const reported = [...runsTwice(configuration, toolResults), ...neverPromoted(configuration)].map(placeText);
   return (cib?.refusals ?? []).flatMap(({ id, said: agentError, since: acceptedSince }) => {
     const [resource] = membersOf(configuration, id);
     if (resource === undefined || reported.includes(placeText(outermostOf(resource).at))) return [];

@@ -48,8 +48,8 @@ export function outcomeOf({ node, start, loss, comeback }: Simulation): {
   };
 }
 
-export const noTakeover: Rule = (configuration, answers) => {
-  const { byNode: simulations = [] } = answers.simulations ?? {};
+export const noTakeover: Rule = (configuration, toolResults) => {
+  const { byNode: simulations = [] } = toolResults.simulations ?? {};
   if (simulations.length === 0) return [];
   if (neverPromoted(configuration).some(({ severity }) => severity === 'serious')) return [];
   const all = resourcesOf(configuration).filter(canFailOver);
@@ -78,7 +78,7 @@ export const noTakeover: Rule = (configuration, answers) => {
         isMild: canRunAllAlone(each),
       })),
   ];
-  const worstSeverity = missingConstraintSeverity(configuration, answers);
+  const worstSeverity = missingConstraintSeverity(configuration, toolResults);
   const reported = new Set<Resource>();
   return problems.flatMap(({ down: allDown, when, isMild, failed }) => {
     const down = allDown.filter((each) => !reported.has(each));

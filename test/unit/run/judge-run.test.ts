@@ -26,7 +26,7 @@ describe('a run whose own checks pass', () => {
 
   it('fails if a stall exceeds --max-stall', () => {
     const limitedTo = (seconds: number) => {
-      const budget = { seconds, terms: [{ name: 'max-stall', seconds, because: '', phases: [] }] };
+      const budget = { seconds, terms: [{ name: 'max-stall', seconds, from: '', phases: [] }] };
       return problemsOf({ windows: record.windows.map((each) => ({ ...each, budget })) });
     };
     expect([limitedTo(5), limitedTo(500)]).to.deep.equal([['stall-within-budget fail'], []]);

@@ -9,7 +9,7 @@ import {
   faultOrCommand,
   type Pattern,
 } from './find-events.ts';
-import { longWaitMs, type Teller, type Wait } from './happening.ts';
+import { longWaitMs, type Describer, type Wait } from './story-line.ts';
 import { citeLines, managerOf, settingNames, settingOf, settingsOf, joinNotes } from './name-settings.ts';
 
 /** Events that can make a server give up the service. */
@@ -30,7 +30,7 @@ const releaseCauses: Pattern[] = [
 ];
 
 /** Reports that a server releases the service address, and whether this is an automatic failback. */
-const addressRemoved: Teller = (event, run) => {
+const addressRemoved: Describer = (event, run) => {
   const { node, subject, atMs } = event;
   const holders = serversThat(stateAt(run, atMs), ({ addresses }) => addresses.includes(subject));
   if (!holders.includes(node)) return [];
@@ -69,7 +69,7 @@ const addressRemoved: Teller = (event, run) => {
  * Reports stale ARP entries. If both servers have the address and one releases it, the other sends no gratuitous ARP, so clients use the
  * wrong MAC address until their next ARP request.
  */
-const staleArp: Teller = ({ node, subject, atMs }, run) => {
+const staleArp: Describer = ({ node, subject, atMs }, run) => {
   const announcement = { kind: 'address-announcer', subject } as const;
   const arpReply = after(run, atMs, announcement);
   // Entries are only stale if the releasing server was the last to announce the address.
@@ -94,7 +94,7 @@ const staleArp: Teller = ({ node, subject, atMs }, run) => {
  * Reports a new address, and clients that missed its gratuitous ARP. Such a client sends several unicast ARP requests to the old MAC
  * address before it broadcasts one.
  */
-const addressAdded: Teller = ({ node, subject, atMs }, run) => {
+const addressAdded: Describer = ({ node, subject, atMs }, run) => {
   // When lab starts to watch a server, its existing addresses are reported as added. Ignore those.
   if (serverAt(run, node, atMs)?.watched !== true || atMs < 1000) return [];
   const because = `the clients miss the announcement of ${node}, and keep sending to the old MAC address`;
@@ -121,4 +121,4 @@ const addressAdded: Teller = ({ node, subject, atMs }, run) => {
 };
 
 /** The story lines for moves of the service address, keyed by an event's `kind`. */
-export const addressTellers = { 'address-removed': addressRemoved, 'address-added': addressAdded };
+export const addressDescribers = { 'address-removed': addressRemoved, 'address-added': addressAdded };

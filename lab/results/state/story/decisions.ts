@@ -18,7 +18,7 @@ import {
   after,
   type Pattern,
 } from './find-events.ts';
-import { longWaitMs, type Happening, type Run, type Teller } from './happening.ts';
+import { longWaitMs, type StoryLine, type Run, type Describer } from './story-line.ts';
 import {
   settingOf,
   settingsOf,
@@ -27,7 +27,7 @@ import {
   citeLines,
   possibly,
   joinNotes,
-  timerOfWait,
+  matchingTimers,
 } from './name-settings.ts';
 import { metaOf, restartedMs, blamedUntilMs } from './resources.ts';
 
@@ -39,7 +39,7 @@ const resourcesIn = (lines: readonly TimelineEvent[]): string[] => [
 ];
 
 /** Reports a decision to stop or restart resources that have not failed. The scheduler logs each action on its own line. */
-const decided: Teller = ({ atMs, shows, text }, run) => {
+const decided: Describer = ({ atMs, shows, text }, run) => {
   const all = run.events.filter((each) => each.shows === shows && Math.abs(each.atMs - atMs) < sameMs);
   if (all[0]?.text !== text) return [];
   return all.some(({ action }) => action === 'restart') ? reportRestart(all, run) : reportStop(all, run);
@@ -51,7 +51,7 @@ const reasonsOf = (decision: TimelineEvent, run: Run): Quote[] => [
   reasonOf(decision),
 ];
 
-function reportRestart(all: readonly TimelineEvent[], run: Run): Happening[] {
+function reportRestart(all: readonly TimelineEvent[], run: Run): StoryLine[] {
   const restarts = all.filter(({ action }) => action === 'restart');
   const [first] = restarts;
   if (first === undefined) return [];
@@ -73,7 +73,7 @@ function reportRestart(all: readonly TimelineEvent[], run: Run): Happening[] {
   ];
 }
 
-function reportStop(all: readonly TimelineEvent[], run: Run): Happening[] {
+function reportStop(all: readonly TimelineEvent[], run: Run): StoryLine[] {
   const others = resourcesIn(all.filter(({ action }) => action !== 'stop' && action !== 'demote'));
   const stops = all.filter(({ resource = '' }) => !others.includes(resource));
   const [first] = stops;
@@ -101,7 +101,7 @@ function reportStop(all: readonly TimelineEvent[], run: Run): Happening[] {
   if (!matters || toMs - fromMs < longWaitMs || isServed(run, toMs)) return [];
   const text = `Pacemaker ${isServed(run, atMs) ? 'stops the service and plans no start' : 'plans no start of the service'} on another server`;
   // Search the settings only (no `statements`): timers in the user's scripts and systemd units cannot delay the scheduler.
-  const timer = timerOfWait({ ...run, twin: run.twin && { ...run.twin, statements: [] } }, atMs, toMs);
+  const timer = matchingTimers({ ...run, twin: run.twin && { ...run.twin, statements: [] } }, atMs, toMs);
   const fatal = after(run, atMs - sameMs, { shows: 'fatal-failure', resource: resourcesIn(stops) });
   const resource = fatal !== undefined && fatal.atMs <= atMs ? fatal.resource : undefined;
   const setting = resource
@@ -187,7 +187,7 @@ function colocationsOf(
 }
 
 /** Reports a changed node attribute (e.g. from a ping resource) if nothing else explains Pacemaker's next action. */
-const attributeChanged: Teller = ({ atMs, resource = '', server = '', value = '' }, run) => {
+const attributeChanged: Describer = ({ atMs, resource = '', server = '', value = '' }, run) => {
   const next = after(run, atMs, managerActivity, { shows: 'monitor-failed' });
   if (next?.action === undefined || next.kind === 'log' || lastTriggerMs(run, next.atMs) > atMs + 500)
     return [];
@@ -211,7 +211,7 @@ const attributeChanged: Teller = ({ atMs, resource = '', server = '', value = ''
 };
 
 /** Reports an unmanaged resource once. Pacemaker repeats the message with each decision, and only logs it for promoted resources. */
-const unmanaged: Teller = ({ atMs, shows, resource = '' }, run) => {
+const unmanaged: Describer = ({ atMs, shows, resource = '' }, run) => {
   if (before(run, atMs, managerActivity, { shows })?.shows === shows) return [];
   const text = `Pacemaker leaves ${resource} unmanaged`;
   const toMs = nextMs(run, atMs, managerActivity, { shows: 'monitor-failed' });
@@ -221,7 +221,7 @@ const unmanaged: Teller = ({ atMs, shows, resource = '' }, run) => {
 };
 
 /** Reports that Pacemaker keeps a resource off a server, until an operator or failure-timeout clears its failures. */
-const barred: Teller = ({ resource = '', server = '', atMs, shows }, run) => {
+const barred: Describer = ({ resource = '', server = '', atMs, shows }, run) => {
   const failure = before(
     run,
     atMs,
@@ -246,7 +246,7 @@ const barred: Teller = ({ resource = '', server = '', atMs, shows }, run) => {
 };
 
 /** Reports a deadlocked transition, in which every remaining action waits for another one. */
-const transitionFailed: Teller = (event, run) => {
+const transitionFailed: Describer = (event, run) => {
   const text = 'Pacemaker cannot carry out its plan';
   const setting = joinNotes('possibly a loop in the order of resources', citeLines(run, /^(?:group|order) /));
   const waits = [{ fromMs: event.atMs, toMs: nextMs(run, event.atMs, managerActivity), because: text }];
@@ -254,7 +254,7 @@ const transitionFailed: Teller = (event, run) => {
 };
 
 /** The story lines for Pacemaker's decisions and their reasons, keyed by an event's `shows`. */
-export const decisionTellers: Record<string, Teller> = {
+export const decisionDescribers: Record<string, Describer> = {
   decided,
   'attribute-changed': attributeChanged,
   unmanaged,

@@ -1,7 +1,7 @@
 import { reasonsIn, type Quote } from '../../log-lines.ts';
 import type { TimelineEvent } from '../../timeline.ts';
 import { isActive, isPrimary, serversThat, type ClusterState, type ServerState } from '../cluster-state.ts';
-import { longWaitMs, type Run } from './happening.ts';
+import { longWaitMs, type Run } from './story-line.ts';
 
 /** The values that the fields of an event must have. If a list is given, any of its values matches. */
 type Fields = { [Name in keyof TimelineEvent]?: TimelineEvent[Name] | readonly TimelineEvent[Name][] };
@@ -108,7 +108,7 @@ export function quotesOf(
       event.atMs >= fromMs &&
       event.atMs <= toMs &&
       matches(event, quotable) &&
-      !matches(event, { shows: ['barred', 'fault-state', 'failure-expired'] }) &&
+      !matches(event, { shows: ['barred', 'fault-state', 'failure-expired'] }) && // So do these; `barred` means that the migration threshold was reached.
       program.test(event.text) &&
       (resource === undefined || !linkLine.test(event.text)),
   );

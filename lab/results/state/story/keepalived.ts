@@ -12,7 +12,7 @@ import {
   stateAt,
   type Pattern,
 } from './find-events.ts';
-import { longWaitMs, type Run, type Teller, type Wait } from './happening.ts';
+import { longWaitMs, type Run, type Describer, type Wait } from './story-line.ts';
 import {
   inFilesOf,
   joinNotes,
@@ -20,11 +20,11 @@ import {
   settingNames,
   settingOf,
   settingsOf,
-  timerOfWait,
+  matchingTimers,
 } from './name-settings.ts';
 
 /** Describes a change to MASTER. keepalived does not log what its notify scripts do, so problems are inferred from their effects. */
-const becameMaster: Teller = ({ node, atMs }, run) => {
+const becameMaster: Describer = ({ node, atMs }, run) => {
   // If the old master is down or still has the address, it did not hand over, so its advertisements must have timed out.
   const hasTimedOut = Object.entries(stateAt(run, atMs).servers).some(
     ([name, { power, addresses }]) => name !== node && (power !== 'up' || addresses.length > 0),
@@ -68,7 +68,7 @@ const becameMaster: Teller = ({ node, atMs }, run) => {
   const startScript = citeLines(run, /^notify(?:_master)? /, node) ?? 'the notify_master script';
   const likelyCause =
     holder === undefined
-      ? (timerOfWait(run, atMs, toMs, node) ?? startScript)
+      ? (matchingTimers(run, atMs, toMs, node) ?? startScript)
       : stopScriptOf(run, holder, atMs);
   const demoted = after(run, atMs + 1000, (each) => each.kind === 'demoted' && each.node !== node);
   // Count only real demotions: `drbdsetup events2` prints `change` for those, and `exists` for the initial state.
@@ -111,7 +111,7 @@ function stopScriptOf(run: Run, node: string, atMs: number): string {
 }
 
 /** Reports the FAULT state. If no script failed, the log gives no cause, so the `track_*` lines of keepalived.conf are cited. */
-const faultState: Teller = ({ node, atMs }, run) => {
+const faultState: Describer = ({ node, atMs }, run) => {
   const check = before(run, atMs + 1, { shows: 'check-failed', node });
   const script = check !== undefined && check.atMs > atMs - 1000 ? check.resource : undefined;
   const setting = script === undefined ? citeLines(run, /^track_(?!script)/, node) : undefined;
@@ -149,7 +149,7 @@ const faultState: Teller = ({ node, atMs }, run) => {
 };
 
 /** Reports that keepalived declares a vrrp_script failed, which it does after `fall` consecutive failures. */
-const checkFailed: Teller = ({ node, resource = '', atMs, timedOut }, run) => {
+const checkFailed: Describer = ({ node, resource = '', atMs, timedOut }, run) => {
   const text = `the vrrp_script ${resource} ${timedOut === true ? 'times out' : 'fails'} on ${node}`;
   const quotes = quotesOf(run, node, [atMs - 30_000, atMs], { resource });
   const failure = { text, category: 'trouble', quotes } as const;
@@ -181,7 +181,7 @@ const checkFailed: Teller = ({ node, resource = '', atMs, timedOut }, run) => {
 };
 
 /** The story lines for keepalived's decisions, keyed by an event's `kind` or by its more specific label, `shows`. */
-export const keepalivedTellers: Record<string, Teller> = {
+export const keepalivedDescribers: Record<string, Describer> = {
   'became-master': becameMaster,
   'fault-state': faultState,
   'check-failed': checkFailed,

@@ -4,7 +4,7 @@ import { differsBetweenFiles } from '../../implied-settings.ts';
 import type { RunRecord } from '../../record.ts';
 import type { Statement } from '../../twin-facts.ts';
 import { lastEventMs, lastTriggerMs } from './find-events.ts';
-import type { Run } from './happening.ts';
+import type { Run } from './story-line.ts';
 
 type RunSettings = Pick<RunRecord, 'settings' | 'twin'> & {
   events?: readonly { command?: string | undefined }[];
@@ -118,7 +118,7 @@ const excludedTimer =
   /^(?:client\.|op_defaults|deadtime|warntime|timeout$)|fenc|stonith|pcmk_|_timeout$|\.(?:monitor|start|stop|promote|demote)[^.]*\.timeout$/;
 
 /** Cites timers whose value is about the length of a wait. This is a hint at the cause, not proof. */
-export function timerOfWait(run: Run, fromMs: number, toMs: number, server?: string): string | undefined {
+export function matchingTimers(run: Run, fromMs: number, toMs: number, server?: string): string | undefined {
   // Cite nothing if the wait ended just after a fault, a repair or a command: a matching timer would be a coincidence.
   if (
     Math.max(lastTriggerMs(run, toMs + 1), lastEventMs(run, toMs + 1, { kind: 'fault-lifted' })) >

@@ -5,8 +5,8 @@ import { limitOutsideWindows, gapsOf, gapsOfRun, type Gap } from '../../stalls-o
 import type { Period } from '../../timeline.ts';
 import { obstaclesDuring } from '../obstacles.ts';
 import { before, clientsStillWrite, isForeignVolume, nextMs } from './find-events.ts';
-import { isTrouble, longWaitMs, type Happening, type Run, type Wait } from './happening.ts';
-import { happeningsOf } from './happenings.ts';
+import { isTrouble, longWaitMs, type StoryLine, type Run, type Wait } from './story-line.ts';
+import { storyLinesOf } from './story-lines.ts';
 import { connectionTrouble, silentWait } from './silent-waits.ts';
 import { detectionMs } from './name-settings.ts';
 
@@ -15,9 +15,9 @@ export interface Outage extends Gap {
   /** The windows that measured the outage. */
   windows: Window[];
   /** What led to the outage, what happened during it, and what went wrong afterwards. */
-  story: Happening[];
+  story: StoryLine[];
   /** What the scenario did just before; undefined if it did nothing. */
-  trigger: Happening | undefined;
+  trigger: StoryLine | undefined;
   /** Why the outage began or lasted, as clauses that can follow "because"; empty if that is not known. */
   causes: string[];
   unexplainedSeconds: number;
@@ -47,7 +47,7 @@ export function becauseIn(record: RunRecord, fromMs = 0, toMs = Infinity): strin
   return isKnown ? `, because ${longest.causes.join(', and ')}` : '';
 }
 
-const isScenarioAction = ({ category }: Happening): boolean =>
+const isScenarioAction = ({ category }: StoryLine): boolean =>
   category === 'trigger' || category === 'repair';
 
 const overlapMs = (a: Period, fromMs: number, toMs: number): number =>
@@ -81,7 +81,7 @@ function stallsOf(record: RunRecord): Gap[] {
 }
 
 function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
-  const run = happeningsOf(record);
+  const run = storyLinesOf(record);
   const { startMs, endMs, open } = gap;
   const windows = record.windows.filter(({ stalls, worst }) =>
     stalls.some(
@@ -99,16 +99,16 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   // Returns where one outage's story ends and the next begins: at the next fault or command, or 5 s before the next outage.
   const borderAfter = (one: Gap, other: Gap | undefined): number =>
     Math.min(
-      run.happenings.find(({ atMs, category }) => atMs > one.endMs && category === 'trigger' && other)
+      run.storyLines.find(({ atMs, category }) => atMs > one.endMs && category === 'trigger' && other)
         ?.atMs ?? Infinity,
       Math.max(one.endMs, (other?.startMs ?? Infinity) - longWaitMs),
     );
   const [fromMs, toMs] = [previous ? borderAfter(previous, gap) : 0, borderAfter(gap, next)];
   // Also include the scenario's last three actions before this story, because they may still have an effect.
-  const earlier = run.happenings.filter((each) => each.atMs < fromMs && isScenarioAction(each)).slice(-3);
-  const delaysClients = ({ waits = [] }: Happening): boolean =>
+  const earlier = run.storyLines.filter((each) => each.atMs < fromMs && isScenarioAction(each)).slice(-3);
+  const delaysClients = ({ waits = [] }: StoryLine): boolean =>
     waits.some((each) => overlapMs(gap, each.fromMs, each.toMs) > 0 && each.toMs <= endMs);
-  const near = run.happenings.filter(
+  const near = run.storyLines.filter(
     (each) => earlier.includes(each) || delaysClients(each) || (each.atMs >= fromMs && each.atMs < toMs),
   );
   const lastTroubleMs = near.findLast(isTrouble)?.atMs ?? 0;
@@ -129,7 +129,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   const wastedAttempt =
     phases.every(({ name }) => name !== 'unexplained') &&
     connectionTrouble(run, gap, { startMs: (last?.startMs ?? endMs) - lateMs, endMs: endMs - longWaitMs });
-  const end: Happening = {
+  const end: StoryLine = {
     atMs: endMs,
     text: open
       ? `the run ends, and ${who} still cannot write`
@@ -143,7 +143,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
         : undefined,
   };
   // The phase `outage` only says that the clients waited for a fault to end. Add why the cluster did not react.
-  const noReactionLines = phases.flatMap(({ name, startMs: from, endMs: to }): Happening[] => {
+  const noReactionLines = phases.flatMap(({ name, startMs: from, endMs: to }): StoryLine[] => {
     if (name !== 'outage' || from === null || to === null || to - from < longWaitMs || waits.length > 0)
       return [];
     const line = silentWait(run, gap, { startMs: from, endMs: to }, to - from);
@@ -161,7 +161,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
     ({ category, atMs }) => category === 'trigger' && atMs > startMs + shortestMs && atMs < endMs,
   );
   // An action is not the trigger if another stall came in between, or if it is a repair in the outage's last second.
-  const isTrigger = ({ atMs, category }: Happening): boolean =>
+  const isTrigger = ({ atMs, category }: StoryLine): boolean =>
     atMs <= startMs + shortestMs &&
     (category === 'trigger' || atMs < endMs - shortestMs) &&
     !allGaps.some((each) => each.startMs > atMs - shortestMs && each.endMs > atMs && each.endMs <= startMs);
@@ -181,26 +181,26 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   };
 }
 
-/** Returns what the clients waited for, most specific first: from the happenings, the cluster's state, and the phases. */
-function waitsIn(gap: Gap, run: Run & { happenings: Happening[] }, phases: readonly Phase[]): Wait[] {
+/** Returns what the clients waited for, most specific first: from the story, the cluster's state, and the phases. */
+function waitsIn(gap: Gap, run: Run & { storyLines: StoryLine[] }, phases: readonly Phase[]): Wait[] {
   const obstacles = obstaclesDuring(gap, run.history).map((each) => ({ ...each, name: each.obstacle ?? '' }));
   const phaseWaits = [...obstacles, ...phases].flatMap(({ name, startMs, endMs }): Wait[] => {
     const { because } = phaseFacts(name) ?? {};
     return because === undefined ? [] : [{ fromMs: startMs ?? 0, toMs: endMs ?? 0, because }];
   });
-  const happeningWaits = run.happenings
+  const storyWaits = run.storyLines
     .flatMap(({ waits = [], volume }) => (isForeignVolume(run, gap.client, volume) ? [] : waits))
     // A wait that outlasted the outage cannot have caused it, so drop such waits.
     .filter(
       ({ client = gap.client, toMs }) => client === gap.client && (gap.open || toMs <= gap.endMs + lateMs),
     );
-  return [...happeningWaits, ...phaseWaits]
+  return [...storyWaits, ...phaseWaits]
     .filter(({ fromMs, toMs }) => overlapMs(gap, fromMs, toMs) > 0)
     .sort((a, b) => Number(a.isVague ?? false) - Number(b.isVague ?? false));
 }
 
 /** Returns why the cluster stopped the service (if it did), and the waits that each account for over a quarter of the outage. */
-function causesOf(gap: Gap, relevant: readonly Happening[], waits: readonly Wait[]): string[] {
+function causesOf(gap: Gap, relevant: readonly StoryLine[], waits: readonly Wait[]): string[] {
   // Where waits overlap, use the first: they are sorted with the most specific first.
   const becauseAt = (ms: number): string | undefined =>
     waits.find(({ fromMs, toMs }) => fromMs <= ms && ms <= toMs)?.because;
@@ -224,7 +224,7 @@ function causesOf(gap: Gap, relevant: readonly Happening[], waits: readonly Wait
 }
 
 /** Adds the setting that governs each long phase to the story line at the end of the phase, creating the line if necessary. */
-function withPhaseEnds(relevant: readonly Happening[], phases: readonly Phase[], run: Run): Happening[] {
+function withPhaseEnds(relevant: readonly StoryLine[], phases: readonly Phase[], run: Run): StoryLine[] {
   const lines = [...relevant];
   for (const { name, seconds, endMs, governedBy } of phases) {
     if (['held-up', 'trouble', 'outage', 'release'].includes(name)) continue;
@@ -245,12 +245,12 @@ function withPhaseEnds(relevant: readonly Happening[], phases: readonly Phase[],
 
 /** Inserts a line into each long, unexplained gap between two story lines, quoting what the servers logged meanwhile. */
 function withSilentWaits(
-  lines: readonly Happening[],
+  lines: readonly StoryLine[],
   gap: Gap,
   waits: readonly Wait[],
   phases: readonly Phase[],
   run: Run,
-): { story: Happening[]; unexplainedMs: number } {
+): { story: StoryLine[]; unexplainedMs: number } {
   const named = phases.filter(({ name }) => name !== 'unexplained' && name !== 'write');
   const explained = [
     ...waits,
@@ -258,7 +258,7 @@ function withSilentWaits(
   ];
   const inOrder = lines.toSorted((a, b) => a.atMs - b.atMs);
   let unexplainedMs = 0;
-  const story = inOrder.flatMap((line, n): Happening[] => {
+  const story = inOrder.flatMap((line, n): StoryLine[] => {
     const time = { startMs: Math.max(inOrder[n - 1]?.atMs ?? 0, gap.startMs), endMs: line.atMs };
     const lengthMs = Math.max(0, time.endMs - time.startMs);
     const restMs =

@@ -15,7 +15,7 @@ import {
   stateAt,
   matches,
 } from './find-events.ts';
-import { longWaitMs, type Run, type Teller } from './happening.ts';
+import { longWaitMs, type Run, type Describer } from './story-line.ts';
 import { isOff, settingOf, settingsOf, citeLines, settingNames } from './name-settings.ts';
 
 /** DRBD events that are this close together are treated as one incident. */
@@ -27,7 +27,7 @@ function drbdOn({ clients }: Run, node: string, volume: string | undefined): str
   return hasSeveralServices && volume ? `DRBD resource ${volume} on ${node}` : `DRBD on ${node}`;
 }
 
-const replicationLost: Teller = (event, run) => {
+const replicationLost: Describer = (event, run) => {
   const { node, subject, atMs, drbd, kind } = event;
   const replicaOf = (each: TimelineEvent): ReplicaState | undefined =>
     serverAt(run, each.node ?? '', each.atMs)?.replicas[subject];
@@ -68,7 +68,7 @@ const replicationLost: Teller = (event, run) => {
   ];
 };
 
-const diskFailed: Teller = ({ node, subject, atMs }, run) => {
+const diskFailed: Describer = ({ node, subject, atMs }, run) => {
   // DRBD also detaches its disk when it is stopped, which is not a failure.
   const isStop = (each: TimelineEvent): boolean =>
     each.node === node && each.subject === subject && each.drbd?.['change'] === 'destroy';
@@ -96,7 +96,7 @@ const diskFailed: Teller = ({ node, subject, atMs }, run) => {
 };
 
 /** Reports an outdated standby if its peer is then demoted, and no server is promoted for 5 s or more. */
-const outdated: Teller = ({ node, subject, atMs }, run) => {
+const outdated: Describer = ({ node, subject, atMs }, run) => {
   const demoted = after(run, atMs, { kind: 'demoted', subject });
   const isNewState = (each: TimelineEvent): boolean =>
     matches(each, { node, subject }) && (each.drbd?.['disk'] ?? 'Outdated') !== 'Outdated';
@@ -109,7 +109,7 @@ const outdated: Teller = ({ node, subject, atMs }, run) => {
 };
 
 /** Reports a failed or outdated disk, or suspended I/O. They have no event kinds, so they are read from DRBD's state fields. */
-export const drbdChange: Teller = (event, run) => {
+export const drbdChange: Describer = (event, run) => {
   const { node, subject, atMs, drbd = {} } = event;
   if (drbd['disk'] === 'Failed') return diskFailed(event, run);
   if (drbd['disk'] === 'Outdated') return outdated(event, run);
@@ -129,7 +129,7 @@ export const drbdChange: Teller = (event, run) => {
 };
 
 /** Reports a resync if it is aborted, if its target cannot take over until it ends, or if writes stall when it starts. */
-const resync: Teller = ({ node, subject, atMs, drbd }, run) => {
+const resync: Describer = ({ node, subject, atMs, drbd }, run) => {
   const isNewState = ({ drbd: { replication = 'SyncTarget' } = {}, ...each }: TimelineEvent): boolean =>
     each.node === node && each.subject === subject && !replication.includes('Sync');
   const end = after(run, atMs, isNewState);
@@ -158,7 +158,7 @@ const resync: Teller = ({ node, subject, atMs, drbd }, run) => {
 };
 
 /** Reports a promotion. Without DRBD, `subject` is the mount point of a shared disk, or the address of a diskless service. */
-const promoted: Teller = ({ node, subject, atMs, drbd, source }, run) => {
+const promoted: Describer = ({ node, subject, atMs, drbd, source }, run) => {
   const change = run.history.find((each) => each.event.atMs === atMs && each.event.kind === 'promoted');
   if (change === undefined || drbd?.['change'] === 'exists') return [];
   const [other] = Object.entries(change.before.servers).filter(
@@ -191,7 +191,7 @@ const promoted: Teller = ({ node, subject, atMs, drbd, source }, run) => {
   return [{ atMs: behindMs, text: `writes no longer reach ${node}`, category: 'step', quotes }, promotion];
 };
 
-const splitBrain: Teller = ({ node, atMs, shows }, run) => {
+const splitBrain: Describer = ({ node, atMs, shows }, run) => {
   if (atMs - lastEventMs(run, atMs, { shows }) < longWaitMs) return [];
   const text = 'the replicas refuse each other after a split brain';
   const setting = settingOf(run, ['drbd.after-sb-1pri'], 'disconnect');
@@ -201,7 +201,7 @@ const splitBrain: Teller = ({ node, atMs, shows }, run) => {
 /** Returns the DRBD resource in a kernel message such as "drbd web: helper command: ...". */
 const volumeIn = ({ text }: TimelineEvent): string | undefined => /\bdrbd ([^\s:/]+)/.exec(text)?.[1];
 
-const handlerCalled: Teller = (event, run) => {
+const handlerCalled: Describer = (event, run) => {
   const { node, resource = '', atMs } = event;
   const volume = volumeIn(event);
   const isEnd = (each: TimelineEvent): boolean =>
@@ -218,7 +218,7 @@ const handlerCalled: Teller = (event, run) => {
 };
 
 /** Reports a constraint placed by the fence-peer handler. It only keeps clients waiting once the allowed server has been demoted. */
-const constraintPlaced: Teller = ({ node, atMs }, run) => {
+const constraintPlaced: Describer = ({ node, atMs }, run) => {
   const text = `the fence-peer handler of DRBD allows a promotion only on ${node}`;
   const fromMs = nextMs(run, atMs, { kind: 'demoted', node });
   const toMs = Math.min(
@@ -237,7 +237,7 @@ const constraintPlaced: Teller = ({ node, atMs }, run) => {
 };
 
 /** The story lines for DRBD events, keyed by an event's `shows` or `kind`. */
-export const replicaTellers: Record<string, Teller> = {
+export const replicaDescribers: Record<string, Describer> = {
   'replication-lost': replicationLost,
   'replication-connected': () => [{ text: 'the replicas connect', category: 'detail' }],
   'resync-started': resync,

@@ -19,7 +19,7 @@ import {
   lastTriggerMs,
   type Pattern,
 } from './find-events.ts';
-import { longWaitMs, type Happening, type Run, type Teller, type Wait } from './happening.ts';
+import { longWaitMs, type StoryLine, type Run, type Describer, type Wait } from './story-line.ts';
 import {
   definitionOf,
   isOff,
@@ -28,7 +28,7 @@ import {
   settingNames,
   settingOf,
   settingsOf,
-  timerOfWait,
+  matchingTimers,
   joinNotes,
   msOf,
 } from './name-settings.ts';
@@ -114,7 +114,7 @@ function primaryPeer(run: Run, node: string, timesMs: readonly number[]): string
 }
 
 /** Reports a start, stop, promotion or demotion that was slow, failed or never ended. */
-const action: Teller = (begun, run) => {
+const action: Describer = (begun, run) => {
   const { node, subject, atMs, kind, action = kind === 'resource-starting' ? 'start' : 'stop' } = begun;
   const isStop = kind === 'resource-stopping';
   const downMs = nextDownMs(run, node, atMs);
@@ -142,7 +142,7 @@ const action: Teller = (begun, run) => {
     const took = end === undefined ? 'does not end' : `takes ${inSeconds(endMs - atMs)}`;
     const waits = [{ fromMs: atMs, toMs: end ? endMs : downMs, because: `${what} ${took}${reason}` }];
     const category = endMs - atMs >= verySlowMs || end === undefined ? 'trouble' : 'step';
-    const setting = timerOfWait(run, atMs, endMs, node);
+    const setting = matchingTimers(run, atMs, endMs, node);
     return [
       { ...start, category, waits, resource: action === 'promote' ? undefined : subject },
       ...(end ? [{ atMs: endMs, text: `${what} ends`, category: 'step' as const, setting }] : []),
@@ -192,7 +192,7 @@ const action: Teller = (begun, run) => {
 };
 
 /** Reports when Pacemaker first notices a failed resource. The scheduler repeats the line with each decision. */
-const monitorFailed: Teller = (event, run) => {
+const monitorFailed: Describer = (event, run) => {
   const { resource = '', server = '', timedOut, ms = 0, atMs: decidedMs } = event;
   // Compare the lines without the clone instance number (`:0`), which can change between decisions.
   const keyOf = ({ text }: TimelineEvent): string => text.replace(/:\d+ on /, ' on ');
@@ -227,7 +227,7 @@ const monitorFailed: Teller = (event, run) => {
     stopsService && reactedMs < sinceMs ? [{ fromMs, toMs: atMs, because, phase: 'monitor' }] : [];
   const setting = joinNotes(timer, onFailOf(run, resource, 'monitor'));
   const failedMs = result?.shows === 'monitor-result' ? result.atMs : atMs;
-  const lines: Happening[] = [
+  const lines: StoryLine[] = [
     { atMs: failedMs, text, category: 'trouble', setting, quotes, stopsService, waits, resource },
   ];
   if (isLate) lines.push(lateReaction(run, atMs, decidedMs));
@@ -243,17 +243,17 @@ const monitorFailed: Teller = (event, run) => {
 };
 
 /** Reports a late reaction to a failed monitor. Pacemaker waits for all running actions first, even of unrelated resources. */
-function lateReaction(run: Run, fromMs: number, toMs: number): Happening {
+function lateReaction(run: Run, fromMs: number, toMs: number): StoryLine {
   const ended = before(run, toMs, { kind: ['resource-started', 'resource-stopped', 'resource-failed'] });
   const isBusy = ended !== undefined && toMs - ended.atMs < 1000;
   const text = `Pacemaker does not react ${isBusy ? `while it is busy with ${ended.subject ?? ''}` : 'at once'}`;
-  const setting = isBusy ? undefined : timerOfWait(run, fromMs, toMs);
+  const setting = isBusy ? undefined : matchingTimers(run, fromMs, toMs);
   const waits: Wait[] = [{ fromMs, toMs, because: text, phase: 'decide', isVague: !isBusy }];
   return { atMs: fromMs, text, category: 'trouble', setting, waits };
 }
 
 /** Reports that haresources differs between the servers: the group taken over has extra or reordered entries. */
-const differentGroup: Teller = ({ node, subject, atMs, value = '' }, run) => {
+const differentGroup: Describer = ({ node, subject, atMs, value = '' }, run) => {
   const { node: peer = node, value: released = value } =
     before(run, atMs, { kind: 'release-begun', subject }) ?? {};
   const entries = value.split(' ').filter((each) => !released.split(' ').includes(each));
@@ -264,7 +264,7 @@ const differentGroup: Teller = ({ node, subject, atMs, value = '' }, run) => {
 };
 
 /** Reports a resource that heartbeat does not start during a takeover, although it was not running on that server. */
-const skippedResources: Teller = ({ node, subject, atMs, value }, run) => {
+const skippedResources: Describer = ({ node, subject, atMs, value }, run) => {
   const end = after(run, atMs, hasFailed, { node, kind: ['takeover-complete', 'takeover-failed'] });
   const server = serverAt(run, node, atMs);
   if (value === undefined || end?.node !== node || !server || isPrimary(server)) return [];
@@ -297,7 +297,7 @@ const skippedResources: Teller = ({ node, subject, atMs, value }, run) => {
 };
 
 /** Reports only the first error of a file system, and its first mount with errors, because both replicas show the same errors. */
-const fileSystem: Teller = (event, run) => {
+const fileSystem: Describer = (event, run) => {
   const { node, resource = '', atMs, shows } = event;
   const isMount = (each: TimelineEvent): boolean =>
     nextMs(run, each.atMs - 1000, { kind: 'mounted', node: each.node }) < each.atMs + 1000;
@@ -318,7 +318,7 @@ const fileSystem: Teller = (event, run) => {
 };
 
 /** The story lines for resources and their agents, keyed by an event's `shows` or `kind`. */
-export const resourceTellers: Record<string, Teller> = {
+export const resourceDescribers: Record<string, Describer> = {
   'resource-starting': action,
   'resource-stopping': action,
   'monitor-failed': monitorFailed,

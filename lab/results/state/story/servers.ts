@@ -16,7 +16,7 @@ import {
   isServed,
   hadService,
 } from './find-events.ts';
-import { longWaitMs, type Run, type Teller } from './happening.ts';
+import { longWaitMs, type Run, type Describer } from './story-line.ts';
 import {
   citeLines,
   detectionMs,
@@ -25,7 +25,7 @@ import {
   settingOf,
   settingsOf,
   joinNotes,
-  timerOfWait,
+  matchingTimers,
 } from './name-settings.ts';
 
 const faultWords: Readonly<Partial<Record<string, readonly [injected: string, healed?: string]>>> = {
@@ -36,7 +36,7 @@ const faultWords: Readonly<Partial<Record<string, readonly [injected: string, he
   freeze: ['is paused', 'resumes'],
 };
 
-const fault: Teller = ({ kind, node, subject, shows, atMs, text }, run) => {
+const fault: Describer = ({ kind, node, subject, shows, atMs, text }, run) => {
   const known = Object.hasOwn(faultWords, subject) ? faultWords[subject] : undefined;
   const isInjected = kind === 'fault-injected';
   const words = known?.[isInjected ? 0 : 1];
@@ -58,7 +58,7 @@ const fault: Teller = ({ kind, node, subject, shows, atMs, text }, run) => {
   ];
 };
 
-const operatorCommand: Teller = (event, run) => {
+const operatorCommand: Describer = (event, run) => {
   const { node, title = '', command = '' } = event;
   const line = `# ${withoutSecrets(command).replace(/\s+/g, ' ')}`;
   const quotes = [{ node, program: '', text: line, isTrouble: false, times: 1 }];
@@ -77,7 +77,7 @@ const operatorCommand: Teller = (event, run) => {
 const silentSince = (run: Run, atMs: number): number =>
   Math.max(lastTriggerMs(run, atMs), lastEventMs(run, atMs, { kind: ['fenced', 'reset-itself'] }));
 
-const peerDead: Teller = ({ node, subject, atMs }, run) => {
+const peerDead: Describer = ({ node, subject, atMs }, run) => {
   const peer = serverAt(run, subject, atMs);
   if (subject === node || peer === undefined || peer.declaredDead) return [];
   const fromMs = silentSince(run, atMs);
@@ -113,7 +113,7 @@ const peerDead: Teller = ({ node, subject, atMs }, run) => {
 };
 
 /** Reports a long delay between the start of a cluster manager and the takeover. After a boot, the boot phases cover this instead. */
-const managerBegun: Teller = ({ node, atMs, resource = '' }, run) => {
+const managerBegun: Describer = ({ node, atMs, resource = '' }, run) => {
   const toMs = nextMs(run, atMs, {
     kind: ['peer-dead', 'takeover-begun', 'became-master', 'resource-starting'],
   });
@@ -126,7 +126,7 @@ const managerBegun: Teller = ({ node, atMs, resource = '' }, run) => {
   const setting =
     nextMs(run, atMs, { shows: 'no-dc-found' }) < toMs
       ? (settingOf(run, ['property.dc-deadtime'], '20s') ?? 'dc-deadtime')
-      : (citeLines(run, 'vrrp_startup_delay', node) ?? timerOfWait(run, atMs, toMs, node));
+      : (citeLines(run, 'vrrp_startup_delay', node) ?? matchingTimers(run, atMs, toMs, node));
   return [{ text, category: 'trouble', setting, waits }];
 };
 
@@ -138,7 +138,7 @@ function fenceDelaysOf(run: Run, server: string, atMs: number): string | undefin
   return settingsOf(run, [...(device === undefined ? [] : delays), ...(isSlow ? ['fence.actSeconds'] : [])]);
 }
 
-const fenced: Teller = ({ node, subject, atMs }, run) => {
+const fenced: Describer = ({ node, subject, atMs }, run) => {
   const state = stateAt(run, atMs);
   const victim = state.servers[subject];
   // Call the victim healthy only if no running server has a fault and no command (`order`) ran: either may cause a partition.
@@ -166,7 +166,7 @@ const fenced: Teller = ({ node, subject, atMs }, run) => {
   ];
 };
 
-const fenceFailed: Teller = ({ node, subject, atMs, timedOut, text: logged }, run) => {
+const fenceFailed: Describer = ({ node, subject, atMs, timedOut, text: logged }, run) => {
   const text = `fencing of ${subject} ${timedOut === true ? 'times out' : 'fails'}`;
   const fromMs = before(run, atMs, { shows: 'to-be-fenced', server: subject })?.atMs ?? atMs;
   const toMs = nextMs(run, atMs, { kind: ['fence-confirmed', 'peer-active'], subject });
@@ -189,7 +189,7 @@ const fenceFailed: Teller = ({ node, subject, atMs, timedOut, text: logged }, ru
 };
 
 /** Reports that Pacemaker considers a server fenced. With SBD, this is the only evidence: there is no `fenced` event. */
-const fenceConfirmed: Teller = ({ subject, atMs }, run) => {
+const fenceConfirmed: Describer = ({ subject, atMs }, run) => {
   const last = before(run, atMs, { kind: ['fenced', 'fence-confirmed'], subject });
   if (last !== undefined && atMs - last.atMs < 1000) return [];
   if (last?.kind === 'fenced')
@@ -209,7 +209,7 @@ function runningHandler(run: Run, node: string, atMs: number): string | undefine
 
 /** Reports that a server crashed, halted or reset itself, or that its Pacemaker exited, and quotes its last log lines. */
 const stoppedItself =
-  (words: (node: string) => string): Teller =>
+  (words: (node: string) => string): Describer =>
   ({ node, atMs, kind }, run) => {
     if (kind === 'kernel-crashed' && before(run, atMs, { kind, node })) return [];
     // SBD also resets a server at once, without its watchdog, when another server asks for that through the disk.
@@ -224,7 +224,7 @@ const stoppedItself =
     ];
   };
 
-const withoutQuorum: Teller = ({ node, atMs, shows }, run) => {
+const withoutQuorum: Describer = ({ node, atMs, shows }, run) => {
   const acquired = { kind: 'quorum-acquired', node } as const;
   const waitsForAll = shows === 'waits-for-all';
   // Only Pacemaker reports quorum, and its start may be delayed. Corosync's wait is over once all peers see the server as a member.
@@ -255,7 +255,7 @@ const withoutQuorum: Teller = ({ node, atMs, shows }, run) => {
 };
 
 /** The story lines for faults, commands, membership and fencing, keyed by an event's `shows` or `kind`. */
-export const serverTellers: Record<string, Teller> = {
+export const serverDescribers: Record<string, Describer> = {
   'fault-injected': fault,
   'fault-lifted': fault,
   order: operatorCommand,

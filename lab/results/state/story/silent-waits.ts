@@ -16,13 +16,13 @@ import {
   after,
   type Pattern,
 } from './find-events.ts';
-import { longWaitMs, type Happening, type Run } from './happening.ts';
+import { longWaitMs, type StoryLine, type Run } from './story-line.ts';
 import {
   definitionOf,
   citeLines,
   managerOf,
   possibly,
-  timerOfWait,
+  matchingTimers,
   msOf,
   settingNames,
   settingOf,
@@ -180,7 +180,7 @@ function actionsIn(run: Run, { startMs, endMs }: Period): string | undefined {
  * if a cause was found, e.g. a series of short Pacemaker actions, a missing address, or a server that rejects its clients.
  * @param unexplainedMs the unexplained part of `time`
  */
-export function silentWait(run: Run, outage: Outage, time: Period, unexplainedMs: number): Happening {
+export function silentWait(run: Run, outage: Outage, time: Period, unexplainedMs: number): StoryLine {
   const { startMs, endMs } = time;
   const length = inSeconds(endMs - startMs);
   // If a command or a fault came just before the wait, quote the logs from that moment on.
@@ -194,7 +194,7 @@ export function silentWait(run: Run, outage: Outage, time: Period, unexplainedMs
       ? logged
       : quotesOf(run, previous.node, [begunMsOf(run, previous), previous.atMs + 1000]);
   const line = { atMs: startMs, category: 'trouble', quotes } as const;
-  const explained = (text: string, toMs = endMs): Happening => ({
+  const explained = (text: string, toMs = endMs): StoryLine => ({
     ...line,
     text,
     waits: [{ fromMs: startMs, toMs, because: text }],
@@ -227,7 +227,7 @@ export function silentWait(run: Run, outage: Outage, time: Period, unexplainedMs
       ? 'check routes, firewalls and ARP entries'
       : joinNotes(possibly(citeLines(run, 'vrrp_strict', server)), blindSpotOf(run, outage, true));
   const setting =
-    timerOfWait(run, startMs, endMs) ??
+    matchingTimers(run, startMs, endMs) ??
     (staysOnOneServer ? (connectionTrouble(run, outage, time) ?? suspects) : undefined);
   const unknown = { ...line, text, setting, isUnnoticed: staysOnOneServer };
   // If an operator command ran, the manager was idle and no problem was logged, quote progress messages, e.g. of a backup.

@@ -3,9 +3,9 @@ import { expect } from 'chai';
 import { withDetails } from '../../../../lab/results/event-details.ts';
 import { reportsTrouble } from '../../../../lab/results/log-lines.ts';
 import { inFilesOf } from '../../../../lab/results/state/story/name-settings.ts';
-import { happeningsOf } from '../../../../lab/results/state/story/happenings.ts';
+import { storyLinesOf } from '../../../../lab/results/state/story/story-lines.ts';
 import { outagesOf } from '../../../../lab/results/state/story/outages.ts';
-import { withProvenPhases } from '../../../../lab/run/analysis/proven-phases.ts';
+import { withVerifiedPhases } from '../../../../lab/run/analysis/verified-phases.ts';
 import { explain } from '../../../../reports/run/explain.ts';
 import { renderExplanation } from '../../../../reports/run/explain/text.ts';
 import { renderHtml } from '../../../../reports/run/html.ts';
@@ -51,7 +51,7 @@ describe('the gallery of real failures', () => {
           window.stallSeconds ?? 0,
           1e-6,
         );
-      expect(withProvenPhases(record).windows).to.deep.equal(record.windows);
+      expect(withVerifiedPhases(record).windows).to.deep.equal(record.windows);
     });
 
   for (const [name, words] of Object.entries({
@@ -296,13 +296,13 @@ describe('the gallery of real failures', () => {
   it("does not take the end of another resource's handler for the end of a hanging one", () => {
     const run = galleryRun('first-service-stays');
     const isKept = ({ text }: { text: string }) => !text.includes('fence-peer orders exit');
-    const { happenings } = happeningsOf({
+    const { storyLines } = storyLinesOf({
       ...run,
       events: run.events.filter(isKept),
       logs: run.logs?.filter(isKept) ?? [],
     });
     expect(
-      happenings.filter(({ text }) => text.includes('runs its handler')).map(({ text }) => text),
+      storyLines.filter(({ text }) => text.includes('runs its handler')).map(({ text }) => text),
     ).to.deep.equal(['DRBD resource orders on left runs its handler fence-peer, which does not return']);
   });
 

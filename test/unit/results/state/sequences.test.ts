@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect } from 'chai';
 import { explainStall } from '../../../../lab/run/analysis/explain-stall.ts';
-import { withProvenPhases } from '../../../../lab/run/analysis/proven-phases.ts';
+import { withVerifiedPhases } from '../../../../lab/run/analysis/verified-phases.ts';
 import { withStaleArp } from '../../../../lab/run/analysis/stale-arp.ts';
 import { markersOf } from '../../../../lab/run/analysis/window-markers.ts';
 import { serviceOnExpectedNode } from '../../../../lab/checks/service-on-expected-node.ts';
@@ -15,8 +15,8 @@ import { parseRecord, type Phase, type RunRecord } from '../../../../lab/results
 import type { Takeover } from '../../../../lab/stack.ts';
 import { phase } from '../../../../lab/stack/phase-marker.ts';
 import { historyOf } from '../../../../lab/results/state/history.ts';
-import { isTrouble } from '../../../../lab/results/state/story/happening.ts';
-import { happeningsOf } from '../../../../lab/results/state/story/happenings.ts';
+import { isTrouble } from '../../../../lab/results/state/story/story-line.ts';
+import { storyLinesOf } from '../../../../lab/results/state/story/story-lines.ts';
 import { preventionSentence } from '../../../../reports/run/findings.ts';
 import { unavoidableStallSentence, verdictSentence } from '../../../../reports/run/verdict.ts';
 import { changesOf } from '../../../../reports/run/changes.ts';
@@ -66,7 +66,7 @@ function cutAgain(record: RunRecord, cause: 'none' | 'node-lost' = 'none'): Phas
     markersOf: (episode) =>
       withStaleArp(markersOf(request, episode, events, phasesOf), episode, record.events),
   });
-  return withProvenPhases({ ...record, windows: [{ ...window, phases }] }).phases;
+  return withVerifiedPhases({ ...record, windows: [{ ...window, phases }] }).phases;
 }
 
 const longOnes = (phases: readonly Phase[]): string =>
@@ -129,8 +129,8 @@ describe('a stall with several faults', () => {
         blameless && `For ${blameless} s of it, no server could have served safely.`,
       );
       expect(
-        happeningsOf(record)
-          .happenings.filter(isTrouble)
+        storyLinesOf(record)
+          .storyLines.filter(isTrouble)
           .map(({ text }) => text),
       ).to.deep.equal(incidents);
     });
@@ -138,7 +138,7 @@ describe('a stall with several faults', () => {
   it('is cut again in a record that booked the boots of both servers to the mount', () => {
     const old = recordOf('crash-in-takeover-older');
     expect(longOnes(old.phases)).to.equal('detect 6, fence 5, mount 32');
-    expect(longOnes(withProvenPhases(old).phases)).to.equal(
+    expect(longOnes(withVerifiedPhases(old).phases)).to.equal(
       'detect 6, fence 5, server-boot 4, wait-for-peer 6, form 18, mount 3',
     );
   });
@@ -234,7 +234,7 @@ describe('a stall after two servers had the address', () => {
 
   it('does not blame the back-off of TCP for the time in which the client got no answer', () => {
     expect(longOnes(split.windows[1]?.phases ?? [])).to.match(/form 12, reconnect 41$/);
-    expect(longOnes(withProvenPhases(split).windows[1]?.phases ?? [])).to.match(
+    expect(longOnes(withVerifiedPhases(split).windows[1]?.phases ?? [])).to.match(
       /form 12, unexplained 7, reconnect 34$/,
     );
   });

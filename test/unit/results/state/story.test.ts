@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import type { TimelineEvent } from '../../../../lab/results/timeline.ts';
-import { isTrouble } from '../../../../lab/results/state/story/happening.ts';
-import { happeningsOf } from '../../../../lab/results/state/story/happenings.ts';
+import { isTrouble } from '../../../../lab/results/state/story/story-line.ts';
+import { storyLinesOf } from '../../../../lab/results/state/story/story-lines.ts';
 import { historyOf } from '../../../../lab/results/state/history.ts';
 import { msOf } from '../../../../lab/results/state/story/name-settings.ts';
 import { outagesOf } from '../../../../lab/results/state/story/outages.ts';
@@ -60,8 +60,8 @@ function runOf(events: TimelineEvent[], settings: RunRecord['settings'] = { toke
 }
 
 const troubles = (events: TimelineEvent[], settings?: RunRecord['settings']) =>
-  happeningsOf(runOf(events, settings))
-    .happenings.filter(isTrouble)
+  storyLinesOf(runOf(events, settings))
+    .storyLines.filter(isTrouble)
     .map(
       ({ text, category, setting }) =>
         `${text}${category === 'serious' ? '!' : ''}${setting ? ` [${setting}]` : ''}`,
@@ -82,7 +82,7 @@ describe('the facts behind a story', () => {
       event(3, 'nfs01', 'manager-started'),
       event(20, 'nfs02', 'peer-dead', 'nfs01'),
     ];
-    const texts = happeningsOf(runOf(events, { deadtime: 10 })).happenings.map(({ text }) => text);
+    const texts = storyLinesOf(runOf(events, { deadtime: 10 })).storyLines.map(({ text }) => text);
     expect(texts).to.include('nfs02 declares nfs01 dead, although nfs01 runs');
   });
 
@@ -90,7 +90,7 @@ describe('the facts behind a story', () => {
     const events = ['cut of eth1', 'cut of eth2', 'cut of eth2 ends', 'cut of eth1 ends'].map((text, n) =>
       event(11 + n, 'nfs01', n < 2 ? 'fault-injected' : 'fault-lifted', 'link-cut', text),
     );
-    const repairs = happeningsOf(runOf(events)).happenings.filter(({ category }) => category === 'repair');
+    const repairs = storyLinesOf(runOf(events)).storyLines.filter(({ category }) => category === 'repair');
     expect(repairs.map(({ text }) => text)).to.deep.equal([
       'the fault “cut of eth2” ends',
       'the fault “cut of eth1” ends',

@@ -1,32 +1,32 @@
 import { withMachineNames } from '../../event-details.ts';
 import type { RunRecord } from '../../record.ts';
 import { historyOf } from '../history.ts';
-import { addressTellers } from './addresses.ts';
-import { isSame, type Happening, type Run, type Teller } from './happening.ts';
-import { decisionTellers } from './decisions.ts';
-import { keepalivedTellers } from './keepalived.ts';
-import { drbdChange, replicaTellers } from './replicas.ts';
-import { resourceTellers } from './resources.ts';
-import { serverTellers } from './servers.ts';
+import { addressDescribers } from './addresses.ts';
+import { isSame, type StoryLine, type Run, type Describer } from './story-line.ts';
+import { decisionDescribers } from './decisions.ts';
+import { keepalivedDescribers } from './keepalived.ts';
+import { drbdChange, replicaDescribers } from './replicas.ts';
+import { resourceDescribers } from './resources.ts';
+import { serverDescribers } from './servers.ts';
 
-const tellers = new Map<string, Teller>(
+const describers = new Map<string, Describer>(
   [
-    serverTellers,
-    resourceTellers,
-    decisionTellers,
-    replicaTellers,
-    addressTellers,
-    keepalivedTellers,
-  ].flatMap(Object.entries<Teller>),
+    serverDescribers,
+    resourceDescribers,
+    decisionDescribers,
+    replicaDescribers,
+    addressDescribers,
+    keepalivedDescribers,
+  ].flatMap(Object.entries<Describer>),
 );
 
-type RunWithStory = Run & { happenings: Happening[] };
+type RunWithStory = Run & { storyLines: StoryLine[] };
 
 /** Caches the result for each record, because a report asks for it many times. */
 const cache = new WeakMap<object, RunWithStory>();
 
 /** Returns what happened in a run, in order of time, together with the underlying events and state changes. */
-export function happeningsOf(record: RunRecord): RunWithStory {
+export function storyLinesOf(record: RunRecord): RunWithStory {
   const result = cache.get(record) ?? buildStory(record);
   cache.set(record, result);
   return result;
@@ -37,8 +37,8 @@ function buildStory(record: RunRecord): RunWithStory {
   const run = { ...record, events, history: historyOf(record) };
   const eventLines = events.flatMap((event) => {
     const { kind, shows = '', node = 'a server', subject = 'a resource', atMs } = event;
-    const teller = tellers.get(shows) ?? tellers.get(kind) ?? (event.drbd && drbdChange);
-    return (teller?.({ ...event, node, subject }, run) ?? []).map((each) => ({
+    const describer = describers.get(shows) ?? describers.get(kind) ?? (event.drbd && drbdChange);
+    return (describer?.({ ...event, node, subject }, run) ?? []).map((each) => ({
       atMs,
       volume: event.drbd && subject,
       ...each,
@@ -47,21 +47,21 @@ function buildStory(record: RunRecord): RunWithStory {
   const boots = run.history.flatMap(({ event: { atMs }, before, state }) =>
     Object.entries(state.servers)
       .filter(([name, { power }]) => power === 'up' && before.servers[name]?.power === 'booting')
-      .map(([name]): Happening => ({ atMs, text: `${name} has booted`, category: 'detail' })),
+      .map(([name]): StoryLine => ({ atMs, text: `${name} has booted`, category: 'detail' })),
   );
   const all = [...eventLines, ...boots].sort((a, b) => a.atMs - b.atMs);
   // Several observers may report the same thing, so drop duplicates.
-  const happenings = all.filter(
+  const storyLines = all.filter(
     (each, n) =>
       !all
         .slice(Math.max(0, n - 10), n)
         .some((earlier) => isSame(earlier, each) && each.atMs - earlier.atMs < 500),
   );
-  return { ...run, happenings: happenings.reduce(withCommandMerged, []) };
+  return { ...run, storyLines: storyLines.reduce(withCommandMerged, []) };
 }
 
 /** Appends a line to a story. A command that runs on several machines at once gets a single line. */
-function withCommandMerged(story: Happening[], next: Happening): Happening[] {
+function withCommandMerged(story: StoryLine[], next: StoryLine): StoryLine[] {
   const last = story.at(-1);
   const [[one] = [], [other] = []] = [last?.quotes, next.quotes];
   const isAtOnce = next.category === 'trigger' && last !== undefined && next.atMs - last.atMs < 500;

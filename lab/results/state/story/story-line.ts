@@ -5,7 +5,7 @@ import type { TimelineEvent } from '../../timeline.ts';
 import type { StateChange } from '../history.ts';
 
 /** One line in the story of a run. The story is the chronological account that reports print for an outage. */
-export interface Happening {
+export interface StoryLine {
   atMs: number;
   /** A clause in the present tense, e.g. `app2 fences app1`. */
   text: string;
@@ -22,7 +22,7 @@ export interface Happening {
   volume?: string | undefined;
   /** The related log lines, or the operator's command. */
   quotes?: Quote[];
-  /** This happening makes the cluster stop the service. */
+  /** This event makes the cluster stop the service. */
   stopsService?: boolean;
   /** A server that was still running is fenced. A report mentions that even if the clients did not notice. */
   endsRunningServer?: boolean;
@@ -31,9 +31,9 @@ export interface Happening {
   isUnnoticed?: boolean;
   /** Nothing listens on the port of the service. */
   isRefusing?: boolean;
-  /** This happening can cause data loss. */
+  /** This event can cause data loss. */
   risksData?: boolean;
-  /** The periods in which this happening kept clients waiting. */
+  /** The periods in which this event kept clients waiting. */
   waits?: Wait[];
 }
 
@@ -58,17 +58,17 @@ export interface Run extends Pick<RunRecord, 'settings' | 'twin' | 'clients'> {
 }
 
 /** A function that turns one event into story lines. A line without `atMs` gets the time of the event. */
-export type Teller = (
+export type Describer = (
   event: TimelineEvent & { node: string; subject: string },
   run: Run,
-) => (Omit<Happening, 'atMs'> & { atMs?: number })[];
+) => (Omit<StoryLine, 'atMs'> & { atMs?: number })[];
 
 /** The story tries to explain waits of at least this length. */
 export const longWaitMs = 5000;
 
-export const isTrouble = ({ category }: Pick<Happening, 'category'>): boolean =>
+export const isTrouble = ({ category }: Pick<StoryLine, 'category'>): boolean =>
   category === 'trouble' || category === 'serious';
 
 /** Returns true if two story lines are duplicates. For operator commands, the quoted command lines must match too. */
-export const isSame = (a: Happening, b: Happening): boolean =>
+export const isSame = (a: StoryLine, b: StoryLine): boolean =>
   a.text === b.text && (a.category !== 'trigger' || a.quotes?.[0]?.text === b.quotes?.[0]?.text);

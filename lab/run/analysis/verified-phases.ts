@@ -5,9 +5,9 @@ import type { TimelineEvent } from '../../results/timeline.ts';
 import { hasAddress, hasPrimary, serversThat } from '../../results/state/cluster-state.ts';
 import { busyMs, periodsOf } from '../../results/state/history.ts';
 import { obstaclesDuring } from '../../results/state/obstacles.ts';
-import { longWaitMs, type Wait } from '../../results/state/story/happening.ts';
+import { longWaitMs, type Wait } from '../../results/state/story/story-line.ts';
 import { isForeignVolume, before, lastEventMs } from '../../results/state/story/find-events.ts';
-import { happeningsOf } from '../../results/state/story/happenings.ts';
+import { storyLinesOf } from '../../results/state/story/story-lines.ts';
 import {
   inFilesOf,
   joinNotes,
@@ -25,8 +25,8 @@ import { relabelled, withoutSetting } from './cut-into-phases.ts';
  * failure gets its own phase, e.g. `failed-stop`. A phase that the events do not confirm is relabelled, usually as `unexplained`.
  * A phase's `governedBy` is the setting that the report blames for its length; it is corrected here too.
  */
-export function withProvenPhases(record: RunRecord): RunRecord {
-  const { happenings, history } = happeningsOf(record);
+export function withVerifiedPhases(record: RunRecord): RunRecord {
+  const { storyLines, history } = storyLinesOf(record);
   const windows = record.windows.map((window): Window => {
     const stall = window.stalls.find(({ client }) => client === window.worst);
     // Add missing phases for obstacles such as `no-quorum`. Records from early versions of lab do not have them.
@@ -42,9 +42,9 @@ export function withProvenPhases(record: RunRecord): RunRecord {
         toMs,
         evidence: until?.text ?? '',
       }));
-    // Each line of the story (a "happening") lists the periods in which it kept clients waiting.
-    const storyWaits = happenings.flatMap(({ waits = [], text, setting, volume }) =>
-      (isForeignVolume(happeningsOf(record), window.worst, volume) ? [] : waits)
+    // Each line of the story lists the periods in which it kept clients waiting.
+    const storyWaits = storyLines.flatMap(({ waits = [], text, setting, volume }) =>
+      (isForeignVolume(storyLinesOf(record), window.worst, volume) ? [] : waits)
         .filter(({ client = window.worst }) => client === window.worst)
         .map((wait, n) => ({ ...wait, evidence: text, governedBy: n === 0 ? setting : undefined })),
     );
@@ -190,7 +190,7 @@ const actionPhases = ['decide', 'release', 'promote', 'mount', 'address', 'serve
 
 /** Relabels a phase, or removes the setting that it blames, if the events do not confirm it. */
 function relabelIfUnconfirmed(phase: Phase, window: Window, record: RunRecord): Phase[] {
-  const { history } = happeningsOf(record);
+  const { history } = storyLinesOf(record);
   const { name, startMs, endMs, includes } = phase;
   if (startMs === null || endMs === null) return [phase];
   const eventSince = (fromMs: number, test: (event: TimelineEvent) => boolean): TimelineEvent | undefined =>
@@ -212,7 +212,7 @@ function relabelIfUnconfirmed(phase: Phase, window: Window, record: RunRecord): 
   const fenced = eventSince(startMs, ({ kind }) => kind === 'fence-confirmed');
   if (name === 'detect' && fenced !== undefined) {
     const lastBeforeStall = before(
-      happeningsOf(record),
+      storyLinesOf(record),
       startMs,
       { shows: 'to-be-fenced', server: fenced.subject },
       { kind: 'fence-confirmed' },
@@ -278,13 +278,13 @@ function relabelIfUnconfirmed(phase: Phase, window: Window, record: RunRecord): 
 function splitOffDowntime(phase: Phase, client: string | null, record: RunRecord): Phase[] {
   const { name, startMs, endMs } = phase;
   if (startMs === null || endMs === null || !['reconnect', 'resume'].includes(name)) return [phase];
-  const run = happeningsOf(record);
+  const run = storyLinesOf(record);
   const withoutAddress = periodsOf(run.history, startMs, endMs).filter(
     ({ state, until }) =>
       until?.event.kind === 'address-added' && serversThat(state, hasAddress).length === 0,
   );
   // Use only the waits of this client that have a specific, known cause.
-  const waits = run.happenings
+  const waits = run.storyLines
     .flatMap((each) => each.waits ?? [])
     .filter((each) => each.isVague !== true && (each.client ?? client) === client && each.toMs > startMs);
   const stillDownTimes = [...withoutAddress, ...waits].map(({ toMs }) => toMs);
