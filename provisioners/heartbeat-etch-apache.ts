@@ -54,7 +54,7 @@ function cluster(values: Settings): ClusterModel {
         addresses: serviceAddresses,
         tcpPort: layout.port,
         path: '/',
-        needsPreferred: values['autoFailback'] === true,
+        mustRunOnPreferred: values['autoFailback'] === true,
         mountPoint: layout.mountPoint,
         parts: [
           ...serviceAddresses.map(addressPart),

@@ -73,7 +73,7 @@ function cluster(values: Settings): ClusterModel {
         title: 'iSCSI',
         tcpPort: iscsiPort,
         path: layout.iqn,
-        needsPreferred: flagSetting(values, 'autoFailback'),
+        mustRunOnPreferred: flagSetting(values, 'autoFailback'),
         mountPoint: layout.mountPoint,
         parts: [
           addressPart(layout.service),

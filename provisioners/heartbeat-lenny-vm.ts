@@ -109,7 +109,7 @@ function vmService(values: Settings): ServiceModel {
     title: vm,
     tcpPort: port,
     path: '/', // The path of the URL that the clients ask for.
-    needsPreferred: flagSetting(values, 'autoFailback'), // If true, the cluster is healthy only while the first server is active.
+    mustRunOnPreferred: flagSetting(values, 'autoFailback'), // If true, the cluster is healthy only while the first server is active.
     mountPoint: layout.mountPoint,
     parts: [
       mountPart(layout.mountPoint, layout.device),

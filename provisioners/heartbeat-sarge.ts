@@ -34,7 +34,7 @@ export const heartbeatSarge: Stack = withPeriodEdition(
 );
 
 function cluster(values: Settings): ClusterModel {
-  const state = nfs4TimesOf(values);
+  const nfs4Times = nfs4TimesOf(values);
   return {
     manager: heartbeat(values, {
       networks: ['cluster'],
@@ -47,13 +47,13 @@ function cluster(values: Settings): ClusterModel {
         ...nfsService(layout, {
           version: textSetting(values, 'nfs.version'),
           options: textSetting(values, 'nfs.mountOptions'),
-          state,
+          nfs4Times,
           graceEndsEarly: true,
           intervalMs: writeIntervalMs(values),
           attach: () => `mount ${layout.clientMountPoint}`,
         }),
-        needsPreferred: values['autoFailback'] === true,
-        whileActive: state && allowsReclaim(layout.mountPoint, state),
+        mustRunOnPreferred: values['autoFailback'] === true,
+        whileActive: nfs4Times && allowsReclaim(layout.mountPoint, nfs4Times),
         starts: (on) => [
           phase('address', { on }),
           ...storagePhases(on, 'nfs-kernel-server'),

@@ -41,6 +41,7 @@ const stack = stackOf({
   plan: currentPlan,
   cluster,
 });
+/** On CentOS 7.2, the nfsserver agent's monitor starts the NFS daemons by mistake. The recorded versions say whether it has this bug. */
 const monitorBugStatus = `[ ! -e ${layout.nfsserverAgent} ] || echo "monitor-of-nfsserver-agent $(${detectMonitorBugCommand(layout.nfsserverAgent)})"`;
 
 /** NFS on DRBD, managed by Pacemaker. Follows a 2016 article for CentOS 7. */
@@ -55,7 +56,7 @@ function cluster(values: Settings): ClusterModel {
   const nfs = nfsService(layout, {
     version,
     options: textSetting(values, 'nfs.mountOptions'),
-    state: version === '3' ? undefined : defaultNfsTimes,
+    nfs4Times: version === '3' ? undefined : defaultNfsTimes,
     resetsTcp: hasPortblock(values),
     graceEndsEarly: hasNfsdcld(values),
     intervalMs: numberSetting(values, 'probe.intervalMs'),

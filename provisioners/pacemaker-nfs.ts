@@ -26,11 +26,11 @@ export const pacemakerNfs: Stack = stackOf({
 });
 
 function cluster(values: Settings): ClusterModel {
-  const state = nfsTimes(values);
+  const nfs4Times = nfsTimes(values);
   const nfs = nfsService(layout, {
     version: '4.2',
     options: textSetting(values, 'nfs.mountOptions'),
-    state,
+    nfs4Times,
     resetsTcp: true,
     graceEndsEarly: true,
     intervalMs: numberSetting(values, 'probe.intervalMs'),
@@ -56,7 +56,7 @@ function cluster(values: Settings): ClusterModel {
       {
         ...nfs,
         parts: [...nfs.parts, exportPart([layout.exported])],
-        whileActive: allowsReclaim(layout.mountPoint, state),
+        whileActive: allowsReclaim(layout.mountPoint, nfs4Times),
         starts: (on) => [
           phase('promote', { on }),
           phase('mount', { on }),

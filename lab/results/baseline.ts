@@ -4,7 +4,7 @@ import { z } from 'zod';
 export const AcceptedRuns = z.strictObject({
   /** Ids, oldest first. */
   runs: z.array(z.string()),
-  /** Slow drift is measured against these: the runs that a person accepted last, or else the first ones. */
+  /** The reference for noticing slow drift: the runs that a person accepted last, or else the first runs of the cell. */
   anchor: z.array(z.string()),
   /** The night that was accepted last, and how: by hand, or automatically because it had no regression. */
   last: z.strictObject({ night: z.string(), by: z.enum(['hand', 'unchanged']) }),

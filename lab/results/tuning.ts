@@ -19,7 +19,7 @@ export interface Detection extends Tuning {
   leastSeconds: number;
   mostSeconds: number;
   /** The longest detection time with the present value. */
-  presentSeconds: number;
+  currentMostSeconds: number;
 }
 
 /** Describes a new value for a setting. `others` are the assignments that must go with it. */
@@ -36,7 +36,7 @@ const minTokenMs = 1000;
 /** After the token timeout, Corosync waits for `consensus`, which defaults to this multiple of `token` (corosync.conf(5)). */
 const consensusPerToken = 1.2;
 const detectionPerToken = 1 + consensusPerToken;
-/** Token transmissions per token timeout: token_retransmits_before_loss_const (4) plus 0.2 (exec/totemconfig.c). */
+/** Corosync resends the token every `token` / 4.2, where 4.2 is token_retransmits_before_loss_const + 0.2 (exec/totemconfig.c). */
 const sendsPerToken = 4.2;
 
 export const consensusMs = (tokenMs: number): number => Math.round(consensusPerToken * tokenMs);
@@ -47,7 +47,7 @@ const detectionReason = 'no server took over until the lost server was declared 
 /** Returns the shorter detection times that the settings allow, least risky first; empty if detection is already fast. */
 export function shorterDetections(settings: Settings): Detection[] {
   const { deadtime, token } = settings;
-  // For a twin, hedge the warning: its settings do not show whether fencing works.
+  // A twin's settings show that it has a fence device, but not whether fencing works. Its warning therefore names both outcomes.
   const mayFence = Object.keys(settings).some((name) => /^(?:fence|sbd)\./.test(name));
   const consequence =
     settings['fencing'] === 'host'
@@ -68,12 +68,12 @@ export function shorterDetections(settings: Settings): Detection[] {
       .map(({ to, every }) => ({
         ...change('deadtime', deadtime, to, [
           ...(every === keepalive ? [] : [`keepalive=${every}`]),
-          // Keep warntime below the new deadtime. lab reads 0 as half of deadtime.
+          // Keep warntime below the new deadtime. The setting warntime=0 stands for half of deadtime.
           ...(warntime >= to ? ['warntime=0'] : []),
         ]),
         leastSeconds: to - every + detectionLagSeconds,
         mostSeconds: to + detectionLagSeconds,
-        presentSeconds: deadtime + detectionLagSeconds,
+        currentMostSeconds: deadtime + detectionLagSeconds,
         risk: risk(to),
         reason: detectionReason,
         source: 'the sample ha.cf of heartbeat, deadtime',
@@ -86,7 +86,7 @@ export function shorterDetections(settings: Settings): Detection[] {
       ...change('token', token, to, 'consensus' in settings ? [`consensus=${consensusMs(to)}`] : []),
       leastSeconds: ((detectionPerToken - 1 / sendsPerToken) * to) / 1000,
       mostSeconds: (detectionPerToken * to) / 1000,
-      presentSeconds: Math.max(detectionPerToken * token, token + numberOf(settings['consensus'])) / 1000,
+      currentMostSeconds: Math.max(detectionPerToken * token, token + numberOf(settings['consensus'])) / 1000,
       risk: risk(to / 1000),
       reason: detectionReason,
       source: 'corosync.conf(5), token and consensus',
@@ -133,7 +133,7 @@ export function newerNfs(settings: Settings): Tuning | undefined {
   };
 }
 
-/** Advises starting the address after the export; undefined if clients already cannot reach a server that lacks the export. */
+/** Advises starting the address after the export; undefined if the export is already there by the time clients can connect. */
 export function addressLast(settings: Settings): Tuning | undefined {
   if (settings['order'] !== 'article' || settings['nfsserver'] === 'cloned' || settings['portblock'] === true)
     return undefined;
@@ -185,11 +185,11 @@ function retransmissionTimes(options: readonly string[], most: number): number[]
   const retrans = Number(options.findLast((option) => option.startsWith('retrans='))?.split('=')[1] ?? 2);
   const isSoft = options.findLast((option) => /^(?:hard|soft|softerr)$/.test(option))?.startsWith('soft');
   const times: number[] = [];
-  for (let at = 1, pause = 1, begun = 0; at <= most; at += pause) {
-    const isMajor = at - begun > retrans;
-    if (isMajor && isSoft === true) break;
+  for (let at = 1, pause = 1, roundStart = 0; at <= most; at += pause) {
+    const isMajorTimeout = at - roundStart > retrans;
+    if (isMajorTimeout && isSoft === true) break;
     times.push(at);
-    [pause, begun] = isMajor ? [1, at] : [pause + 1, begun];
+    [pause, roundStart] = isMajorTimeout ? [1, at] : [pause + 1, roundStart];
   }
   return times;
 }

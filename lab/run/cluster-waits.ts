@@ -77,7 +77,7 @@ export async function waitForCluster<T>(
     [polledMs, stateAtLastPoll] = [watch.nowMs(), watch.state];
     return look();
   };
-  return await blameCluster(waitFor(what, poll, { timeoutMs, signal, between: untilNextPoll }));
+  return await timeoutAsNotRecovered(waitFor(what, poll, { timeoutMs, signal, between: untilNextPoll }));
 }
 
 /** Returns the error for a wait that is abandoned because the cluster has stopped changing, or is in a reset loop. */
@@ -96,7 +96,7 @@ export function abandonedWaitError(
 }
 
 /** Turns a timeout into an error that blames the cluster instead of the test setup. */
-export async function blameCluster<T>(wait: Promise<T>, ErrorClass = NotRecoveredError): Promise<T> {
+export async function timeoutAsNotRecovered<T>(wait: Promise<T>, ErrorClass = NotRecoveredError): Promise<T> {
   try {
     return await wait;
   } catch (error) {

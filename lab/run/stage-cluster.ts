@@ -1,5 +1,5 @@
 import { isActive, isInSync, serversThat, type ClusterState } from '../results/state/cluster-state.ts';
-import { waitForCluster, blameCluster, type WaitContext } from './cluster-waits.ts';
+import { waitForCluster, timeoutAsNotRecovered, type WaitContext } from './cluster-waits.ts';
 import { InterruptedError, NotRecoveredError, InfrastructureError, UsageError } from '../util/errors.ts';
 import type { Lab } from '../provider.ts';
 import type { Stage } from '../scenario.ts';
@@ -35,7 +35,7 @@ interface StageClusterParts {
   stuckAfterMs?: number;
 }
 
-/** How long one server must remain the only active one. A server that is about to lose the service may be active for a moment. */
+/** `settled` waits until one server has been the only active one for this long, because the service may be about to move again. */
 const settledForMs = 10_000;
 const commandTimeoutMs = 120_000;
 const pollTimeoutMs = 20_000;
@@ -46,7 +46,10 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
   const { stack, edition, settings } = spec;
   // The stack's default timeouts for the waits below.
   const { takeoverMs, redundancyMs, failbackMs } = stack.patience(settings);
-  /** @param accept gets the active servers; returns a result to end the wait, or undefined to continue */
+  /**
+   * Asks the servers which of them are active until `accept` returns a result. They are asked whenever the events pass
+   * `isWorthPolling`, and at the time `dueMs`.
+   */
   const untilActive = <T>(
     what: string,
     timeoutMs: number,
@@ -65,7 +68,10 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
     return waitForCluster({ what, timeoutMs, look, dueMs, eventsSuggestDone }, waiting);
   };
 
-  /** Waits until one server has been the only active one for `forMs`, counted from when a delayed failback is due. */
+  /**
+   * Waits until one server has been the only active one for `forMs`. If the preferred server will take the service back after a
+   * delay (e.g. `preempt_delay`), the time counts from the end of that delay.
+   */
   const untilHeld = (forMs: number, timeoutMs: number): Promise<string> => {
     let held: { by: string; sinceMs: number } | undefined;
     const fromMs = Math.max(watch.nowMs(), watch.failbackDueMs());
@@ -87,7 +93,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
     if (before !== undefined) await runCommand(before);
     await log.step(`${title}: ${command}`, async () => {
       await lab.machine(node).exec(command, { timeoutMs, signal, allowFailure: mayFail });
-      log.note(`${title}: ${command}`, 'order', node, undefined, { title, command });
+      log.note(`${title}: ${command}`, 'order', node, undefined, { title, command }); // Records store an operator's command as `order`.
     });
   };
 
@@ -127,7 +133,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
     settled: async ({ timeoutMs = failbackMs, forMs = settledForMs } = {}) => {
       const node = await log.step('wait until a single server is active', async () => {
         const first = await untilHeld(forMs, timeoutMs);
-        // The delay of a failback may have begun during that wait.
+        // If the preferred server returned meanwhile and will take the service back later, wait again.
         return watch.failbackDueMs() > watch.nowMs() ? await untilHeld(forMs, timeoutMs) : first;
       });
       expectActive(node);
@@ -177,7 +183,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       };
       const awaited = `${what} on ${nodes.join(' or ')}`;
       const { each, text } = await log.step(`wait for ${awaited}`, () =>
-        blameCluster(waitFor(awaited, pollAll, { timeoutMs, everyMs, signal })),
+        timeoutAsNotRecovered(waitFor(awaited, pollAll, { timeoutMs, everyMs, signal })),
       );
       log.note(`${what}: ${text.slice(0, 1000)}`, 'seen', each);
       return text;

@@ -4,7 +4,7 @@ import type { Timeouts } from '../stack.ts';
 import { isPrimary, serversInWords, serversThat } from '../results/state/cluster-state.ts';
 import { ClientsBlockedError, UsageError } from '../util/errors.ts';
 import { pause } from '../util/wait.ts';
-import { abandonedWaitError, blameCluster, type WaitContext } from './cluster-waits.ts';
+import { abandonedWaitError, timeoutAsNotRecovered, type WaitContext } from './cluster-waits.ts';
 import type { StageLog } from './stage-log.ts';
 import { caughtUp, untilOnSchedule, untilAllWrite, type WriterWaitOptions } from './writers.ts';
 import { inSeconds } from '../results/figures.ts';
@@ -57,13 +57,13 @@ export function stageWriters(
 
     clientsWrite: async ({ timeoutMs = takeoverMs } = {}) => {
       await log.step('wait until all clients write again', () =>
-        blameCluster(untilAllWrite(writers, waitOptions(timeoutMs)), ClientsBlockedError),
+        timeoutAsNotRecovered(untilAllWrite(writers, waitOptions(timeoutMs)), ClientsBlockedError),
       );
     },
 
     caughtUp: async ({ timeoutMs = takeoverMs } = {}) => {
       const slow = await log.step('wait until all writers are back on schedule', () =>
-        blameCluster(caughtUp(writers, waitOptions(timeoutMs)), ClientsBlockedError),
+        timeoutAsNotRecovered(caughtUp(writers, waitOptions(timeoutMs)), ClientsBlockedError),
       );
       if (slow !== undefined)
         log.note(`writers are too slow to get back on schedule (${slow})`, 'schedule-not-made-up');

@@ -7,7 +7,7 @@ import { timingOf } from './predict-window.ts';
 import type { LabSpec } from './spec.ts';
 import type { OpenedWindow } from './stage.ts';
 
-/** Returns the longest stall that passes. @param phases the measured phases of the stall; given only in virtual time */
+/** Returns the longest stall that passes. In virtual time, the measured `phases` are used to calculate a second, lower limit. */
 export function budgetOf(
   window: OpenedWindow,
   { stack, settings, maxStallSeconds = stack.maxStallSeconds }: LabSpec,
@@ -30,8 +30,8 @@ export function budgetOf(
 }
 
 /**
- * Returns the budget of an additional service. The scenario cannot say whether that service will move, so the events decide.
- * The default is the first service's budget. If the address moved, the service's own takeover budget is used if it is larger.
+ * Returns the budget of a service other than the main one. It gets the main service's budget, unless the events show that its
+ * address moved. In that case it gets its own budget for a takeover, if that is larger.
  * @param events the events of the window
  */
 export function additionalServiceBudget(
@@ -40,15 +40,16 @@ export function additionalServiceBudget(
   spec: LabSpec,
   events: readonly TimelineEvent[],
 ): Budget {
-  const firstServiceBudget = budgetOf(window, spec);
+  const mainBudget = budgetOf(window, spec);
   const hasEvent = (wanted: string, about?: string): boolean =>
     events.some(({ kind, subject }) => kind === wanted && subject === (about ?? subject));
-  if (!hasEvent('address-added', service.address) || firstServiceBudget.terms[0]?.name === 'max-stall')
-    return firstServiceBudget;
+  if (!hasEvent('address-added', service.address) || mainBudget.terms[0]?.name === 'max-stall')
+    return mainBudget;
   const own = service.budget({ ...window.takeover, cause: hasEvent('peer-dead') ? 'node-lost' : 'planned' });
-  return own.seconds > firstServiceBudget.seconds ? own : firstServiceBudget;
+  return own.seconds > mainBudget.seconds ? own : mainBudget;
 }
 
+/** Adds the time for which a scenario blocks the takeover. It counts twice, because TCP's back-off can make clients wait as long again. */
 function withTakeoverDelay(budget: Budget, heldUpMs: number | undefined): Budget {
   if (heldUpMs === undefined) return budget;
   const seconds = Math.ceil(heldUpMs / 1000);

@@ -135,7 +135,7 @@ export interface ServiceModel {
   /** The server on which the service starts. */
   preferred: string;
   /** Set if the cluster counts as healthy only while the service runs on `preferred`. */
-  needsPreferred?: boolean;
+  mustRunOnPreferred?: boolean;
   /** The DRBD minor numbers of the service's volumes. */
   minors: readonly number[];
   /** Where the active server mounts the service's data; empty if the service has no file system. */

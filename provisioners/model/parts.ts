@@ -1,7 +1,7 @@
 import { shellQuote } from '../../lab/util/shell-quote.ts';
 import type { Part } from './cluster-model.ts';
 
-/** Returns a part of a service that counts as present if the output of a command passes a test, such as a regular expression. */
+/** Describes a part of a service, such as its address or mount. A server has the part if the output of `command` matches `pattern`. */
 export function partCheckedBy(
   name: string,
   command: string,
@@ -39,10 +39,10 @@ export function mountPart(directory: string, device?: string): Part {
   );
 }
 
-/** Returns a command that succeeds if a program listens on a TCP port. */
-export function listensCommand(port: number, flags = '-s'): string {
+/** Returns a command that succeeds if a program listens on a TCP port. In /proc/net/tcp, the state LISTEN is `0A`. */
+export function listensCommand(port: number, grepFlags = '-s'): string {
   const pattern = `:${port.toString(16).toUpperCase().padStart(4, '0')} 0*:0000 0A `;
-  return `grep ${flags} ${shellQuote(pattern)} /proc/net/tcp /proc/net/tcp6`;
+  return `grep ${grepFlags} ${shellQuote(pattern)} /proc/net/tcp /proc/net/tcp6`;
 }
 
 /** Returns a part that is present while a TCP port is open. It is `shared`, because the daemon may run on all servers. */

@@ -216,9 +216,9 @@ function roleConditions(
   answers: readonly Answer[],
   hasSeveralServices: boolean,
 ): Health {
-  const { title, preferred, needsPreferred, servers, whileActive } = service;
+  const { title, preferred, mustRunOnPreferred, servers, whileActive } = service;
   const candidates = activeAmong(answers, service).filter((each) => servers?.includes(each) ?? true);
-  const expected = needsPreferred === true ? preferred : (candidates[0] ?? preferred);
+  const expected = mustRunOnPreferred === true ? preferred : (candidates[0] ?? preferred);
   const { active, idle, found } = serviceStateOf(service, output);
   const [role, hasRole] = server === expected ? ['active', active] : ['on standby', idle];
   const what = hasSeveralServices ? `${role} for ${title}` : role;

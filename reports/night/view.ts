@@ -15,7 +15,7 @@ export type RunView = ReturnType<typeof runView>;
 /** The report data for a cell, i.e. one scenario on one stack. */
 export type CellView = ReturnType<typeof cellView>;
 
-/** Something that was planned and not measured, or a record that cannot be used. */
+/** A gap in the results of a night: a run that was planned but not measured, or whose record cannot be used. */
 export interface Gap {
   kind: 'infrastructure failure' | 'skipped' | 'no usable record';
   /** A cell, or the id of the record. */

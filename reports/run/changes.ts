@@ -169,7 +169,7 @@ function allGains(phase: Phase, window: Window, { settings, events }: AdviceInpu
     return shorterDetections(settings).map((tuning) => ({
       tuning,
       savesSeconds: savedByDetection(window, phase, tuning, events),
-      idealSeconds: Math.min(seconds, tuning.presentSeconds) - tuning.mostSeconds,
+      idealSeconds: Math.min(seconds, tuning.currentMostSeconds) - tuning.mostSeconds,
     }));
   if (phase.name === 'release' && isFailback(window)) {
     const tuning = noFailback(settings);

@@ -29,12 +29,12 @@ const retryAfterRefusalSeconds = 3;
 export function savedByDetection(
   window: Window,
   detect: Phase,
-  { leastSeconds, mostSeconds, presentSeconds }: Detection,
+  { leastSeconds, mostSeconds, currentMostSeconds }: Detection,
   events: RunRecord['events'],
 ): number {
   const stallSeconds = window.stallSeconds ?? 0;
   // Cap detection at the current timeout. If it took longer, the server kept sending heartbeats at first, e.g. with a hung disk.
-  const detectSeconds = Math.min(detect.seconds ?? 0, presentSeconds);
+  const detectSeconds = Math.min(detect.seconds ?? 0, currentMostSeconds);
   const reconnect = window.phases.findLast(({ name }) => name === 'reconnect');
   const clientSeconds = reconnect?.seconds ?? 0;
   const retries = isClientTimer(reconnect) ? retriesIn(window, events) : [];

@@ -45,9 +45,8 @@ export function renderTerminal(record: RunRecord, options: Layout, scripts: Scri
     record.verdict === 'pass' && story === undefined ? [] : findingLines(confirmedFindings(record), width);
   const advice = [...findings, ...adviceLines(record, width, story !== undefined)];
   const surprises = story === undefined ? missedPredictionLines(record, screen) : [];
-  const room =
-    screenLines -
-    [head, advice, surprises].reduce((lines, { length }) => lines + length + Math.sign(length), 0);
+  const heightWithBlankLine = ({ length }: string[]): number => (length === 0 ? 0 : length + 1);
+  const room = screenLines - sum([head, advice, surprises].map(heightWithBlankLine));
   const middle =
     story === undefined
       ? [clientLines(record, screen), stallLines(record, screen)]
@@ -80,7 +79,7 @@ function storyAndExcerpts(
 /** The verdict, what happened, and every check that did not pass. */
 function headLines(record: RunRecord, { width, paint }: Screen): string[] {
   const verdict = shownVerdict(record);
-  // In a broken run, omit the checks that the summary has already explained.
+  // Checks that the summary explains are listed by name only. After an infrastructure failure, they are not listed at all.
   const checks = checksNotPassed(record);
   const summarised = record.broken === null ? checks.filter(({ isInSummary }) => isInSummary) : [];
   const [first = '', ...rest] = verdictSentences(record);
@@ -130,7 +129,7 @@ function adviceLines(record: RunRecord, width: number, hasStory: boolean): strin
   const changes = hasLoss(record.clients) ? [] : changesOf(record);
   // Hide savings that would distract from the cause: under 25 % of the stall if a story is shown, under 10 % if it was too long.
   const minSavingSeconds = (stallSeconds ?? 0) * (hasStory ? 0.25 : failedStallCheck(record) ? 0.1 : 0);
-  // Prefer advice without a --set option if its phase took over 60 % of the stall. Otherwise take the best --set option.
+  // Some advice cannot be tried with --set. Show it only if its phase took over 60 % of the stall; otherwise show the best --set option.
   const change =
     changes.find(
       ({ option, seconds }) =>

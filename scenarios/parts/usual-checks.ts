@@ -27,7 +27,7 @@ export const checksWithoutFault: readonly Check[] = [
 /** The checks for a scenario that injects faults. They also verify that each fault took effect. */
 export const usualChecks: readonly Check[] = [faultsProven, ...checksWithoutFault];
 
-/** Completes a scenario with the usual checks. Without `needs`, it runs on every provider. */
+/** Adds the usual checks to a scenario. `needs` lists what the provider must support, and is empty by default. */
 export function usualScenario(
   own: Omit<Scenario, 'needs' | 'checks'> & Partial<Pick<Scenario, 'needs'>>,
 ): Scenario {

@@ -36,6 +36,12 @@ const vrrp = (check: string, script = ''): Files => ({
   'etc/keepalived/conf.d/a.conf': `vrrp_script up {\nscript /etc/keepalived/up.sh\n${check}\n}\nvrrp_instance a {\nnopreempt\ntrack_script {\nup\n}\nnotify_master /etc/keepalived/up.sh\nvirtual_ipaddress {\n192.0.2.9\n}\n}\n`,
   'etc/keepalived/up.sh': `#!/bin/sh\n${script}\n`,
 });
+const withDrbdQuorum = (quorum: string): Files => ({
+  ...plus('property stonith-enabled=false', filesOf('three-nodes')),
+  'files.res': `resource files { device /dev/drbd0; disk /dev/sdb; meta-disk internal; options { quorum ${quorum}; }
+        ${['files1', 'files2', 'witness'].map((name, n) => `on ${name} { address 198.51.100.1${n + 1}:7788; node-id ${n}; ${n === 2 ? 'disk none;' : ''} }`).join(' ')}
+        connection-mesh { hosts files1 files2 witness; } }`,
+});
 const longName = { ...smallCluster, 'etc/hostname': 'APP1.example.com\n' };
 
 /** Each differs from a sound cluster in one way. */
@@ -99,6 +105,14 @@ const cases: Record<string, [Files, ...string[]]> = {
     'quorum-of-two! orders.res:5',
   ],
   'two primaries below LVM': [res('net {', '$& allow-two-primaries;'), 'two-primaries! orders.res:6'],
+  'two primaries in the common section, and no file of the resource': [
+    {
+      ...crm('/dev/drbd0', '/dev/drbd/by-res/app/0', smallCluster),
+      'app.res': 'common { net { allow-two-primaries; } }',
+    },
+    'two-primaries! app.res:1',
+    'not-checked crm.txt:2',
+  ],
   'two primaries below a file system of unknown type': [
     edited(
       edited(filesOf('keepalived'), 'start.sh', '-t ext4 ', ''),
@@ -279,15 +293,8 @@ const cases: Record<string, [Files, ...string[]]> = {
   'a full host name with DRBD 9': [
     edited({ ...longName, 'proc/drbd': 'version: 9.2.0' }, 'app.res', /peer\.sh/g, 'peer.9.sh'),
   ],
-  'no fencing, but the quorum of DRBD': [
-    {
-      ...plus('property stonith-enabled=false', filesOf('three-nodes')),
-      'files.res': `resource files { device /dev/drbd0; disk /dev/sdb; meta-disk internal; options { quorum majority; }
-        ${['files1', 'files2', 'witness'].map((name, n) => `on ${name} { address 198.51.100.1${n + 1}:7788; node-id ${n}; ${n === 2 ? 'disk none;' : ''} }`).join(' ')}
-        connection-mesh { hosts files1 files2 witness; } }`,
-    },
-    'no-fencing crm.txt:27',
-  ],
+  'no fencing, but the quorum of DRBD': [withDrbdQuorum('majority'), 'no-fencing crm.txt:27'],
+  'no fencing, but a quorum of two of three replicas': [withDrbdQuorum('2'), 'no-fencing crm.txt:27'],
   'another host name': [
     { ...heartbeat, 'etc/hostname': 'left.example.com\n' },
     'unknown-node! etc/hostname:1',

@@ -95,9 +95,9 @@ describe('the files of a cluster', () => {
     const findings = await findingsOf(folderWith({ 'setup.sh': script }));
     expect(findings.map(({ id, line }) => `${id} ${line}`)).to.deep.equal([
       'no-fencing 5',
+      'not-checked 3',
       'not-checked 1',
       'not-checked 2',
-      'not-checked 3',
       'not-read 1',
       'no-twin 1',
     ]);

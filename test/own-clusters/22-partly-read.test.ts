@@ -9,6 +9,15 @@ const address = 'pcs resource create address IPaddr2 ip=10.0.2.20';
 const web = 'pcs resource create web apache op monitor interval=9';
 const tie = 'pcs constraint colocation add address web';
 
+const writesRes = (text = res) => `cat >/etc/drbd.d/a.res <<EOF\n${text}EOF\n`;
+const twoPrimaries = res.replace('net {', '$& allow-two-primaries;');
+const linesOfRes = writesRes().split('\n').length - 1;
+const withScript = (script: string): Files => ({
+  'crm.txt': crm,
+  'corosync.conf': corosync,
+  'setup.sh': script,
+});
+
 const cases: Record<string, [Files, ...string[]]> = {
   'an empty ha.cf': [{ ...heartbeat, 'ha.cf': '' }, 'not-checked ha.cf:1', 'not-checked haresources:1'],
   'a NUL byte in the text of crmsh': [{ ...pacemaker, 'crm.txt': `\0${crm}` }, 'not-checked corosync.conf:1'],
@@ -38,12 +47,39 @@ const cases: Record<string, [Files, ...string[]]> = {
   'notes that quote DRBD': [{ ...pacemaker, 'notes.txt': 'resource orders {\n is slow' }],
   'an old copy': [{ ...pacemaker, 'backup/corosync.conf': corosync.replace('two_node: 1', '') }],
   'a script that writes a file': [
-    {
-      'crm.txt': crm,
-      'corosync.conf': corosync,
-      'setup.sh': `set -e\ncat >/etc/drbd.d/a.res <<EOF\n${res.replace('net {', '$& allow-two-primaries;')}EOF\n`,
-    },
+    withScript(`set -e\n${writesRes(twoPrimaries)}`),
     'two-primaries! setup.sh:8',
+  ],
+  'a script that empties a file, and then writes it': [withScript(`: >/etc/drbd.d/a.res\n${writesRes()}`)],
+  'a script that writes a file in two pieces': [
+    withScript(
+      writesRes(twoPrimaries.replace(/(?=  net \{)/, 'EOF\ntee --append /etc/drbd.d/a.res <<EOF\n')),
+    ),
+    'two-primaries! setup.sh:9',
+  ],
+  'a script that writes a file twice': [
+    withScript(writesRes(twoPrimaries) + writesRes()),
+    `not-checked setup.sh:${linesOfRes + 1}`,
+  ],
+  ...Object.fromEntries(
+    [
+      "sed -i 's/protocol C/protocol A/' /etc/drbd.d/a.res",
+      "sudo sed -E -i.bak -e 's/4000/100/' /etc/corosync/corosync.conf",
+      "echo '/srv *(rw,async)' >>/etc/exports",
+      "echo '/srv *(rw,async)' | sudo tee -a /etc/exports",
+    ].map((command) => [
+      `a script that also runs ${command}`,
+      [withScript(`${writesRes()}${command}\n`), `not-checked setup.sh:${linesOfRes + 1}`],
+    ]),
+  ),
+  'a script that only reads the configuration, and changes other files': [
+    withScript(
+      `${writesRes()}sed -n p /etc/exports >/tmp/copy; cat /etc/exports\necho a >>/etc/hosts\n# echo >>/etc/exports\n`,
+    ),
+  ],
+  'a here-string before the commands of a script': [
+    { 'corosync.conf': corosync, 'setup.sh': `tee /etc/hostname <<<"db1"\n${address}\n${off}\n` },
+    'no-fencing setup.sh:3',
   ],
   'modgroup, and a line that a mail program broke': [
     {

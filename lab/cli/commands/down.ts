@@ -23,7 +23,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .description('Stop a cluster. Its snapshot is kept, so that the next start takes only seconds.')
     .argument('[lab]', 'name of the lab (default: --name, or the only lab)')
     .option('--all', 'stop all your labs, in every folder')
-    .option('--purge', 'also delete the snapshot, disks and keys')
+    .option('--purge', 'also delete the snapshot, disks and keys; with --all, only in this folder')
     .action(async (name, _options, command) => {
       const options = command.optsWithGlobals();
       if (options.all === true && name !== undefined)
@@ -103,7 +103,7 @@ async function takeOneDown(context: CliContext, options: GlobalOptions, purge: b
     (existsSync(labDirectory(home, named)) || (purge && existsSync(failedLogsDirectory(home, named))));
   const name = hasFiles ? named : (await existingLab(context, options)).description.name;
   await takeDown(home, name, purge);
-  return { ended: [name], deleted: [] };
+  return { ended: [name], deleted: purge ? [name] : [] };
 }
 
 async function takeDown(home: string, name: string, purge: boolean): Promise<void> {

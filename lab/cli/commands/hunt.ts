@@ -23,7 +23,7 @@ import {
   saveHunt,
   writeReports,
 } from '../hunts/hunt-folder.ts';
-import { runHunt, type HuntRig } from '../hunts/run-hunt.ts';
+import { runHunt, type HuntContext } from '../hunts/run-hunt.ts';
 import { isRunning, prepareHost } from '../labs/ready-host.ts';
 import { labRequest } from '../labs/request.ts';
 import {
@@ -42,7 +42,10 @@ import { auditStack } from '../load/built-in-files.ts';
 import { jobsOf, withRunner, type Runner } from '../workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
 
-/** `Hunt.lag` caps the parallel tries and affects which are chosen. With this minimum, 1 to 4 jobs all give the same hunt. */
+/**
+ * Tries run in parallel, so a hunt chooses each try without the results of the latest ones. `lag` is how many tries may be
+ * unfinished at once. It is never less than 4, so that hunts with 1 to 4 jobs choose the same tries.
+ */
 const minimumLag = 4;
 
 export const examples: Examples = [
@@ -54,17 +57,17 @@ export const examples: Examples = [
 export function define(subcommand: Subcommand, context: CliContext): void {
   subcommand
     .description(
-      'Search for sequences of faults that lose data or the service. Each finding comes as a few steps, a scenario file and a run that repeats exactly.',
+      'Search for sequences of faults that lose data or interrupt the service. Each finding is saved as a short scenario that reproduces it.',
     )
     .addArgument(stackArgument)
     .addOption(sameStackOption)
     .addOption(setOption)
-    .option('--for <time>', 'search this long, e.g. 4h; shrinking findings takes extra time (default: 1h)')
+    .option('--for <time>', 'search this long, e.g. 4h; reducing the findings takes extra time (default: 1h)')
     .option('--tries <n>', 'stop searching after this many tries')
     .option('--faults <names>', 'comma-separated list of the faults to use')
-    .option('--seed <n>', 'the same seed and number of tries give the same hunt')
+    .option('--seed <n>', 'the same seed, --tries and --jobs give the same hunt')
     .option('--random', 'choose every try at random, instead of the most promising one')
-    .option('--no-shrink', 'report the findings with all their steps; --resume shrinks them later')
+    .option('--no-shrink', 'do not reduce the findings to their fewest steps; --resume does it later')
     .option(
       '--remedy <name=value...>',
       'run the findings again with these settings (default: those known to help)',
@@ -169,7 +172,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       await saveHunt(folder, hunt);
       const isTemporary = !(await isRunning(spec));
       const view = progressOfRuns(context, options, { runs: Infinity, jobs }, progress);
-      const advise = async (violations: Violation[], runner: Runner): ReturnType<HuntRig['advise']> => {
+      const advise = async (violations: Violation[], runner: Runner): ReturnType<HuntContext['advise']> => {
         const set = remedy === false ? [] : (remedy ?? remediesFor(spec.stack, spec.settings, violations));
         return set.length === 0
           ? undefined

@@ -30,7 +30,7 @@ interface HuntedCluster {
   runner: Runner;
 }
 
-export interface HuntRig {
+export interface HuntContext {
   folder: string;
   jobs: number;
   /** If true, the steps that a finding does not need are removed after the search. */
@@ -43,7 +43,7 @@ export interface HuntRig {
 }
 
 /** Searches, then shrinks and confirms each finding. Updates `hunt` in place, so the results so far are kept even if this throws. */
-export async function runHunt(hunt: Hunt, rig: HuntRig): Promise<void> {
+export async function runHunt(hunt: Hunt, rig: HuntContext): Promise<void> {
   const slots = slotsFor(rig.jobs);
   const run = stepsRunner(hunt, rig, slots);
   // A merged hunt gets its full time again, to search what its missing shards should have searched.
@@ -117,7 +117,7 @@ function keyOf(variant: string, steps: readonly Step[]): string {
  * Returns a function that runs a sequence of steps, or returns the stored outcome if the sequence has run before.
  * `variant` tells runs of the same steps apart, e.g. `finding-1` for the replay of a finding. It is '' for an ordinary try.
  */
-function stepsRunner(hunt: Hunt, { folder, cluster, progress, signal }: HuntRig, slots: Slots) {
+function stepsRunner(hunt: Hunt, { folder, cluster, progress, signal }: HuntContext, slots: Slots) {
   const started = new Map<string, Promise<Outcome>>();
   let saving = Promise.resolve();
   const measure = async (

@@ -7,7 +7,7 @@ import { lineSplitter } from '../../util/line-splitter.ts';
 import { maxRequestLength, parseFenceRequest, requestId, type FenceRequest } from './fence-request.ts';
 
 /** Switches or queries the power of a server. Returns the resulting power state, and the time at which the action was confirmed. */
-export type PressPower = (
+export type SwitchPower = (
   node: string,
   action: 'status' | FenceAction,
 ) => Promise<{ state: PowerState; atMs: number }>;
@@ -33,7 +33,7 @@ const maxWaiting = 8;
 export function createFenceQueue(
   servers: readonly string[],
   log: (line: string) => void,
-  switchPower: PressPower,
+  switchPower: SwitchPower,
 ): FenceQueue {
   const lastFencing = new Map<string, Fencing>();
   const watchers = new Set<(networkEvent: FenceNetworkEvent) => void>();

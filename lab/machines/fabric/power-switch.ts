@@ -1,6 +1,6 @@
 import { hostClock, labClock } from '../../util/lab-clock.ts';
 import { InfrastructureError } from '../../util/errors.ts';
-import type { PressPower } from './fence-channel.ts';
+import type { SwitchPower } from './fence-channel.ts';
 import { connectQmp, runState, type Qmp } from '../qmp.ts';
 import { pause } from '../../util/wait.ts';
 
@@ -15,8 +15,8 @@ const exitTimeoutMs = 5000;
  */
 export async function pressPower(
   monitor: string,
-  ...[node, action]: Parameters<PressPower>
-): ReturnType<PressPower> {
+  ...[node, action]: Parameters<SwitchPower>
+): ReturnType<SwitchPower> {
   const qmp = await monitorOf(monitor, node);
   if (qmp === undefined) {
     if (action === 'on') throw new InfrastructureError(`${node} has no machine that could be switched on`);

@@ -19,8 +19,8 @@ export interface Platform {
     disabledUnits?: readonly string[];
     own?: OwnPackages;
   };
-  /** The base platform, if any. Its box is copied, and the extra packages are installed in the copy. */
-  addsTo?: Platform;
+  /** Set if this platform is another one with extra packages. The other's box is copied, and the packages are installed in the copy. */
+  base?: Platform;
   /** A public Vagrant box with this system. If `cloudImage` is set, lab builds its own box by default instead. */
   box?: Box;
   /** The public box for VirtualBox, if it differs from `box`. */

@@ -46,15 +46,16 @@ const entries = {
     source: 'ClusterLabs/sbd, pull request 76',
   },
   'sbd-needs-disk': {
-    finds: 'the quorum device is too slow to keep the servers up if the SBD disk is lost',
+    finds:
+      "the quorum device's sync_timeout exceeds the watchdog timeout, so servers reset themselves if they lose the SBD disk",
     source: 'ClusterLabs/sbd, sbd-cluster.c',
   },
   'unknown-node': {
-    finds: 'the files, or a file and the host name, disagree about the name of a server',
+    finds: "a server's name differs between the files, or from its host name",
     source: 'ha.cf(5), node; drbd.conf(5), on',
   },
   'ignored-file': {
-    finds: 'haresources in a Pacemaker cluster, or a file that drbd.conf does not include',
+    finds: 'a file has no effect: haresources in a Pacemaker cluster, or one that drbd.conf does not include',
     source: 'ha.cf(5), crm; drbd.conf(5), include',
   },
   votes: {
@@ -78,7 +79,8 @@ const entries = {
     source: 'the agents ping and ethmonitor; ha.cf(5), ping',
   },
   'two-primaries': {
-    finds: 'two primaries under a non-cluster file system, or in Pacemaker but not in DRBD',
+    finds:
+      'DRBD allows two primaries under a non-cluster file system, or Pacemaker promotes two although DRBD allows one',
     source: 'drbd.conf(5), allow-two-primaries',
   },
   'async-export': {
@@ -104,21 +106,21 @@ const entries = {
     source: 'drbd.conf(5), fencing',
   },
   'handler-never-called': {
-    finds: 'fence-peer without a fencing policy',
+    finds: 'DRBD has a fence-peer handler, but no fencing policy',
     scenario: 'stale-standby',
     source: 'drbd.conf(5), fencing',
   },
   'policy-without-handler': {
-    finds: 'a fencing policy without fence-peer',
+    finds: 'DRBD has a fencing policy, but no fence-peer handler',
     scenario: 'hard-halt',
     source: 'drbd.conf(5), fencing',
   },
   'handler-of-other-version': {
-    finds: 'a script for DRBD 8.4 with DRBD 9, or the reverse',
+    finds: 'a handler script for DRBD 8.4 is used with DRBD 9, or the reverse',
     source: 'crm-fence-peer.sh and crm-fence-peer.9.sh of drbd-utils',
   },
   'handler-hangs': {
-    finds: 'pri-on-incon-degr syncs the disks before it stops the server',
+    finds: 'the handler pri-on-incon-degr hangs, because it syncs the disks before it stops the server',
     source: 'halt(8), --no-sync',
   },
   'never-unfenced': {
@@ -126,7 +128,7 @@ const entries = {
     source: 'drbd.conf(5), unfence-peer',
   },
   'racy-unfencing': {
-    finds: 'after-resync-target lifts the fence, instead of unfence-peer',
+    finds: 'crm-unfence-peer.sh runs as after-resync-target, not as unfence-peer',
     source: 'Linux, commit 26a96110abf7',
   },
   'quorum-of-two': {
@@ -167,7 +169,7 @@ const entries = {
     source: 'crm_simulate(8)',
   },
   'no-takeover': {
-    finds: 'a resource never starts, or does not move when its server or its check fails',
+    finds: 'a resource never starts, or does not move when its server or its health check fails',
     scenario: 'power-cut',
     source: 'crm_simulate(8)',
   },
@@ -197,7 +199,7 @@ const entries = {
     source: 'nfsdcld(8); the agent nfsserver',
   },
   'server-scope': {
-    finds: 'the NFS state moves, but NFSv4.1 clients see another server and lose locks',
+    finds: 'the servers have different NFS server scopes, so NFSv4.1 clients lose their locks at a failover',
     scenario: 'hard-halt',
     source: 'RFC 8881, section 2.10.4',
   },
@@ -207,7 +209,7 @@ const entries = {
     source: 'the agents exportfs and portblock',
   },
   'unknown-option': {
-    finds: 'a name that is one or two letters away from a known option',
+    finds: 'an option name that looks like a typo',
     source: 'the metadata of the agents and daemons, and their manuals',
   },
   rejected: {
@@ -219,8 +221,8 @@ const entries = {
   placeholder: { finds: 'a value that was never filled in; the exit code is 2' },
   'not-read': { finds: 'files and commands that lab did not use' },
   'unused-accept': { finds: 'an entry of accept in lab.yaml that matches no finding' },
-  'stand-in': { finds: 'what the twin replaces' },
-  'no-twin': { finds: 'why no twin can be built' },
+  'stand-in': { finds: 'a part of the cluster that the twin replaces' },
+  'no-twin': { finds: 'something prevents lab from building a twin' },
 } satisfies Record<string, Entry>;
 
 export type FindingId = keyof typeof entries;

@@ -22,17 +22,22 @@ import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
 import { deviceOf, mayKeepData } from './needs.ts';
 import { quorumOf } from './replication.ts';
 
-/** Returns how severe a split brain is for this cluster, and why. The result does not depend on the cluster manager. */
+/** Returns how severe a split brain would be for this cluster, and its consequence. */
 function splitBrainOf(configuration: Configuration): Pick<AuditFinding, 'severity' | 'consequence'> {
   const { resources: replicated = [] } = configuration.drbd ?? {};
   const all = resourcesOf(configuration).filter((each) => kindOf(each) !== 'fence');
-  const hasQuorum = replicated.every(({ options }) =>
-    /^(?:majority|all)$/.test(quorumOf(options)?.value ?? ''),
-  );
+  const hasQuorum = replicated.every(({ options, hosts }) => {
+    const quorum = quorumOf(options)?.value ?? '';
+    return ['majority', 'all'].includes(quorum) || Number(quorum) > hosts.length / 2;
+  });
   const losesWrites = replicated.length > 0 ? !hasQuorum : all.length === 0 || all.some(mayKeepData);
+  const whySafe =
+    replicated.length > 0
+      ? "DRBD's quorum protects the data on DRBD, but no other data"
+      : 'As far as lab can tell, no resource of the cluster stores data';
   const outcome = losesWrites
     ? 'become active, and the writes to one of them are lost'
-    : `can hold the address. The data is safe, unless it is outside ${replicated.length > 0 ? 'DRBD and its quorum' : 'these resources'}`;
+    : `can hold the address. ${whySafe}`;
   return { severity: seriousIf(losesWrites), consequence: `When the servers lose contact, both ${outcome}.` };
 }
 
@@ -107,7 +112,8 @@ export const noFencing: Rule = (configuration, { simulations }) => {
       about: unfenceableNodes,
     });
   const takeoverWithoutFencing = simulations?.byNode.find(
-    ({ isFenced, loss }) => !isFenced && loss.some(({ resource }) => !resource.agent.startsWith('stonith:')),
+    ({ isFenced, afterFailure }) =>
+      !isFenced && afterFailure.some(({ resource }) => !resource.agent.startsWith('stonith:')),
   );
   if (takeoverWithoutFencing === undefined) return [];
   const message = `Pacemaker would take over from ${takeoverWithoutFencing.node} without fencing it.`;
@@ -126,9 +132,10 @@ export const sameController: Rule = (configuration) => {
       .filter(({ type }) => /^(?:fence_(?:ipmilan(?:plus)?|ilo\d?|idrac|imm)|external\/ipmi)$/.test(type))
       .flatMap(({ params }, _, devices) => {
         const address = optionOf(params, 'ip', 'ipaddr');
-        // A device that names no host is used for this node if there is no other.
+        // If a device has no host list, assume that it is meant for this node only if the node has no other device.
         const targets =
-          valueOf(params, 'pcmk_host_list', 'pcmk_host_map', 'hostname') ?? (devices[1] ? undefined : node);
+          valueOf(params, 'pcmk_host_list', 'pcmk_host_map', 'hostname') ??
+          (devices.length > 1 ? undefined : node);
         if (address === undefined || targets === undefined || [address.value, targets].some(hasPlaceholder))
           return [];
         const controller = [address.value, valueOf(params, 'ipport'), valueOf(params, 'target')].join();
@@ -185,7 +192,7 @@ export const fenceRace: Rule = (configuration) => {
   const hasAny = (pattern: RegExp): boolean =>
     devices.some(({ params }) => params.some(({ name, value }) => pattern.test(name) && /[1-9]/.test(value)));
   if (hasAny(/^pcmk_delay_max$/) || /[1-9]/.test(priorityDelayOf(configuration)?.value ?? '')) return [];
-  // Fixed delays decide the race only if they differ between the servers.
+  // Fixed delays decide the race only if they differ between the servers. If a delay is set, but for an unknown node, assume that they do.
   const fixedDelays = real.flatMap(({ params }) =>
     (nodes.length > 0 ? nodes : ['']).map(
       (node) =>
@@ -212,7 +219,8 @@ export const fenceDelayTooLong: Rule = (configuration) => {
   const properties = configuration.cib?.properties ?? [];
   if (!usesFencing(configuration)) return [];
   const isVersionKnown = versionOf(configuration, 'Pacemaker') !== undefined;
-  const addsPriorityDelay = isVersionKnown && !isOlderThan(configuration, 'Pacemaker', '2.1.6');
+  // Since 2.1.6, Pacemaker extends the fencing timeout by priority-fencing-delay, so that delay cannot use it up.
+  const extendsTimeout = isVersionKnown && !isOlderThan(configuration, 'Pacemaker', '2.1.6');
   const nodes = clusterMembersOf(configuration).map(({ name }) => name);
   const action = propertyOf(properties, 'fencing-action')?.value.endsWith('off') ? 'off' : 'reboot';
   return resourcesOf(configuration, 'fence').flatMap(({ id, type, params }) => {
@@ -224,13 +232,13 @@ export const fenceDelayTooLong: Rule = (configuration) => {
     const timeout = deviceTimeout ?? propertyOf(properties, 'fencing-timeout');
     const seconds = secondsOf(timeout?.value ?? '60');
     const msgwait = type === 'fence_sbd' ? sbdOf(configuration)?.msgwait : undefined;
-    // A delay of `limit` seconds uses up the timeout. For priority-fencing-delay that is the timeout of the whole fencing
-    // operation, which is 20 % longer than the agent's. `versions` names the affected Pacemaker versions in the message.
+    // Fencing times out if a delay reaches `limit` seconds. Most delays count against the agent's timeout. priority-fencing-delay
+    // counts against the timeout of the whole operation, which is 20 % longer. `versions` is text for the message.
     const delays = [
       { option: optionOf(params, 'delay'), limit: seconds, versions: '' },
       { option: msgwait, limit: seconds, versions: '' },
       {
-        option: addsPriorityDelay ? undefined : priorityDelayOf(configuration),
+        option: extendsTimeout ? undefined : priorityDelayOf(configuration),
         limit: 1.2 * seconds,
         versions: ' before Pacemaker 2.1.6',
       },
@@ -263,7 +271,7 @@ export const watchdogWithoutSbd: Rule = (configuration) => {
     message: hasSbd
       ? `${property.name}=${property.value} is shorter than SBD_WATCHDOG_TIMEOUT=${sbdTimeout?.value ?? ''}.`
       : `${property.name} is set, but Pacemaker has found no SBD (have-watchdog is false).`,
-    consequence: `Pacemaker shuts down on each server ${hasSbd ? 'with this timeout' : 'without SBD'}.`,
+    consequence: `Pacemaker shuts down on every server ${hasSbd ? 'that has this value of SBD_WATCHDOG_TIMEOUT' : 'on which SBD does not run'}.`,
     remedy: hasSbd
       ? 'Make it twice as long as SBD_WATCHDOG_TIMEOUT.'
       : `Enable sbd.service on all servers, or remove ${property.name}.`,

@@ -46,7 +46,7 @@ export function serversDiffer({ configurations: [first, ...otherServers] }: OwnC
     });
 }
 
-/** Finds files in one server's folder whose content another server's folder lacks under any name. */
+/** Finds files that one server has and another lacks. A file is not missing if the same lines are there under another file name. */
 export function missingCopies(cluster: OwnCluster): AuditFinding[] {
   const { configurations } = cluster;
   const ownerOf = ({ file }: Source) => configurations.find(({ folder }) => file.startsWith(`${folder}/`));

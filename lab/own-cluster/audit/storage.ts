@@ -38,7 +38,10 @@ export const twoPrimaries: Rule = (configuration) =>
       const layers = storageBelow(needs, mount).flatMap((one) =>
         kindOf(one) === 'volumes' ? [one, ...storageBelow(needs, one)] : one,
       );
-      return layers.some(({ params }) => valueOf(params, 'drbd_resource') === name);
+      return layers.some(
+        (one) =>
+          kindOf(one) === 'drbd' && (name === undefined || valueOf(one.params, 'drbd_resource') === name),
+      );
     };
     const mounts = resourcesOf(configuration, 'filesystem').filter(isOnThisDevice);
     const typeOf = ({ params }: Resource): string => valueOf(params, 'fstype') ?? 'auto';

@@ -32,14 +32,16 @@ const resourcesIn = (activations: readonly Activation[]): Resource[] =>
   [...new Set(activations.map(({ resource }) => resource))].filter(canFailOver);
 
 /** Returns what happens to the failed node's resources: which ones are taken over, which stay down, and which later move back. */
-export function outcomeOf({ node, start, loss, comeback }: Simulation): {
+export function outcomeOf({ node, start, afterFailure, comeback }: Simulation): {
   moved: Activation[];
   down: Resource[];
   back: Resource[];
 } {
   const onFailedNode = resourcesIn(start.filter((each) => each.node === node));
-  const runningElsewhere = new Set(resourcesIn([...start.filter((each) => each.node !== node), ...loss]));
-  const moved = loss.filter(({ resource }) => onFailedNode.includes(resource));
+  const runningElsewhere = new Set(
+    resourcesIn([...start.filter((each) => each.node !== node), ...afterFailure]),
+  );
+  const moved = afterFailure.filter(({ resource }) => onFailedNode.includes(resource));
   const startedOnReturn = comeback.filter((each) => each.node === node);
   return {
     moved,
@@ -53,14 +55,16 @@ export const noTakeover: Rule = (configuration, toolResults) => {
   if (simulations.length === 0) return [];
   if (neverPromoted(configuration).some(({ severity }) => severity === 'serious')) return [];
   const all = resourcesOf(configuration).filter(canFailOver);
-  const started = new Set(simulations.flatMap(({ start, loss }) => resourcesIn([...start, ...loss])));
+  const started = new Set(
+    simulations.flatMap(({ start, afterFailure }) => resourcesIn([...start, ...afterFailure])),
+  );
   const notStartedIn = ({ start }: Simulation): Resource[] =>
     [...started].filter((one) => !start.some(({ resource }) => resource === one));
   // True if `holder` starts these resources after all when another node fails. The finding is then just a warning.
   const canRunAllAlone = (holder: Simulation): boolean =>
     notStartedIn(holder).every((one) =>
-      simulations.some(({ loss }) =>
-        loss.some(({ resource, node }) => resource === one && node === holder.node),
+      simulations.some(({ afterFailure }) =>
+        afterFailure.some(({ resource, node }) => resource === one && node === holder.node),
       ),
     );
   const problems: { down: Resource[]; when: string; isMild?: boolean; failed?: string }[] = [

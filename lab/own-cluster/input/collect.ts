@@ -97,11 +97,8 @@ export async function collect(path: string): Promise<Collected> {
     else if (content === reactorDescription) collected.unchecked.push({ text: reactorWarning, at });
     else if (sources.length === 0) collected.others.push({ file, content });
     else collected.sources.push(...sources);
-    if (isText && sources.length > 0 && isTaskFile(file, text))
-      collected.unchecked.push({
-        text: 'These are Ansible tasks. Their conditions, loops and modules were not evaluated',
-        at,
-      });
+    if (isText && sources.some(({ kind }) => kind !== 'verbatim'))
+      collected.unchecked.push(...unevaluatedLines(file, text));
   }
   if (collected.sources.some(({ kind, text }) => clusterKinds.includes(kind) && text.trim() !== '')) {
     const original = ({ file }: Source) => ({ path: file, original: texts.get(file) ?? '' });
@@ -119,6 +116,20 @@ export async function collect(path: string): Promise<Collected> {
       'missing: ha.cf and haresources, or corosync.conf and the configuration of Pacemaker, or keepalived.conf, or the DRBD configuration\n' +
       `found: ${found.length === 0 ? 'nothing; it is empty' : listed(found, 8)}`,
     collectHint,
+  );
+}
+
+/** Returns the places where a script or an Ansible file configures the cluster in a way that lab does not follow. */
+function unevaluatedLines(file: string, text: string): Line[] {
+  const tasks = 'These are Ansible tasks. Their conditions, loops and modules were not evaluated';
+  if (isTaskFile(file, text)) return [{ text: tasks, at: { file, line: 1 } }];
+  return partsOf(text).otherChanges.flatMap(({ path, line }) =>
+    [...clusterKinds, 'exports', 'nfs.conf', 'sbd'].includes(kindByPath(path) ?? '')
+      ? {
+          text: `This command changes ${path}, so lab cannot tell what that file contains`,
+          at: { file, line },
+        }
+      : [],
   );
 }
 
@@ -140,7 +151,7 @@ function sourcesIn(
   if (referenced.has(posix.basename(file)) && kindByPath(file) === undefined)
     return [{ file, kind: 'verbatim', text: withoutSecrets(text) }];
   if (isNeverConfiguration(file)) return [];
-  const parts = kindOf(file, '') === 'verbatim' ? [{ text }] : partsOf(text);
+  const parts = kindOf(file, '') === 'verbatim' ? [{ text }] : partsOf(text).parts;
   return parts.flatMap((original: Part) => {
     const isSession = original.path === undefined && kindOf(file, original.text) === undefined;
     const part = isSession ? { text: commandsInTranscript(original.text) } : original;

@@ -23,15 +23,22 @@ export interface Part {
   text: string;
 }
 
-const hereDocumentStart = /<<-?\s*(['"\\]?)(\w+)/;
-const outputFile = /(?:\bcat\b[^|]*?>>?|\btee(?: +-a)? )\s*["']?([\w./${}-]+)/;
+const hereDocumentStart = /(?<!<)<<-?\s*(['"\\]?)(\w+)/;
+const outputFile = /(?:\bcat\b[^|]*?>(>)?|\btee( +-a| +--append)? )\s*["']?([\w./${}-]+)/;
+/** Captures a file below /etc that a redirection, `tee` or `sed -i` changes. */
+const changedFile =
+  /(?:(?<!-)> ?|\btee (?:-\S+ )*|\bsed (?=(?:-\w+ )*(?:-[a-zA-Z]*i|--in-place)).{0,500} )["']?(\/etc\/[\w./-]+)/g;
 
-/** Splits a script into its own commands, followed by the files that it writes with here-documents. */
-export function partsOf(script: string): Part[] {
+/**
+ * Splits a script into its own commands, followed by the files that it writes with here-documents.
+ * `otherChanges` lists the lines that change a file below /etc in any other way, or overwrite an earlier here-document.
+ */
+export function partsOf(script: string): { parts: Part[]; otherChanges: { path: string; line: number }[] } {
   const lines = script.split('\n');
   const variables = new Map<string, string>();
   const files = new Map<string, string[]>();
   let open: { delimiter: string; isQuoted: boolean; lines: string[] } | undefined;
+  let otherChanges: { path: string; line: number }[] = [];
   const rest = lines.map((line, n) => {
     if (open !== undefined) {
       if (line.trim().replace(/["']$/, '') === open.delimiter) open = undefined;
@@ -41,15 +48,26 @@ export function partsOf(script: string): Part[] {
     const [, name, , value = ''] = /^\s*(?:export )?(\w+)=(["']?)([^$`"'\s]*)\2\s*$/.exec(line) ?? [];
     if (name !== undefined) variables.set(name, value);
     const [whole = '', quote, delimiter] = hereDocumentStart.exec(line) ?? [];
-    const target = outputFile.exec(line.replace(whole, ' '))?.[1];
-    if (delimiter === undefined || target === undefined || /^\s*#/.test(line)) return line;
+    const [, catAppends, teeAppends, target] = outputFile.exec(line.replace(whole, ' ')) ?? [];
+    if (/^\s*#/.test(line)) return line;
+    if (delimiter === undefined || target === undefined) {
+      for (const [, path = ''] of expandInText(line, variables).replace(/\s+/g, ' ').matchAll(changedFile))
+        otherChanges.push({ path, line: n + 1 });
+      return line;
+    }
     const path = expandInText(target, variables);
+    if ((catAppends ?? teeAppends) === undefined) {
+      // The file starts empty, so earlier changes no longer matter. An earlier here-document may be meant for another server.
+      otherChanges = otherChanges.filter((each) => each.path !== path);
+      if (files.delete(path)) otherChanges.push({ path, line: n + 1 });
+    }
     const body = files.get(path) ?? lines.map(() => '');
     files.set(path, body);
     open = { delimiter, isQuoted: quote !== '', lines: body };
     return '';
   });
-  return [{ text: rest.join('\n') }, ...[...files].map(([path, body]) => ({ path, text: body.join('\n') }))];
+  const written = [...files].map(([path, body]) => ({ path, text: body.join('\n') }));
+  return { parts: [{ text: rest.join('\n') }, ...written], otherChanges };
 }
 
 /** Matches the prompt of a shell, such as `[root@oak ~]# ` or `root@oak:~# `. */

@@ -91,7 +91,7 @@ async function writeVagrantProject(
   const machine = vagrantfile({
     lab: `lab-${id}`,
     topology: oneMachine,
-    platform: platform.addsTo ?? platform,
+    platform: platform.base ?? platform,
     provider,
     box: source,
     options: {

@@ -38,8 +38,9 @@ export function sourceBox(
 ): SourceBox {
   const title = ({ name, version = '' }: Box): string => `${name} ${version}`.trim();
   if (configured !== undefined) {
+    // A platform with a `base`, such as that of twins, adds packages to the base's box. It therefore always needs a prepared box.
     const needsNoPreparation =
-      platform.addsTo === undefined &&
+      platform.base === undefined &&
       (platform.image === undefined || configured.name.startsWith('lab/') || configured.prepare === false);
     return {
       use: needsNoPreparation ? 'as it is' : 'prepared',
@@ -48,9 +49,9 @@ export function sourceBox(
     };
   }
   const obstacle =
-    platform.image === undefined ? `lab defines none for ${platform.title}` : buildObstacle(host);
+    platform.image === undefined ? `lab cannot build one for ${platform.title}` : buildObstacle(host);
   if (obstacle === undefined) return { use: 'packed', why: 'packed from the system image' };
-  const { addsTo: basePlatform = platform } = platform;
+  const { base: basePlatform = platform } = platform;
   const box = defaultBox(basePlatform, provider);
   if (box === undefined)
     throw new HostError(
@@ -85,7 +86,7 @@ export async function boxOfNodes(request: BoxRequest, progress: Progress, signal
     // If the user's own box cannot be prepared, use it unchanged: it may lack only packages that other stacks need.
     if (
       configured === undefined ||
-      platform.addsTo !== undefined ||
+      platform.base !== undefined ||
       configured.name === baseBox(platform)?.name ||
       !(error instanceof HostError)
     )

@@ -8,7 +8,11 @@ import type { Episode } from './explain-stall.ts';
 import { takeoverSeen } from './observed-takeover.ts';
 import { outagePhases, replicationOutage, resyncPhases } from './outage.ts';
 
-/** Returns the phases to look for in an episode (a part of a stall): those of the observed takeover, or else of an outage. */
+/**
+ * Returns the phases to look for in an episode. Most stalls are a single episode. If something blocks the cluster for a while, such
+ * as a lost quorum, the times before and after that are separate episodes. An episode gets the phases of the takeover that was seen
+ * in it. If none was seen, it gets the phases of a stall in which the service stays on its server.
+ */
 export function markersOf(
   window: WindowRequest & { takeover: Takeover },
   episode: Episode,
@@ -49,6 +53,7 @@ export function markersOf(
   // After a boot or a repair, the start of the service on the same server looks like a takeover, but is not one.
   const isRestart =
     (outageEnds === 'service-started' || outageEnds === 'service-restarted') && seen?.to === window.from;
+  // If the state of the cluster is unknown, trust the scenario, which expects a start after a boot.
   return seen === undefined || isRestart || (outageEnds === 'service-started' && state === undefined)
     ? markersWithoutTakeover(window, episode, events)
     : phasesOf(seen);
@@ -99,16 +104,17 @@ function markersWithoutTakeover(
   const hasFaultEnded = during.some(
     ({ kind, atMs }) => kind === 'fault-lifted' && atMs > episode.startMs + 1000,
   );
-  const declaredOutage = window.cause === 'none' ? outagePhases(window) : [];
-  const isSeen = during.some((event) => declaredOutage[0]?.matches(event));
+  // The scenario may expect clients to wait (`outageMs`) until a certain event, such as the end of the fault.
+  const expectedWait = window.cause === 'none' ? outagePhases(window) : [];
+  const isSeen = during.some((event) => expectedWait[0]?.matches(event));
   const faults = Object.values(episode.state?.servers ?? {}).flatMap((server) => server.faults);
-  // Slow disks delay writes but do not block them. If there is no other fault, use the declared outage only if its end was seen.
+  // Slow disks delay writes but do not block them. If that is the only fault, use the expected wait only if its event occurred.
   const isOnlySlow = faults.length > 0 && faults.every((name) => name === 'slow-disk');
   // Use the first explanation that applies. A fault only explains the stall if it ended during the stall.
   const [markers = []] = [
-    isSeen ? declaredOutage : [],
+    isSeen ? expectedWait : [],
     replicationOutage(events, episode),
-    isOnlySlow ? [] : declaredOutage,
+    isOnlySlow ? [] : expectedWait,
     hasFaultEnded ? outagePhases({ outageMs: 0 }) : [],
     resyncPhases(events, episode),
   ].filter((each) => each.length > 0);

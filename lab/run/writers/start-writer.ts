@@ -23,7 +23,7 @@ function programFor(
   switch (workload.kind) {
     case 'nfs-append':
     case 'smb-append':
-      return { program: clientProgram('file-writer'), extraArguments: [0] };
+      return { program: clientProgram('file-writer'), extraArguments: [0] }; // No sectors are allocated in advance.
     case 'block-append':
       return { program: clientProgram('file-writer'), extraArguments: [allocatedSectors] };
     case 'sql-insert': {

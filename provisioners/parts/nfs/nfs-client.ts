@@ -54,7 +54,7 @@ export function nfs4TimesOf(settings: Settings): NfsTimes | undefined {
 export interface NfsMount {
   options: string;
   /** The server's lease and grace times; absent for NFSv3. */
-  state?: NfsTimes | undefined;
+  nfs4Times?: NfsTimes | undefined;
   /** Set if the new active server resets the clients' connections (portblock), so that they reconnect at once. */
   resetsTcp?: boolean;
   /** Set if the new active server has the list of clients (nfsdcld), and so ends its grace period when all have reconnected. */
@@ -68,24 +68,25 @@ export function nfsClientTerms(
   cause: Takeover['cause'],
 ): Budget['terms'] {
   // The grace period starts with nfsd and overlaps with reconnecting, so for NFSv4 each budget term covers all three phases.
-  const phases = mount.state === undefined ? ['reconnect'] : ['reconnect', 'grace', 'resume'];
+  const phases = mount.nfs4Times === undefined ? ['reconnect'] : ['reconnect', 'grace', 'resume'];
   const reconnect = [cause === 'planned' ? afterClose : retransmission(downtimeSeconds, mount), refused];
-  return [...reconnect, ...(mount.state === undefined ? [] : graceTerms(mount.state, sum(reconnect)))].map(
-    (term) => ({ ...term, phases }),
-  );
+  return [
+    ...reconnect,
+    ...(mount.nfs4Times === undefined ? [] : graceTerms(mount.nfs4Times, sum(reconnect))),
+  ].map((term) => ({ ...term, phases }));
 }
 
 /** Returns the longest delay that clients are expected to add to a stall, and whether it grows with the outage. */
 export function nfsClientTiming(mount: NfsMount, cause: Takeover['cause']): ReturnType<Clients['timing']> {
   const grace =
-    mount.state === undefined
+    mount.nfs4Times === undefined
       ? ''
-      : `; it includes the grace period of NFSv4, at most nfs.graceTime=${mount.state.graceSeconds}`;
+      : `; it includes the grace period of NFSv4, at most nfs.graceTime=${mount.nfs4Times.graceSeconds}`;
   return {
     expectedSeconds: (downtimeSeconds) => {
-      const { resetsTcp = false, graceEndsEarly = false, state } = mount;
+      const { resetsTcp = false, graceEndsEarly = false, nfs4Times } = mount;
       const terms = nfsClientTerms(downtimeSeconds, mount, cause);
-      if (state !== undefined && !graceEndsEarly) return sum(terms);
+      if (nfs4Times !== undefined && !graceEndsEarly) return sum(terms);
       return resetsTcp ? refusedSeconds : sum(terms.filter(({ name }) => name !== 'grace'));
     },
     grows: cause === 'node-lost',
@@ -109,9 +110,9 @@ const refused = {
 };
 
 /** Returns the longer of two waits: for the answer to a lost request, and for the next retransmission of TCP. */
-function retransmission(downtimeSeconds: number, { options, state }: NfsMount): Budget['terms'][number] {
+function retransmission(downtimeSeconds: number, { options, nfs4Times }: NfsMount): Budget['terms'][number] {
   const { timeoSeconds, retrans, givesUpSeconds } = nfsTimeouts(options);
-  const renewalSeconds = state === undefined ? Infinity : (2 / 3) * state.leaseSeconds;
+  const renewalSeconds = nfs4Times === undefined ? Infinity : (2 / 3) * nfs4Times.leaseSeconds;
   const replyTimeoutSeconds = Math.min(timeoSeconds, renewalSeconds);
   const reconnects = givesUpSeconds < downtimeSeconds;
   const backoffSeconds = Math.min(
@@ -124,9 +125,9 @@ function retransmission(downtimeSeconds: number, { options, state }: NfsMount): 
       name: 'timeout of the clients',
       seconds: replyTimeoutSeconds - downtimeSeconds,
       from:
-        state === undefined
+        nfs4Times === undefined
           ? `timeo: if the failed server had already received a request, the client repeats it only after ${timeoSeconds} s`
-          : `the client does not repeat a request that the failed server had received (RFC 8881, 2.9.2); it notices the failure when it renews its lease, after two thirds of nfs.leaseTime=${state.leaseSeconds}, or by TCP keep-alive, after timeo (${timeoSeconds} s)`,
+          : `the client does not repeat a request that the failed server had received (RFC 8881, 2.9.2); it notices the failure when it renews its lease, after two thirds of nfs.leaseTime=${nfs4Times.leaseSeconds}, or by TCP keep-alive, after timeo (${timeoSeconds} s)`,
     };
   return {
     name: 'back-off of the clients',

@@ -57,7 +57,7 @@ export function nfsService(layout: NfsLayout, setup: NfsClientSetup): Omit<Servi
     path: exported,
     mountPoint,
     parts: [addressPart(common.service), mountPart(mountPoint, common.device), nfsdPart],
-    monitors: setup.state && ((server) => [graceWatch(server)]),
+    monitors: setup.nfs4Times && ((server) => [graceWatch(server)]),
     packages: ['nfs-kernel-server', 'nfs-common'],
     daemons: [mountDaemon],
     clients: nfsClients(clientMountPoint, recordsFolder, setup),
@@ -82,7 +82,7 @@ export function nfsClients(mountPoint: string, recordsFolder: string, setup: Nfs
         governedBy: setup.resetsTcp === true ? resetByServer : timeo,
         timer: setup.resetsTcp === true ? 'reset' : 'timeo',
       });
-      return setup.state === undefined ? [reconnect] : gracePhases(server, setup.state, reconnect);
+      return setup.nfs4Times === undefined ? [reconnect] : gracePhases(server, setup.nfs4Times, reconnect);
     },
     terms: (downtimeSeconds, { cause }) => nfsClientTerms(downtimeSeconds, setup, cause),
     timing: ({ cause }) => nfsClientTiming(setup, cause),

@@ -24,14 +24,10 @@ function whyUnusable({ configuration: { corosync, haCf }, servers, mainFile }: L
     isOn(valueOf(options, 'totem.secauth')) || (valueOf(options, 'totem.crypto_hash') ?? 'none') !== 'none';
   const hasRings = optionOf(options, 'nodelist.node.ring1_addr') !== undefined;
   if (invalidLines[0] !== undefined) return { text: 'Corosync 3 rejects this line', at: invalidLines[0].at };
-  if (
-    optionOf(options, 'quorum.provider') === undefined ||
-    servers.some(
-      ({ entry, host, member }) =>
-        optionOf(entry, 'nodeid') === undefined || (entryName(entry) ?? host) !== member,
-    )
-  )
+  if (!optionOf(options, 'quorum.provider') || servers.some(({ entry }) => !optionOf(entry, 'nodeid')))
     return { text: 'Corosync 3 needs a quorum provider, and a nodelist with ids', at };
+  const renamed = servers.find(({ entry, host, member }) => (entryName(entry) ?? host) !== member);
+  if (renamed) return { text: `its nodelist does not use the node name ${renamed.member}`, at };
   // Without a transport, these options indicate Corosync 2 multicast. With knet they are leftovers, which Corosync 3 ignores.
   const isMulticast =
     transport === undefined &&

@@ -64,17 +64,18 @@ export function prepareNfs(
       ),
       ...servers.flatMap(({ node, configuration: own }) =>
         sourcesOf(own, 'nfs-variables').flatMap(({ text }) => [
-          run([node], 'Make the folder of the variables of NFS', ['mkdir -p /etc/sysconfig']),
+          run([node], 'Create /etc/sysconfig', ['mkdir -p /etc/sysconfig']),
           file([node], '/etc/sysconfig/nfs', `${text.trimEnd()}\n`),
         ]),
       ),
       file(nodes, '/etc/nfs.conf.d/zz-lab.conf', `[nfsd]\n${times.join('')}`, {
-        why: 'Debian ignores nfsd_args of the agent.',
+        why: "The lease and grace times are set here, because Debian ignores the agent's parameter nfsd_args.",
       }),
       run(nodes, 'Prepare NFS', [
         ...folders,
-        // fsidd would keep a file of /var/lib/nfs open.
+        // fsidd would keep a file in /var/lib/nfs open.
         ...(system.release === 12 ? [] : ['systemctl disable fsidd.service']),
+        // If the user's /var/lib/nfs is a link, create it. `initialData` later copies the original content to the link's target.
         ...stateFolders.map((folder) => `mv /var/lib/nfs /var/lib/nfs.new; ln -s ${folder} /var/lib/nfs`),
         `systemctl enable --no-reload --now rpcbind.socket${isManaged ? '' : ' nfs-server.service'}`,
       ]),
@@ -100,7 +101,7 @@ export function nfsClientSetup(layout: Layout, plainClients: readonly Client[]):
   if (chosen === undefined)
     throw new NoTwinError(
       layout.mainFile,
-      `a writable export on the replicated disk is missing; the exports are: ${all.map((each) => each.directory).join(', ') || 'none'}`,
+      `a writable export on the cluster's disks is missing; the exports are: ${all.map((each) => each.directory).join(', ') || 'none'}`,
       "add /etc/exports, or set twin.export in lab.yaml; the twin's clients have no Kerberos, so they need sec=sys",
     );
   const root =
@@ -152,7 +153,7 @@ export function nfsClientSetup(layout: Layout, plainClients: readonly Client[]):
       ...nfsClients('/mnt', recordsFolder, {
         version: textSetting(settings, 'nfs.version'),
         options: textSetting(settings, 'nfs.mountOptions'),
-        state: nfs4TimesOf(settings),
+        nfs4Times: nfs4TimesOf(settings),
         intervalMs: numberSetting(settings, 'probe.intervalMs'),
         attach: () => attach(settings),
       }),
@@ -201,7 +202,7 @@ function withExportAccess(
       throw new NoTwinError(
         chosen.at,
         `${chosen.directory} is exported to ${allowed.join(', ')}, which does not cover all of the twin's clients`,
-        'export it to a network in a copy of the files',
+        'in a copy of your files, export it to a whole subnet',
       );
     taken.add(alias);
     return { ...client, alias };

@@ -160,7 +160,10 @@ export function outsidePrediction({ runs }: CellFigures): NightFinding[] {
   return [{ kind: 'outside-prediction', weight: 'notice', message, runs: idsOf(outside) }];
 }
 
-/** Returns the checks that are unknown in all of tonight's runs, and in no accepted run. A run that fails anyway would hide them. */
+/**
+ * Returns the checks that are unknown in all of tonight's runs, and in no accepted run. They need their own test, because a run
+ * in which another check fails has the verdict `fail`, and so looks unchanged.
+ */
 export function newlyUnknownChecks({ runs, history }: CellFigures): string[] {
   const unknownIn = ({ failed }: RunSummary): string[] =>
     failed.flatMap(({ name, verdict }) => (verdict === 'unknown' ? name : []));

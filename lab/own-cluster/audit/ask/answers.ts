@@ -37,14 +37,14 @@ export async function askPacemakerAndCorosync(configuration: Configuration, tool
 
 /**
  * One simulation: the cluster starts while no node but `node` has current data (`start`). After the other nodes have caught
- * up, `node` fails (`loss`) and returns (`comeback`). Each list has the resources that are started or promoted in that step.
+ * up, `node` fails (`afterFailure`) and returns (`comeback`). Each list has the resources that are started or promoted in that step.
  */
 export interface Simulation {
   node: string;
   /** False if `node` has no replica, e.g. a quorum node. It cannot start as primary, but its failure and return are still simulated. */
   hasData: boolean;
   start: Activation[];
-  loss: Activation[];
+  afterFailure: Activation[];
   isFenced: boolean;
   comeback: Activation[];
 }
@@ -107,7 +107,7 @@ async function simulate(configuration: Configuration, cib: Cib, tools: Tools): P
     node: nodes[n] ?? '',
     hasData: hasData(nodes[n] ?? ''),
     start: activations(start),
-    loss: activations(loss),
+    afterFailure: activations(loss),
     isFenced: loss.some(({ operation }) => operation === 'stonith'),
     comeback: comeback.flatMap(activations),
   }));

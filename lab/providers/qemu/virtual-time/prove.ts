@@ -13,7 +13,7 @@ import { diskSlot, probeFirmware, statusAt } from './probe-guest.ts';
 
 /** The highest version of QEMU's plugin API to try. Each QEMU release accepts a different range: 7.2 needs version 1, and 10.0 needs 4. */
 const newestVersion = 9;
-/** The plugin is told to delay the test guest's flush by `flushMs`. The flush must be pending 1 ms earlier, and done at `lateMs`. */
+/** The plugin must delay the test guest's disk flush by `flushMs`: it must still be pending at 9 ms, and be done at 12 ms. */
 const flushMs = 10;
 const lateMs = flushMs + 2;
 const timeoutMs = 60_000;
@@ -21,7 +21,8 @@ const timeoutMs = 60_000;
 const interceptedCalls = ['ppoll', 'pthread_cond_wait', 'pthread_cond_timedwait', 'pthread_cond_signal'];
 
 /**
- * Runs a tiny guest in virtual time, and checks that the plugin (the "gate") controls the guest's clock, QEMU's threads and disk flushes.
+ * Runs a tiny guest in virtual time, and checks that the plugin controls the guest's clock, QEMU's threads and disk flushes.
+ * The plugin is called the gate, because it stops the guest at a given time until it is told to let it continue.
  * @param folder the folder that contains the plugin; only tests override it
  */
 export async function testClockPlugin(folder?: string): Promise<{ version: number } | { why: string }> {
@@ -99,17 +100,16 @@ async function checkTestGuest(socket: Socket, work: string): Promise<string | un
   const runUntil = async (ms: number) => {
     const report = await gate.ask('run', ms * 1e6);
     const memory = await readFile(join(work, 'memory'));
-    return { ...report, write: memory[statusAt.write], flush: memory[statusAt.flush] };
+    // The disk sets a request's status byte to 0 when the request has succeeded.
+    return { ...report, isWritten: memory[statusAt.write] === 0, isFlushed: memory[statusAt.flush] === 0 };
   };
-  // The guest asks for the flush within its first millisecond, or right after it.
+  // Let the guest start. It requests the flush after about 1 ms.
   await runUntil(1);
   const [early, late] = [await runUntil(flushMs - 1), await runUntil(lateMs)];
   const bypassed = interceptedCalls.filter((_, bit) => ((late.wrappers ?? 0) & (1 << bit)) === 0);
   if (bypassed.length > 0) return `QEMU bypasses the plugin when it calls ${bypassed.join(', ')}`;
   if (late.nowNs !== lateMs * 1e6)
     return `a test guest stopped at ${late.nowNs / 1e6} ms, not at ${lateMs} ms`;
-  if (early.flush === 0) return 'the plugin cannot delay the flushes of this QEMU';
-  return early.write === 0 && late.flush === 0
-    ? undefined
-    : 'the disk of a test guest does not answer in time';
+  if (early.isFlushed) return 'the plugin cannot delay the flushes of this QEMU';
+  return early.isWritten && late.isFlushed ? undefined : 'the disk of a test guest does not answer in time';
 }

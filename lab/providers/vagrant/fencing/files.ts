@@ -16,7 +16,7 @@ export function fencingFiles(directory: string) {
   };
 }
 
-/** The configuration of the fence server, which ends when the file is removed. */
+/** The configuration of the fence server. The server exits when this file is removed. */
 export const FenceConfig = z.strictObject({
   provider: z.enum(['virtualbox', 'libvirt']),
   /** The ids of all machines of the cluster. */

@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
 import type { Duplex } from 'node:stream';
-import { createFenceQueue, type PressPower } from '../../../machines/fabric/fence-channel.ts';
+import { createFenceQueue, type SwitchPower } from '../../../machines/fabric/fence-channel.ts';
 import { fenceDevice } from '../../../machines/fabric/fencing.ts';
 import { InfrastructureError, messageOf } from '../../../util/errors.ts';
 import { hostClock } from '../../../util/lab-clock.ts';
@@ -47,7 +47,7 @@ export async function serveFencing(server: FenceServer): Promise<void> {
   const terminals = new Map<string, Duplex>();
   const fencedOff = new Set<string>();
 
-  const switchPower: PressPower = async (node, action) => {
+  const switchPower: SwitchPower = async (node, action) => {
     const id = config.servers.find((each) => each.node === node)?.id ?? '';
     const before = await hypervisor.state(id);
     const wasOn = hasPower(before);

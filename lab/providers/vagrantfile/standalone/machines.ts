@@ -11,13 +11,13 @@ import { block, rubyString } from '../ruby.ts';
 import { netmaskOf, nicsInOrder } from '../machine.ts';
 import { machineName, networkName } from '../names.ts';
 import type { VagrantfileRequest } from '../request.ts';
-import { schemeOf } from './variables.ts';
+import { numberingSchemeOf } from './variables.ts';
 
 /** Returns the definitions of all machines, inside `Vagrant.configure`. */
 export function machineDefinitions(request: VagrantfileRequest): string[] {
   const { topology, provider, lab } = request;
-  // The numbering scheme is undefined if names or addresses are irregular. They are then written out literally.
-  const scheme = schemeOf(topology);
+  // If the clients are numbered regularly (sv01 at .11, sv02 at .12), a Ruby loop defines them. Otherwise each is written out.
+  const scheme = numberingSchemeOf(topology);
   const { rubyVarName, devices } = dialects[provider];
   const nicOf = (node: Node, nic: Nic): string => {
     const address = nic.address ?? node.bonds?.find(({ slaves }) => slaves.includes(nic.name))?.address;

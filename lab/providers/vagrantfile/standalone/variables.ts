@@ -24,7 +24,7 @@ const octet = '(25[0-5]|(2[0-4]|1\\d|[1-9])?\\d)';
 const hostName = '[a-z]([a-z0-9-]{0,28}[a-z0-9])?';
 
 /** Returns undefined unless clients are numbered from 01 with addresses from .11, and the names of both servers end in a digit. */
-export function schemeOf(topology: Topology): Scheme | undefined {
+export function numberingSchemeOf(topology: Topology): Scheme | undefined {
   const clients = clientsOf(topology);
   const servers = serversOf(topology);
   const clientPrefix = clients[0]?.name.slice(0, -2);
@@ -78,7 +78,7 @@ export function variablesOf(
 }
 
 function layoutVariables(topology: Topology, plan: Plan, range: string | undefined): Variable[] {
-  const scheme = schemeOf(topology);
+  const scheme = numberingSchemeOf(topology);
   if (scheme === undefined) return [];
   const clients = clientsOf(topology).map(({ name }) => name);
   // Additional clients are copies of the last client. That is impossible if a step is for that client alone, e.g. to set up its LUN.
@@ -129,7 +129,7 @@ function check(name: string, variables: readonly Variable[], { stack, edition }:
 
 /** Replaces the names and addresses of the scheme with the {{placeholders}} that the Vagrantfile fills in. */
 export function withPlaceholders(script: string, topology: Topology): string {
-  const scheme = schemeOf(topology);
+  const scheme = numberingSchemeOf(topology);
   if (scheme === undefined) return script;
   const servers = serversOf(topology).map(({ name }) => name);
   return script

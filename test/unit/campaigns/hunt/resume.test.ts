@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { expect } from 'chai';
 import { summaryOf } from '../../../../reports/hunt/words.ts';
 import { mergeShards, saveHunt } from '../../../../lab/cli/hunts/hunt-folder.ts';
-import { runHunt, type HuntRig } from '../../../../lab/cli/hunts/run-hunt.ts';
+import { runHunt, type HuntContext } from '../../../../lab/cli/hunts/run-hunt.ts';
 import { addMissingServers } from '../../../../lab/results/hunt-ids.ts';
 import type { Step } from '../../../../lab/results/hunt-steps.ts';
 import type { Hunt } from '../../../../lab/results/hunt.ts';
@@ -34,7 +34,7 @@ const rig = {
   cluster: {},
   advise: () => Promise.resolve(undefined),
   signal: AbortSignal.abort(new Error('stop')),
-} as unknown as HuntRig;
+} as unknown as HuntContext;
 
 describe('a hunt that is resumed', () => {
   it('keeps the findings of tries that it does not choose again', async () => {

@@ -9,7 +9,7 @@ import type { NetworkEvent } from '../../../../lab/machines/fabric/network-event
 import {
   createFenceQueue,
   type FenceQueue,
-  type PressPower,
+  type SwitchPower,
 } from '../../../../lab/machines/fabric/fence-channel.ts';
 import { dial, eventually, temporaryFolder } from './rig.ts';
 
@@ -28,7 +28,7 @@ describe('the fence channel', () => {
   /** The fabric's ends of the channels. */
   let served: Map<string, Socket>;
   /** What pressing does; it settles when the test says so. */
-  let press: PressPower;
+  let press: SwitchPower;
   let room: FenceQueue;
 
   beforeEach(async () => {

@@ -85,7 +85,10 @@ describe('a cluster with three servers, two services and a helper', () => {
   });
 
   it('says that only the place is wrong if a service must run on its preferred server', async () => {
-    const services = [{ ...model.services[0], needsPreferred: true }, ...model.services.slice(1)] as const;
+    const services = [
+      { ...model.services[0], mustRunOnPreferred: true },
+      ...model.services.slice(1),
+    ] as const;
     expect(problemsOf(await healthOf({ ...model, services }, labOf(well), { thorough: false }))).to.include(
       'a is active, although b is preferred',
     );

@@ -82,7 +82,7 @@ describe('options of an NFS mount', () => {
 describe('what NFS clients add to a stall', () => {
   const state = { leaseSeconds: 90, graceSeconds: 90 };
   const terms = (away: number, options = 'hard', kept?: typeof state): string[] =>
-    nfsClientTerms(away, { options, state: kept }, 'node-lost').map(
+    nfsClientTerms(away, { options, nfs4Times: kept }, 'node-lost').map(
       ({ name, seconds }) => `${name} ${Math.round(seconds * 10) / 10}`,
     );
 
