@@ -108,7 +108,7 @@ async function writeSection(results: Results): Promise<void> {
   const hasOutdated = [...results.values()].some((text) => text.endsWith(outdated));
   const text = `${readFileSync(page, 'utf8').split(heading)[0]}${heading}
 
-\`npm run bench -- results\` generates this section with \`lab nightly --seed ${seed}\`. The [reference](reference.md#scenarios) describes each scenario; \`link-flap\` is one short cut, and \`flapping-link\` a series. Each cell has the verdict, the stalls in
+\`npm run bench -- results\` generates this section with \`lab nightly --seed ${seed}\`. The [reference](reference.md#scenarios) describes each scenario. \`link-flap\` unplugs a cable once, and \`flapping-link\` repeatedly. Each cell has the verdict, the stalls in
 seconds, and any lost or damaged writes. There is one stall for each window of the scenario: usually one after the fault, and one after the repair. A run with short stalls can still fail, e.g. because of [errors or lost locks](#errors-and-lost-locks).
  \`–\` means that the scenario
 does not apply, \`?\` that no stall could be measured, and "over 20" that it was still going on after 20 s.${hasOutdated ? `${outdated} marks results that an earlier version of \`lab\` measured.` : ''}

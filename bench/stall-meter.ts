@@ -37,24 +37,27 @@ export async function measureFreezes(
   const client = clientsOf(lab.topology)[0]?.name ?? '';
   const [server = ''] = await stack.active(lab);
   await lab.machine(client).calibrate(20);
-  const zeroMs = labClock.nowMs();
+  const runStartMs = labClock.nowMs();
   const workload = stack.workload(settings);
   const { intervalMs } = workload;
-  const writer = await startWriter(lab, client, workload, zeroMs);
+  const writer = await startWriter(lab, client, workload, runStartMs);
   const windows: { fromMs: number; resumedMs: number; toMs: number }[] = [];
   for (const freezeMs of freezesMs) {
     await settled(writer, intervalMs);
     await lab.machine(client).calibrate(5);
     const usualMs = writer.usualLatencyMs ?? 0;
     const intoWriteMs = Math.max(usualMs / 2, usualMs - beforeEndMs);
-    await until(lab, zeroMs + nextDueMs(writer, labClock.nowMs() - zeroMs + 50, intervalMs) + intoWriteMs);
+    await until(
+      lab,
+      runStartMs + nextDueMs(writer, labClock.nowMs() - runStartMs + 50, intervalMs) + intoWriteMs,
+    );
     await lab.pause(server);
-    const fromMs = labClock.nowMs() - zeroMs;
-    await until(lab, zeroMs + fromMs + freezeMs);
-    const resumedMs = labClock.nowMs() - zeroMs;
+    const fromMs = labClock.nowMs() - runStartMs;
+    await until(lab, runStartMs + fromMs + freezeMs);
+    const resumedMs = labClock.nowMs() - runStartMs;
     await lab.resume(server);
     await settled(writer, intervalMs);
-    windows.push({ fromMs, resumedMs, toMs: labClock.nowMs() - zeroMs });
+    windows.push({ fromMs, resumedMs, toMs: labClock.nowMs() - runStartMs });
   }
   await lab.machine(client).calibrate(20);
   const { samples } = await writer.stop();

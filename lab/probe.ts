@@ -53,13 +53,13 @@ export interface RunningWriter {
 
 /**
  * Starts the writer of a workload on a client.
- * @param zeroMs the host time at which the run's clock reads zero
+ * @param runStartMs the host time at which the run's clock reads zero
  */
 export type StartWriter = (
   lab: Lab,
   client: string,
   workload: Workload,
-  zeroMs: number,
+  runStartMs: number,
 ) => Promise<RunningWriter>;
 
 /** Earlier names of these types, which users' files may still import. */

@@ -38,6 +38,7 @@ export const heartbeatEtchApache: Stack = withPeriodEdition(
 );
 
 function cluster(values: Settings): ClusterModel {
+  // The article has two versions of ha.cf: one uses a crossover cable, and the other the LAN (`cluster`) plus a serial line.
   const [network, nic] = hasSerialLine(values) ? ['cluster', layout.nic] : ['crossover', layout.crossoverNic];
   return {
     manager: heartbeat(values, {

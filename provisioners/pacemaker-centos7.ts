@@ -27,7 +27,7 @@ import { pacemaker } from './parts/pacemaker/manager.ts';
 import { detectMonitorBugCommand } from './parts/pacemaker/nfsserver-agent.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
 
-/** The default resync rate of DRBD in MiB/s, taken from the status output in the article (1,720 K/sec). */
+/** The resync rate in MiB/s if none is configured, as the status output in the article shows it (1,720 K/sec). */
 const defaultResyncMib = 1.6;
 
 const stack = stackOf({
@@ -41,7 +41,7 @@ const stack = stackOf({
   plan: currentPlan,
   cluster,
 });
-/** On CentOS 7.2, the nfsserver agent's monitor starts the NFS daemons by mistake. The recorded versions say whether it has this bug. */
+/** On CentOS 7.2, the nfsserver agent's monitor starts the NFS daemons by mistake. This command checks the installed agent for that bug. */
 const monitorBugStatus = `[ ! -e ${layout.nfsserverAgent} ] || echo "monitor-of-nfsserver-agent $(${detectMonitorBugCommand(layout.nfsserverAgent)})"`;
 
 /** NFS on DRBD, managed by Pacemaker. Follows a 2016 article for CentOS 7. */

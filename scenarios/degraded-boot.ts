@@ -1,5 +1,5 @@
 import { powerOff } from '../lab/faults/power-off.ts';
-import { isActive, serversThat } from '../lab/results/state/cluster-state.ts';
+import { isActive, runningServers } from '../lab/results/state/cluster-state.ts';
 import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { loseReplica, writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
@@ -40,7 +40,7 @@ export const degradedBoot = usualScenario({
         if (fences) await stage.rest();
         // If a cluster with fencing has not started the service, power the peer on now. Such a cluster may correctly wait
         // forever, because it cannot know whether the peer is active.
-        isPeerOff = !fences || serversThat(stage.state(), isActive).length > 0;
+        isPeerOff = !fences || runningServers(stage.state(), isActive).length > 0;
         if (isPeerOff) await stage.serviceOn(server, { timeoutMs: aloneMs + stage.timeouts.failbackMs });
         else await stage.heal(peerPowerLoss, peer);
         await stage.clientsWrite({ timeoutMs: aloneMs });

@@ -2,7 +2,7 @@ import { CommanderError } from '@commander-js/extra-typings';
 import { setTimeout as pause } from 'node:timers/promises';
 import { InterruptedError, LabError, UsageError, exitCode, messageOf } from '../util/errors.ts';
 import { createProgram, type CliContext } from './program.ts';
-import { tell } from './output.ts';
+import { printNote } from './output.ts';
 import { commandNameOf, knownCommands } from './load-commands.ts';
 
 const flushTimeoutMs = 10_000;
@@ -77,14 +77,14 @@ export async function runCommandLine(
 /** Returns the exit code. */
 function printError(error: unknown, context: CliContext, verbose: boolean): number {
   if (error instanceof InterruptedError || (error instanceof Error && error.name === 'AbortError')) {
-    tell(context, 'interrupted');
+    printNote(context, 'interrupted');
     return exitCode.interrupted;
   }
   const known = error instanceof LabError;
   const hint = known ? error.hint : 'this is a bug in lab; please report it with the output of --verbose';
-  tell(context, `error: ${messageOf(error)}`);
-  if (hint !== undefined) tell(context, `hint: ${hint}`);
-  if (verbose) tell(context, stackTraceOf(error));
+  printNote(context, `error: ${messageOf(error)}`);
+  if (hint !== undefined) printNote(context, `hint: ${hint}`);
+  if (verbose) printNote(context, stackTraceOf(error));
   return known ? error.exitCode : exitCode.bug;
 }
 

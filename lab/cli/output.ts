@@ -6,7 +6,7 @@ import type { CliContext, GlobalOptions, OutputStream } from './program.ts';
 import { jsonEscape } from '../../reports/shared/html.ts';
 import type { Layout, Paint } from '../../reports/shared/terminal-text.ts';
 
-/** Prints a result on stdout, with terminal escape sequences made harmless. Use `tell` for notes and errors. */
+/** Prints a result on stdout, with terminal escape sequences made harmless. Use `printNote` for notes and errors. */
 export function print(context: CliContext, text: string): void {
   context.stdout.write(withNewline(printableLines(text)));
 }
@@ -40,7 +40,7 @@ export function layoutOf({ stdout, env }: CliContext, options: GlobalOptions): L
 }
 
 /** Prints a note or an error on stderr. Escape sequences in it do not reach the terminal. */
-export function tell(context: CliContext, text: string): void {
+export function printNote(context: CliContext, text: string): void {
   context.stderr.write(`${printableLines(text)}\n`);
 }
 

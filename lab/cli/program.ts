@@ -48,14 +48,13 @@ export type Subcommand = ReturnType<typeof subcommandOf>;
 /** The examples at the end of a command's help. */
 export type Examples = readonly (readonly [command: string, meaning: string])[];
 
-export type InputStream = Readable & { isTTY?: boolean };
 export type OutputStream = NodeJS.WritableStream & { isTTY?: boolean; columns?: number; rows?: number };
 
 /** The parts of the process that a command may use. */
 export interface CliContext {
   cwd: string;
   env: NodeJS.ProcessEnv;
-  stdin: InputStream;
+  stdin: Readable & { isTTY?: boolean };
   stdout: OutputStream;
   stderr: OutputStream;
   /** Fires at the first Ctrl-C. */

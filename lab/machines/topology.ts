@@ -36,8 +36,8 @@ export const Nic = strictShape({
 export type Nic = z.infer<typeof Nic>;
 
 /**
- * Several NICs that the guest joins into one interface with one MAC address. A step of the stack's plan sets that up; providers only see
- * NICs without an address.
+ * Several NICs that the guest joins into one interface with one MAC address. The stack's plan sets that up. Providers know
+ * nothing of the bond: to them, its slaves are ordinary NICs without an address.
  */
 export const Bond = strictShape({
   name: z.string().regex(/^bond[0-9]$/, 'bond0 to bond9'),

@@ -35,7 +35,7 @@ export function priorityDelayOf(configuration: Configuration): Option | undefine
 }
 
 /** Returns the property stonith-watchdog-timeout (or its newer name); undefined if Pacemaker does not rely on a watchdog. */
-export function watchdogWaitOf({ cib }: Configuration): Option | undefined {
+export function watchdogPropertyOf({ cib }: Configuration): Option | undefined {
   const option = propertyOf(cib?.properties ?? [], 'fencing-watchdog-timeout');
   return option === undefined || secondsOf(option.value) === 0 ? undefined : option;
 }
@@ -46,7 +46,8 @@ export function sbdOf(configuration: Configuration): Sbd | undefined {
   const devices = resourcesOf(configuration, 'fence').filter(isSbdDevice);
   const haveWatchdog = optionOf(cib?.properties, 'have-watchdog');
   if (devices.length === 0 && haveWatchdog !== undefined && !isOn(haveWatchdog.value)) return undefined;
-  const evidence = devices[0] ?? haveWatchdog ?? watchdogWaitOf(configuration) ?? optionOf(sbd, 'SBD_DEVICE');
+  const evidence =
+    devices[0] ?? haveWatchdog ?? watchdogPropertyOf(configuration) ?? optionOf(sbd, 'SBD_DEVICE');
   if (cib === undefined || evidence === undefined) return undefined;
   const named = valueOf(sbd, 'SBD_DEVICE') ?? valueOf(devices[0]?.params, 'devices', 'sbd_device');
   const disks =

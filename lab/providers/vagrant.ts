@@ -85,7 +85,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
       if (ssh !== undefined && isForwardedPort(ssh.port))
         ssh.port = (await hypervisor.sshPort?.(id)) ?? ssh.port;
     }
-    // Start the fence server if it is not running, e.g. because the machines were started with plain `vagrant up`.
+    // Start the fencing process if it is not running, e.g. because the machines were started with plain `vagrant up`.
     await startFencing(setup.directory, fenceConfigOf(setup));
     return openVagrantLab(setup, options);
   };
@@ -165,7 +165,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
       const ids = await idsOf(request);
       if (setup === undefined || !(await hypervisor.hasSnapshot(ids, snapshot))) return undefined;
       return await progress.step('restore the snapshot of all nodes', async () => {
-        // Restart the fence server: its SSH sessions would not survive the restore, and it might exit while all machines are off.
+        // Restart the fencing process: its SSH sessions would not survive the restore, and it might exit while all machines are off.
         await stopFencing(setup.directory);
         await hypervisor.restoreSnapshot(ids, snapshot);
         return await openAndWait(setup, signal);

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { CellJudgement, type Judgement } from './judgement.ts';
 import type { Night } from './night.ts';
 import type { RunSummary } from './run-summary.ts';
-import type { SetAside } from './store.ts';
+import type { UnreadableRun } from './store.ts';
 
 /** The result of one cell in one night. */
 export const NightPoint = z.object({
@@ -30,5 +30,5 @@ export interface NightReport {
   /** The path of each run's page, relative to the night's page. */
   pages: ReadonlyMap<string, string>;
   /** Runs that were skipped because their records cannot be read. */
-  setAside: readonly SetAside[];
+  unreadable: readonly UnreadableRun[];
 }

@@ -2,7 +2,7 @@ import type { RunRecord } from './record.ts';
 import type { RunSummary } from './run-summary.ts';
 
 /** A run whose record cannot be read. Lists of runs mention it, and nothing changes or deletes it. */
-export interface SetAside {
+export interface UnreadableRun {
   run: string;
   problem: string;
 }
@@ -10,7 +10,7 @@ export interface SetAside {
 export interface StoreContents {
   /** In the order in which they were added, which does not depend on the clock. */
   runs: RunSummary[];
-  setAside: SetAside[];
+  unreadable: UnreadableRun[];
   /** Reasons why the index on disk could not be updated. The returned runs are correct anyway. */
   notes: string[];
 }

@@ -29,7 +29,7 @@ function change(setting: string, from: string | number, to: string | number, oth
 
 /** Below this, heartbeat often declares a busy server dead. */
 const minDeadtime = 4;
-/** In our runs, heartbeat declared a server dead up to this long after deadtime. */
+/** In our runs, heartbeat declared a server dead about this long after deadtime had expired. */
 const detectionLagSeconds = 1;
 /** The default of Corosync before release 3.1. */
 const minTokenMs = 1000;
@@ -47,7 +47,7 @@ const detectionReason = 'no server took over until the lost server was declared 
 /** Returns the shorter detection times that the settings allow, least risky first; empty if detection is already fast. */
 export function shorterDetections(settings: Settings): Detection[] {
   const { deadtime, token } = settings;
-  // A twin's settings show that it has a fence device, but not whether fencing works. Its warning therefore names both outcomes.
+  // A twin's settings show that it has a fence device, but not whether fencing works. So its `risk` allows for either case.
   const mayFence = Object.keys(settings).some((name) => /^(?:fence|sbd)\./.test(name));
   const consequence =
     settings['fencing'] === 'host'
@@ -168,9 +168,7 @@ export function timeoTuning(
     to,
     set: [`nfs.mountOptions=${[...others, `timeo=${to}`].join(',')}`],
     timeoSeconds: timeo / 10,
-    repeatedAfterSeconds: retransmissionTimes(others, timeo / 10 / shortTimeoSeconds).map(
-      (times) => times * shortTimeoSeconds,
-    ),
+    repeatedAfterSeconds: retransmissionTimes(others, shortTimeoSeconds, timeo / 10),
     reason: 'the client waited for timeo before resending its request',
     risk: 'a slow server gets requests twice, and a soft mount fails sooner',
     source: 'nfs(5), timeo',
@@ -178,17 +176,22 @@ export function timeoTuning(
 }
 
 /**
- * Returns the times at which a client retransmits a request, in multiples of timeo, up to `most`. Each pause is one timeo longer than the
+ * Returns after how many seconds a client retransmits a request, up to `untilSeconds`. Each pause is one timeo longer than the
  * last, until (retrans + 1) × timeo has passed. Then a hard mount starts over and a soft mount gives up (net/sunrpc/xprt.c).
  */
-function retransmissionTimes(options: readonly string[], most: number): number[] {
+function retransmissionTimes(
+  options: readonly string[],
+  timeoSeconds: number,
+  untilSeconds: number,
+): number[] {
   const retrans = Number(options.findLast((option) => option.startsWith('retrans='))?.split('=')[1] ?? 2);
   const isSoft = options.findLast((option) => /^(?:hard|soft|softerr)$/.test(option))?.startsWith('soft');
   const times: number[] = [];
-  for (let at = 1, pause = 1, roundStart = 0; at <= most; at += pause) {
+  // `at`, `pause` and `roundStart` are in units of timeo.
+  for (let at = 1, pause = 1, roundStart = 0; at * timeoSeconds <= untilSeconds; at += pause) {
     const isMajorTimeout = at - roundStart > retrans;
     if (isMajorTimeout && isSoft === true) break;
-    times.push(at);
+    times.push(at * timeoSeconds);
     [pause, roundStart] = isMajorTimeout ? [1, at] : [pause + 1, roundStart];
   }
   return times;

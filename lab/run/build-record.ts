@@ -92,8 +92,10 @@ export function buildRecord(material: RunMaterial): RunRecord {
     final: material.final,
     events,
     logs: runLogsOf({ events, durationMs }, [...syslogs, ...journal.lines], ({ node, atMs }) => {
-      const hostTime = lab.machines.find(({ name }) => name === node)?.wallClock.toHost(atMs, journal.zeroMs);
-      return hostTime && hostTime.hostMs - journal.zeroMs;
+      const hostTime = lab.machines
+        .find(({ name }) => name === node)
+        ?.wallClock.toHost(atMs, journal.runStartMs);
+      return hostTime && hostTime.hostMs - journal.runStartMs;
     }),
     clocks: lab.machines.map((machine) => ({
       node: machine.name,

@@ -8,7 +8,7 @@ export interface WaitContext {
   watch: ClusterWatch;
   signal: AbortSignal;
   /** Prints a progress message during the wait. */
-  tell: (text: string) => void;
+  showProgress: (text: string) => void;
   /** Returns false if another step of the scenario is running in parallel, and so could still change the cluster. */
   isOnlyRunningStep: () => boolean;
   /** The polling interval, used when the events alone do not show the cluster's state. */
@@ -20,7 +20,7 @@ export interface Awaited<T> {
   what: string;
   timeoutMs: number;
   /** Polls the servers once for the awaited state. */
-  look: () => Promise<PollResult<T>>;
+  poll: () => Promise<PollResult<T>>;
   /** Returns true if the events suggest that the awaited state is reached. */
   eventsSuggestDone: (state: ClusterState) => boolean;
   /** Returns the time at which another check is due, if any. */
@@ -37,10 +37,10 @@ const maxPollIntervalMs = 30_000;
  * @throws NotRecoveredError if the cluster comes to rest in another state, or the time limit expires
  */
 export async function waitForCluster<T>(
-  { what, timeoutMs, look, eventsSuggestDone, dueMs }: Awaited<T>,
+  { what, timeoutMs, poll, eventsSuggestDone, dueMs }: Awaited<T>,
   waiting: WaitContext,
 ): Promise<T> {
-  const { watch, signal, tell, isOnlyRunningStep, everyMs = 1000 } = waiting;
+  const { watch, signal, showProgress, isOnlyRunningStep, everyMs = 1000 } = waiting;
   const beganMs = watch.nowMs();
   const deadlineMs = beganMs + timeoutMs;
   const settlesAtMs = (): number =>
@@ -49,7 +49,7 @@ export async function waitForCluster<T>(
   const untilNextPoll = async (found: string): Promise<void> => {
     if (polledMs >= settlesAtMs()) throw abandonedWaitError(what, found, watch);
     if (found !== shown && dueMs?.() === undefined && watch.nowMs() - beganMs >= lullMs)
-      tell(`waiting for ${what}; now: ${(shown = found)}`);
+      showProgress(`waiting for ${what}; now: ${(shown = found)}`);
     const answeredMs = watch.nowMs();
     while (watch.isFullyObserved) {
       const isNew = watch.state !== stateAtLastPoll;
@@ -73,11 +73,11 @@ export async function waitForCluster<T>(
     }
     await pause(Math.max(0, Math.min(everyMs, deadlineMs - watch.nowMs())), signal);
   };
-  const poll = (): Promise<PollResult<T>> => {
+  const pollOnce = (): Promise<PollResult<T>> => {
     [polledMs, stateAtLastPoll] = [watch.nowMs(), watch.state];
-    return look();
+    return poll();
   };
-  return await timeoutAsNotRecovered(waitFor(what, poll, { timeoutMs, signal, between: untilNextPoll }));
+  return await timeoutAsNotRecovered(waitFor(what, pollOnce, { timeoutMs, signal, between: untilNextPoll }));
 }
 
 /** Returns the error for a wait that is abandoned because the cluster has stopped changing, or is in a reset loop. */

@@ -4,7 +4,7 @@ import {
   hasFault,
   initialState,
   isResyncing,
-  serversThat,
+  runningServers,
   type ClusterState,
 } from '../results/state/cluster-state.ts';
 import { nextState } from '../results/state/next-state.ts';
@@ -62,7 +62,7 @@ export function watchCluster(
         : nextState(state, event);
     const nowMs = journal.nowMs();
     if (state !== before || isActivity(event, servers)) at.changedMs = nowMs;
-    const booted = serversThat(state).filter((name) => before.servers[name]?.power === 'booting');
+    const booted = runningServers(state).filter((name) => before.servers[name]?.power === 'booting');
     boots.push(...booted);
     if (['manager-started', 'fault-healed', 'order'].includes(event.kind) || booted.length > 0)
       at.startedMs = nowMs;
@@ -100,7 +100,7 @@ export function watchCluster(
     failbackDueMs: () => {
       if (afterReturnMs !== undefined) return Math.max(at.startedMs, ofPreferred.rejoinedMs) + afterReturnMs;
       // While a fault lasts, the resource may fail again after each ban, so there is no last failback to wait for.
-      return serversThat(state, hasFault).includes(preferred) ? -Infinity : ofPreferred.banEndsMs;
+      return runningServers(state, hasFault).includes(preferred) ? -Infinity : ofPreferred.banEndsMs;
     },
     settlesAtMs: (deadlineMs = Infinity, repeatsSinceMs = Infinity) => {
       if (looping() !== undefined) return at.changedMs;

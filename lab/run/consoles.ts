@@ -29,11 +29,13 @@ async function recordCrashOrHalt(
   node: string,
   { crash, halt }: Record<'crash' | 'halt', string | undefined>,
 ): Promise<void> {
-  const { events, zeroMs } = journal;
+  const { events, runStartMs } = journal;
   const lastMs = await lab.network.lastFrameFromMs(node).catch(() => null);
   const isRecorded = events.some(
     (event) =>
-      event.kind === 'node-lost' && event.subject === node && zeroMs + event.atMs >= (lastMs ?? 0) - silentMs,
+      event.kind === 'node-lost' &&
+      event.subject === node &&
+      runStartMs + event.atMs >= (lastMs ?? 0) - silentMs,
   );
   const lostMs = lastMs !== null && labClock.nowMs() - lastMs > silentMs && !isRecorded ? lastMs : undefined;
   // Unless the node has just gone silent, the crash may have happened at any time in the run.

@@ -45,7 +45,7 @@ export async function gatherFinalState(
   let health = await check();
   const firstProblems = problemsOf(health);
   let polls = 0;
-  const look = async (): Promise<PollResult<undefined>> => {
+  const poll = async (): Promise<PollResult<undefined>> => {
     if (polls++ > 0) health = await check();
     const problems = problemsOf(health);
     return problems.length === 0
@@ -55,7 +55,7 @@ export async function gatherFinalState(
   const awaited = {
     what: 'a healthy cluster',
     timeoutMs: healthyWithinMs,
-    look,
+    poll,
     eventsSuggestDone: isRedundant,
   };
   if (replicas !== null || lacksReplicas(stack.twin?.(settings)))

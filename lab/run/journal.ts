@@ -12,7 +12,7 @@ interface HostTime {
 /** The clock of a run, and its events. */
 export interface Journal {
   /** When the run began, on `labClock`. Event times count from here. */
-  readonly zeroMs: number;
+  readonly runStartMs: number;
   readonly startedAt: Date;
   /** Event times are recomputed on each read, because the nodes' clock offsets become more accurate during the run. */
   readonly events: TimelineEvent[];
@@ -33,14 +33,14 @@ export interface Journal {
 const eventLimit = 20_000;
 
 export function startJournal(): Journal {
-  const zeroMs = labClock.nowMs();
+  const runStartMs = labClock.nowMs();
   const startedAt = new Date();
   const noted: { event: Undated; when: () => HostTime }[] = [];
   let dropped = 0;
   const listeners: ((event: TimelineEvent) => void)[] = [];
   const dated = ({ event, when }: (typeof noted)[number]): TimelineEvent => {
     const { hostMs, uncertaintyMs } = when();
-    return { ...event, atMs: round(hostMs - zeroMs), uncertaintyMs: round(uncertaintyMs) };
+    return { ...event, atMs: round(hostMs - runStartMs), uncertaintyMs: round(uncertaintyMs) };
   };
   const noteDatedBy: Journal['noteDatedBy'] = (plain, when) => {
     const event = withDetails(plain);
@@ -49,14 +49,14 @@ export function startJournal(): Journal {
     for (const listener of listeners) listener(dated({ event, when }));
   };
   return {
-    zeroMs,
+    runStartMs,
     startedAt,
     get events() {
       return noted.map(dated);
     },
     lines: [],
     listen: (listener) => void listeners.push(listener),
-    nowMs: () => labClock.nowMs() - zeroMs,
+    nowMs: () => labClock.nowMs() - runStartMs,
     note: (event, hostMs = labClock.nowMs(), uncertaintyMs = 0) => {
       noteDatedBy(event, () => ({ hostMs, uncertaintyMs }));
     },

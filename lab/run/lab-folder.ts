@@ -10,7 +10,7 @@ import { readJson } from '../util/strict-schema.ts';
 /** Names become folders that may be deleted recursively, so lab.json must not be able to name any other path. */
 const folderName = z.string().regex(/^[a-z0-9][a-z0-9-]{0,30}$/);
 
-/** A stack that a user wrote: its file, and a hash of its plan that tells whether it has changed. */
+/** A stack that a user wrote: its file, and a hash of its plans with the default settings. */
 const OwnStack = z.strictObject({ file: z.string(), plan: z.string() });
 export type OwnStack = z.infer<typeof OwnStack>;
 
@@ -20,6 +20,8 @@ export const LabDescription = z.strictObject({
   name: folderName,
   stack: z.string(),
   ownStack: OwnStack.optional(),
+  /** For a user's stack: a hash of its plan and machines with these settings. Absent in older labs. */
+  builtFrom: z.string().optional(),
   edition: z.enum(['period', 'current']),
   provider: z.enum(['qemu', 'virtualbox', 'libvirt']),
   settings: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),

@@ -51,19 +51,19 @@ export function newSession(parts: SessionParts): Session {
   let lock: LockWatch | undefined;
   let stopCaptures: (() => Promise<string[]>) | undefined;
   let data: readonly WriterData[] | undefined;
-  const applications = applicationsOf(lab, stack, settings, journal.zeroMs);
+  const applications = applicationsOf(lab, stack, settings, journal.runStartMs);
   return {
     start: async (signal) => {
       const workload = stack.workload(settings);
-      const { zeroMs } = journal;
+      const { runStartMs } = journal;
       observers = await startObservers(lab, spec, stack.service(edition), journal);
       // Skip the watchdogs in virtual time, where a busy host cannot affect the machines.
       if (lab.accelerator !== 'virtual') watchdogs = await startWatchdogs(lab, journal);
-      lock = await startLockWatch?.(lab, workload, { zeroMs, signal });
+      lock = await startLockWatch?.(lab, workload, { runStartMs, signal });
       if (captureFolder !== undefined) stopCaptures = await startCaptures(lab, captureFolder);
       for (const { name } of clientsOf(lab.topology)) {
         const service = stack.services?.(settings).find(({ clients }) => clients.includes(name));
-        writers.push(await startWriter(lab, name, service?.workload ?? workload, zeroMs));
+        writers.push(await startWriter(lab, name, service?.workload ?? workload, runStartMs));
       }
       await applications.start(signal);
       return { observers: combineObservers(observers, watchdogs), writers, applications };

@@ -22,7 +22,7 @@ export async function letSettle(
   const stableMs = stack.detectionMs(settings) + quietMs;
   let last = '';
   let sinceMs = labClock.nowMs();
-  const look = async (): Promise<PollResult<undefined>> => {
+  const poll = async (): Promise<PollResult<undefined>> => {
     const [active, replicas] = await Promise.all([
       stack.active(lab).catch(messageOf),
       stack.redundant(lab).then(({ found }) => found, messageOf),
@@ -33,6 +33,6 @@ export async function letSettle(
     return labClock.nowMs() - sinceMs < stableMs ? { done: false, state } : { done: true, value: undefined };
   };
   await progress.step('wait until the cluster has settled', () =>
-    waitFor('the cluster to settle', look, { timeoutMs: settleWithinMs, everyMs: 1000, signal }),
+    waitFor('the cluster to settle', poll, { timeoutMs: settleWithinMs, everyMs: 1000, signal }),
   );
 }

@@ -1,10 +1,10 @@
-import { isActive, isInSync, serversThat, type ClusterState } from '../results/state/cluster-state.ts';
+import { isActive, isInSync, runningServers, type ClusterState } from '../results/state/cluster-state.ts';
 import { waitForCluster, timeoutAsNotRecovered, type WaitContext } from './cluster-waits.ts';
 import { InterruptedError, NotRecoveredError, InfrastructureError, UsageError } from '../util/errors.ts';
 import type { Lab } from '../provider.ts';
 import type { Stage } from '../scenario.ts';
 import { faultTargetsOf } from '../stack/fault-targets.ts';
-import { linkOf } from '../machines/topology.ts';
+import { linkOf, nodeNamed } from '../machines/topology.ts';
 import { waitFor, type PollResult } from '../util/wait.ts';
 import type { LabSpec } from './spec.ts';
 import type { StageLog } from './stage-log.ts';
@@ -47,8 +47,8 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
   // The stack's default timeouts for the waits below.
   const { takeoverMs, redundancyMs, failbackMs } = stack.patience(settings);
   /**
-   * Asks the servers which of them are active until `accept` returns a result. They are asked whenever the events pass
-   * `isWorthPolling`, and at the time `dueMs`.
+   * Asks repeatedly which servers are active, until `accept` returns a result. It asks at least every 30 s, and at the time `dueMs`.
+   * It also asks when the events indicate a list of active servers for which `isWorthPolling` returns true.
    */
   const untilActive = <T>(
     what: string,
@@ -59,13 +59,14 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       dueMs = (): number | undefined => undefined,
     } = {},
   ): Promise<T> => {
-    const look = async (): Promise<PollResult<T>> => {
+    const poll = async (): Promise<PollResult<T>> => {
       const holders = await stack.active(lab);
       const value = accept(holders);
       return value === undefined ? { done: false, state: describe(holders) } : { done: true, value };
     };
-    const eventsSuggestDone = (state: ClusterState): boolean => isWorthPolling(serversThat(state, isActive));
-    return waitForCluster({ what, timeoutMs, look, dueMs, eventsSuggestDone }, waiting);
+    const eventsSuggestDone = (state: ClusterState): boolean =>
+      isWorthPolling(runningServers(state, isActive));
+    return waitForCluster({ what, timeoutMs, poll, dueMs, eventsSuggestDone }, waiting);
   };
 
   /**
@@ -100,13 +101,12 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
   return {
     faultTargets: () => faultTargetsOf(stack, edition, settings),
     nicsOf: (node, network) => {
-      const found = lab.topology.nodes.find((each) => each.name === node);
-      const nics = (found?.nics ?? []).filter((nic) => nic.network === network);
-      const names = nics
-        .filter(({ name }) => found === undefined || linkOf(found, name)[0] === name) // One NIC for each bond.
+      const found = nodeNamed(lab.topology.nodes, node);
+      const names = found.nics
+        .filter((nic) => nic.network === network && linkOf(found, nic.name)[0] === nic.name) // One NIC for each bond.
         .map(({ name, guestName = name }) => guestName);
       if (names.length === 0) {
-        const networks = [...new Set(found?.nics.map((nic) => nic.network))];
+        const networks = [...new Set(found.nics.map((nic) => nic.network))];
         throw new UsageError(`${node} has no NIC on ${network}`, `choose one of ${networks.join(', ')}`);
       }
       return names;
@@ -150,7 +150,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
     },
     redundant: async ({ timeoutMs = redundancyMs } = {}) => {
       let giveUpMs: number | undefined;
-      const look = async (): Promise<PollResult<{ ok: boolean; found: string }>> => {
+      const poll = async (): Promise<PollResult<{ ok: boolean; found: string }>> => {
         const { ok, found, stuck = false } = await stack.redundant(lab);
         giveUpMs = stuck ? (giveUpMs ?? watch.nowMs() + stuckAfterMs) : undefined;
         return ok || watch.nowMs() >= (giveUpMs ?? Infinity)
@@ -160,7 +160,7 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       const what = 'both replicas to be connected and up to date';
       const end = await log.step('wait until both replicas are up to date', () =>
         waitForCluster(
-          { what, timeoutMs, look, eventsSuggestDone: isRedundant, dueMs: () => giveUpMs },
+          { what, timeoutMs, poll, eventsSuggestDone: isRedundant, dueMs: () => giveUpMs },
           waiting,
         ),
       );
@@ -170,12 +170,12 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
     /** Polls one or more nodes until a command's output matches `prints`, and returns that output. */
     see: async ({ node, what, command, prints }, { timeoutMs = takeoverMs } = {}) => {
       const nodes = typeof node === 'string' ? [node] : node;
-      const look = async (each: string): Promise<{ each: string; text: string }> => {
+      const poll = async (each: string): Promise<{ each: string; text: string }> => {
         const options = { timeoutMs: pollTimeoutMs, signal, allowFailure: true };
         return { each, text: (await lab.machine(each).exec(command, options)).stdout.trim() };
       };
       const pollAll = async (): Promise<PollResult<{ each: string; text: string }>> => {
-        const seen = await Promise.all(nodes.map(look));
+        const seen = await Promise.all(nodes.map(poll));
         const found = seen.find((one) => prints.test(one.text));
         return found === undefined
           ? { done: false, state: seen.map((one) => `${one.each}: ${one.text.slice(-400)}`).join('; ') }

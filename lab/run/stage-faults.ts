@@ -95,7 +95,7 @@ export function stageFaults(
   const begin = async (fault: Fault, node: string): Promise<ActiveFault> => {
     const consoleFromByte = await lab.consoleBytes(node);
     const injectedMs = labClock.nowMs();
-    const injectedOnRunMs = round(injectedMs - journal.zeroMs);
+    const injectedOnRunMs = round(injectedMs - journal.runStartMs);
     const result: FaultResult = {
       name: fault.name,
       node,

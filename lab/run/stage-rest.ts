@@ -1,4 +1,4 @@
-import { isActive, isPrimary, serversThat, type ClusterState } from '../results/state/cluster-state.ts';
+import { isActive, isPrimary, runningServers, type ClusterState } from '../results/state/cluster-state.ts';
 import { historyOf } from '../results/state/history.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
 import type { WaitContext } from './cluster-waits.ts';
@@ -12,15 +12,15 @@ function isHealthy(state: ClusterState): boolean {
   const isIdle = Object.values(state.servers).every(
     ({ faults, joining, busy }) => faults.length + busy.length === 0 && joining === null,
   );
-  return isIdle && isRedundant(state) && serversThat(state, isActive).length === 1;
+  return isIdle && isRedundant(state) && runningServers(state, isActive).length === 1;
 }
 
 /** Returns true if the service is stopping, starting, or down but may still return. Starting DRBD on the standby does not count. */
 export function isMoving({ watch }: WaitContext): boolean {
-  const active = serversThat(watch.state, isActive);
+  const active = runningServers(watch.state, isActive);
   // heartbeat does not log the end of its scripts, so 'takeover' can stay in `busy` after the service is up. Ignore such a server.
   // A takeover that is still running is caught by `active.length === 0`.
-  const busy = serversThat(
+  const busy = runningServers(
     watch.state,
     (server) => isPrimary(server) && server.busy.length > 0 && !server.busy.includes('takeover'),
   );
@@ -58,7 +58,7 @@ export async function untilRest(
   const checkedBoots = new Map<string, number>();
   for (;;) {
     if (watch.nowMs() < usualDeadlineMs) deadlineMs = Math.max(deadlineMs, watch.failbackDueMs() + timeoutMs);
-    for (const node of serversThat(watch.state, ({ joining, watched }) => watched && joining === null)) {
+    for (const node of runningServers(watch.state, ({ joining, watched }) => watched && joining === null)) {
       const boots = watch.bootsOf(node);
       if (boots > (checkedBoots.get(node) ?? 0)) await noteCleared(node);
       checkedBoots.set(node, boots);

@@ -1,7 +1,7 @@
 import type { RunningWriter } from '../probe.ts';
 import type { Stage } from '../scenario.ts';
 import type { Timeouts } from '../stack.ts';
-import { isPrimary, serversInWords, serversThat } from '../results/state/cluster-state.ts';
+import { isPrimary, serversInWords, runningServers } from '../results/state/cluster-state.ts';
 import { ClientsBlockedError, UsageError } from '../util/errors.ts';
 import { pause } from '../util/wait.ts';
 import { abandonedWaitError, timeoutAsNotRecovered, type WaitContext } from './cluster-waits.ts';
@@ -23,7 +23,7 @@ export function stageWriters(
   { takeoverMs }: Timeouts,
   intervalMs: number,
   log: StageLog,
-  { watch, signal, isOnlyRunningStep, tell }: WaitContext,
+  { watch, signal, isOnlyRunningStep, showProgress }: WaitContext,
 ): StageWriters {
   const waitOptions = (timeoutMs: number): WriterWaitOptions => {
     const deadlineMs = watch.nowMs() + timeoutMs;
@@ -31,10 +31,10 @@ export function stageWriters(
     const whileBlocked = (awaited: string, found: string): void => {
       const servers = serversInWords(watch.state);
       if (watch.isFullyObserved && servers !== lastShown && watch.nowMs() - watch.changedMs > 5000)
-        tell(`clients are blocked; now: ${(lastShown = servers)}`);
+        showProgress(`clients are blocked; now: ${(lastShown = servers)}`);
       // If a server is primary, a client's next retry may still succeed, so wait longer. `takeoverMs / 3` is the stall budget.
       const clientRetryMs =
-        serversThat(watch.state, isPrimary).length === 0 ? 0 : Math.max(slowestClientMs, takeoverMs / 3);
+        runningServers(watch.state, isPrimary).length === 0 ? 0 : Math.max(slowestClientMs, takeoverMs / 3);
       if (isOnlyRunningStep() && watch.nowMs() >= watch.settlesAtMs(deadlineMs) + clientRetryMs)
         throw abandonedWaitError(awaited, `${found}; ${servers}`, watch, ClientsBlockedError);
     };

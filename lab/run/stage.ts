@@ -12,7 +12,7 @@ import { watchCluster } from './cluster-watch.ts';
 import { stageCluster } from './stage-cluster.ts';
 import { stageFaults, type FaultParts, type StageFaults } from './stage-faults.ts';
 import { stageLog } from './stage-log.ts';
-import { isActive, serversThat } from '../results/state/cluster-state.ts';
+import { isActive, runningServers } from '../results/state/cluster-state.ts';
 import { untilRest } from './stage-rest.ts';
 import { stageUntil } from './stage-until.ts';
 import { stageWriters } from './stage-writers.ts';
@@ -57,7 +57,7 @@ export function openStage(parts: StageParts): OpenStage {
   const waiting: WaitContext = {
     watch: watchCluster(journal, servers, stack.waits?.(settings)),
     signal,
-    tell: progress.note.bind(progress),
+    showProgress: progress.note.bind(progress),
     isOnlyRunningStep: () => log.running() <= 1,
   };
   const { watch } = waiting;
@@ -91,7 +91,7 @@ export function openStage(parts: StageParts): OpenStage {
   };
   const clusterMethods = stageCluster({ spec, lab, waiting, log, expectActive });
   const peerOf = (node: string): string => {
-    const peer = [...serversThat(watch.state, isActive), ...servers].find((each) => each !== node);
+    const peer = [...runningServers(watch.state, isActive), ...servers].find((each) => each !== node);
     if (peer === undefined) throw new UsageError(`${node} has no peer`);
     return peer;
   };
@@ -125,9 +125,10 @@ export function openStage(parts: StageParts): OpenStage {
       }
       throw error;
     } finally {
-      const activeServers = serversThat(watch.state, isActive);
+      const activeServers = runningServers(watch.state, isActive);
       // Count a move as planned only if the old server stayed up, i.e. it was not fenced, halted or rebooted.
-      const hasKeptRunning = serversThat(watch.state).includes(from) && watch.bootsOf(from) === bootsBefore;
+      const hasKeptRunning =
+        runningServers(watch.state).includes(from) && watch.bootsOf(from) === bootsBefore;
       const isServedByPeer = ({ kind, node, atMs }: TimelineEvent): boolean =>
         kind === 'service-holder' && node !== from && atMs >= opened.startMs;
       const hasMoved =

@@ -18,6 +18,7 @@ import type { Lab, LabRequest } from '../provider.ts';
 import { problemsOf } from '../results/health.ts';
 import type { Health } from '../stack.ts';
 import { unlessBroken } from '../util/concurrent.ts';
+import { shortHash } from '../util/short-hash.ts';
 import { waitFor } from '../util/wait.ts';
 import { withLogQuotes, watchStart, type StartWatch } from './failed-start.ts';
 import { collectLogs } from './final-state.ts';
@@ -158,7 +159,7 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
       schema: 1,
       name: spec.name,
       stack: spec.stack.name,
-      ...(spec.ownStack === undefined ? {} : { ownStack: spec.ownStack }),
+      ...(spec.ownStack === undefined ? {} : { ownStack: spec.ownStack, builtFrom: buildHash(spec) }),
       edition: spec.edition,
       provider: spec.provider.name,
       settings: buildSettingsOf(spec.settings),
@@ -234,12 +235,23 @@ async function untilHealthy(
   return await progress.step('wait until it is healthy', () => unlessBroken(lab.broken, signal, wait));
 }
 
+/** Notices an edit of a user's stack that only matters with the current settings, such as `recommended=on`. */
+function buildHash(spec: LabSpec): string {
+  const { topology, platform } = labRequestOf(spec);
+  const secrets = Object.fromEntries(spec.stack.secretNames.map((name) => [name, name]));
+  return shortHash(
+    JSON.stringify([spec.stack.plan(spec.edition, spec.settings, secrets), topology, platform]),
+    64,
+  );
+}
+
 function sameLab(stored: LabDescription, spec: LabSpec): boolean {
   return (
     stored.stack === spec.stack.name &&
     stored.ownStack?.plan === spec.ownStack?.plan && // `plan` is a hash.
     stored.edition === spec.edition &&
     stored.provider === spec.provider.name &&
-    sameSettings(stored.settings, buildSettingsOf(spec.settings))
+    sameSettings(stored.settings, buildSettingsOf(spec.settings)) &&
+    (stored.builtFrom === undefined || stored.builtFrom === buildHash(spec))
   );
 }

@@ -43,7 +43,7 @@ export async function startWatchdogs(lab: Lab, journal: Journal): Promise<Watchd
   let stopped: Promise<Load> | undefined;
 
   const note = (of: string, everyMs: number, hostMs: number, wakes: number, worstLateMs: number): void => {
-    const atMs = round(hostMs - journal.zeroMs);
+    const atMs = round(hostMs - journal.runStartMs);
     const wasIgnored = ignoredPeriods.some(
       (each) => each.of === of && atMs >= each.fromMs && atMs - worstLateMs <= each.toMs,
     );

@@ -30,7 +30,7 @@ export function budgetOf(
 }
 
 /**
- * Returns the budget of a service other than the main one. It gets the main service's budget, unless the events show that its
+ * Returns the budget of a service other than the main one. It gets the main service's calculated budget, unless the events show that its
  * address moved. In that case it gets its own budget for a takeover, if that is larger.
  * @param events the events of the window
  */
@@ -53,12 +53,12 @@ export function additionalServiceBudget(
 function withTakeoverDelay(budget: Budget, heldUpMs: number | undefined): Budget {
   if (heldUpMs === undefined) return budget;
   const seconds = Math.ceil(heldUpMs / 1000);
-  const from = 'the scenario keeps the cluster from taking over for this long';
+  const reason = 'the scenario keeps the cluster from taking over for this long';
   const backoff = 'TCP doubles the time between retries';
   return {
     seconds: budget.seconds + 2 * seconds,
     terms: [
-      { name: 'held up', seconds, from, phases: ['no-quorum', 'fence-failed', 'fence'] },
+      { name: 'held up', seconds, from: reason, phases: ['no-quorum', 'fence-failed', 'fence'] },
       ...budget.terms,
       { name: 'retransmission', seconds, from: backoff, phases: ['reconnect'] },
     ],

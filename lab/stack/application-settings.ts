@@ -90,12 +90,12 @@ export function unusedSettingMessages(settings: Settings): string[] {
 /** Returns the guest system of a cluster, with the packages of the user's client. */
 export function platformOf(stack: Stack, edition: Edition, settings: Settings): Platform {
   const platform = stack.platform(edition, settings);
-  const { image, base: basePlatform = platform } = platform;
+  const { image, parent = platform } = platform;
   const requested = String(settings['client.packages'] ?? '').split(',');
   const added = requested.filter((name) => name !== '' && image?.packages.includes(name) !== true).sort();
   return image === undefined || added.length === 0
     ? platform
-    : { ...platform, base: basePlatform, image: { ...image, packages: [...image.packages, ...added] } };
+    : { ...platform, parent, image: { ...image, packages: [...image.packages, ...added] } };
 }
 
 /** True for `nfs-append`, `smb-append` and `block-append`, whose clients append to a file on a mounted file system. */

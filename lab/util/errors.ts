@@ -19,7 +19,7 @@ export class LabError extends Error {
   readonly hint: string | undefined;
   readonly exitCode: ExitCode;
 
-  constructor(message: string, options: { hint?: string; exitCode: ExitCode; cause?: unknown }) {
+  constructor(message: string, options: { hint?: string | undefined; exitCode: ExitCode; cause?: unknown }) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.name = new.target.name;
     this.hint = options.hint;
@@ -30,21 +30,21 @@ export class LabError extends Error {
 /** Wrong input: an option, a name, a value, a file. */
 export class UsageError extends LabError {
   constructor(message: string, hint?: string) {
-    super(message, { exitCode: exitCode.usage, ...(hint === undefined ? {} : { hint }) });
+    super(message, { exitCode: exitCode.usage, hint });
   }
 }
 
 /** The host lacks something: a program, memory, disk space, a free port or a lock. */
 export class HostError extends LabError {
   constructor(message: string, hint?: string, cause?: unknown) {
-    super(message, { exitCode: exitCode.unavailable, cause, ...(hint === undefined ? {} : { hint }) });
+    super(message, { exitCode: exitCode.unavailable, cause, hint });
   }
 }
 
 /** A machine, the virtual network or a connection failed. This is a failure of the test setup, unless it is a `NotRecoveredError`. */
 export class InfrastructureError extends LabError {
   constructor(message: string, hint?: string, cause?: unknown) {
-    super(message, { exitCode: exitCode.unknown, cause, ...(hint === undefined ? {} : { hint }) });
+    super(message, { exitCode: exitCode.unknown, cause, hint });
   }
 }
 
@@ -98,8 +98,8 @@ export class ClientsBlockedError extends NotRecoveredError {}
 export class EventMissedError extends NotRecoveredError {}
 
 export class InterruptedError extends LabError {
-  constructor(message = 'interrupted') {
-    super(message, { exitCode: exitCode.interrupted });
+  constructor() {
+    super('interrupted', { exitCode: exitCode.interrupted });
   }
 }
 

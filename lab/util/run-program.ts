@@ -90,11 +90,10 @@ export async function runProgram(
   const timedOut = closeStreams !== undefined;
   // If the program is started through setpriv(1), a missing program shows as status 127 and an error from setpriv, not as ENOENT.
   const isMissing = result.code === 'ENOENT' && (cwd === undefined || existsSync(cwd));
-  if (isMissing || (endWith !== undefined && status === 127 && /^setpriv: /.test(output)))
-    throw new HostError(
-      `${isMissing ? file : program} is not installed`,
-      'lab doctor shows how to install it',
-    );
+  const installHint = 'lab doctor shows how to install it';
+  if (isMissing) throw new HostError(`${file} is not installed`, installHint);
+  if (endWith !== undefined && status === 127 && /^setpriv: /.test(output))
+    throw new HostError(`${program} is not installed`, installHint);
   if (status === undefined && !timedOut && !result.isTerminated)
     throw new HostError(
       `cannot run ${program}: ${result.originalMessage ?? 'no reason given'}`,

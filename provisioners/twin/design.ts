@@ -140,7 +140,7 @@ function systemFor(
     if (options.system === 'debian-12')
       throw new NoTwinError(
         resource.at,
-        `${need}; the older agent in Debian 12 rejects its configuration with '${refusal.said}'`,
+        `${need}; the older agent in Debian 12 rejects its configuration with '${refusal.message}'`,
         'add the parameter that the agent asks for, or remove twin.system from lab.yaml to use Debian 13',
       );
     addCaveat(resource.at, `${need}, so the twin runs Debian 13.`);

@@ -77,7 +77,7 @@ export function renderNightJson(report: NightReport): string {
       trend: [...each.trend],
       leftOut: [...each.leftOut],
     })),
-    setAside: [...report.setAside],
+    setAside: [...report.unreadable],
   };
   return `${JSON.stringify(document, null, 2).replace(/[\u007f-\u009f\u2028\u2029]|\p{Bidi_Control}/gu, jsonEscape)}\n`;
 }

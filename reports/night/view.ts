@@ -35,7 +35,7 @@ export function nightView(report: NightReport) {
   const scenarios = [...new Set(cells.map(({ cell }) => cell.scenario))];
   return {
     report,
-    /** Names of rows and columns of the matrix, in the order of the plan. */
+    /** The report has a table (the matrix) with a row for each stack and a column for each scenario. These are their names. */
     rows: [...new Set(cells.map(({ row }) => row))],
     scenarios,
     /** Returns the cells in a row of the matrix, one for each scenario. */
@@ -43,7 +43,7 @@ export function nightView(report: NightReport) {
       scenarios.map((name) => cells.find((each) => each.row === row && each.cell.scenario === name)),
     cells,
     regressed: cells.filter(({ judged }) => judged.verdict === 'regressed'),
-    /** Cells that did not regress, but have an improvement or a notice. */
+    /** Cells that did not regress, but have an improvement or a notice. Notices about missing results are in `gaps` instead. */
     noticed: cells.filter(
       ({ judged, findings }) =>
         judged.verdict !== 'regressed' &&
@@ -57,7 +57,7 @@ export function nightView(report: NightReport) {
   };
 }
 
-function gapsOf(cells: readonly CellView[], { setAside: unusableRecords }: NightReport): Gap[] {
+function gapsOf(cells: readonly CellView[], { unreadable: unusableRecords }: NightReport): Gap[] {
   return [
     ...cells.flatMap(({ cell, infrastructure: runs }) =>
       runs.map((run) => gap('infrastructure failure', cell.key, runName(run), whyNotMeasured(run.summary))),
@@ -113,7 +113,7 @@ function runView(attempt: Attempt, report: NightReport) {
     attempt,
     /** null if the record is missing or unreadable. */
     summary,
-    /** Always `unknown` after an infrastructure failure, whatever the checks say, and if there is no record. */
+    /** `unknown` if the record is missing or the infrastructure failed, whatever the checks say. */
     verdict: summary === null ? 'unknown' : shownVerdict(summary),
     /** The run's page, relative to the page of the night; null if there is none. */
     page: relativeOnly(report.pages.get(attempt.run)),

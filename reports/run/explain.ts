@@ -2,7 +2,7 @@ import { isClientTimer } from '../../lab/results/client-timers.ts';
 import { timeoOf } from '../../lab/results/tuning.ts';
 import { longestLockWait } from '../../lab/results/lock-wait.ts';
 import type { RunRecord, Window } from '../../lab/results/record.ts';
-import { confirmedFindings, preventionSentence, type ConfirmedFinding } from './findings.ts';
+import { confirmedFindings, splitBrainAdvice, type ConfirmedFinding } from './findings.ts';
 import { rowsOf, storiesOf, type Story } from './story.ts';
 import { outagesOf } from '../../lab/results/state/story/outages.ts';
 import {
@@ -100,7 +100,7 @@ export function explain(record: RunRecord): Explanation {
     locking: wait === undefined ? null : { seconds: wait.seconds, open: wait.open, parts: lockPartsOf(wait) },
     changes: changesOf(record),
     ungoverned: phasesWithoutAdvice(record),
-    prevention: preventionSentence(record),
+    prevention: splitBrainAdvice(record),
     ineffective: ineffectiveIn(record),
   };
 }

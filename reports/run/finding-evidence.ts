@@ -2,7 +2,7 @@ import type { FindingId } from '../../lab/own-cluster/audit/catalogue.ts';
 import type { EventKind } from '../../lab/results/event-kinds.ts';
 import { overlapsOf } from '../../lab/results/overlaps.ts';
 import type { RunRecord, HoldingPeriod } from '../../lab/results/record.ts';
-import { isPrimary, reachesData, serversThat } from '../../lab/results/state/cluster-state.ts';
+import { isPrimary, reachesData, runningServers } from '../../lab/results/state/cluster-state.ts';
 import { historyOf, periodsOf, promotesOldData } from '../../lab/results/state/history.ts';
 import { outagesOf } from '../../lab/results/state/story/outages.ts';
 
@@ -194,7 +194,7 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     periodsOf(history, 0, record.durationMs).some(
       ({ fromMs, toMs, state }) =>
         toMs - fromMs > reactionMs &&
-        serversThat(state, ({ replicas }) =>
+        runningServers(state, ({ replicas }) =>
           Object.values(replicas).some((each) => each.primary && !reachesData(each)),
         ).length > 0,
     ) &&

@@ -64,7 +64,7 @@ export function findingLines(found: readonly ConfirmedFinding[], width: number):
 }
 
 /** Returns advice if two servers were active or one took over with old data, unless a confirmed finding already gives it. */
-export function preventionSentence(record: RunRecord): string {
+export function splitBrainAdvice(record: RunRecord): string {
   const { twin, settings } = record;
   const { split, isFenced, stale } = factsOf(record);
   if (split !== undefined && isFrozenUnderSbd(record))

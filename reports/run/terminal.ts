@@ -20,7 +20,7 @@ import {
 import { changesOf } from './changes.ts';
 import { excerptLines } from './excerpts.ts';
 import { isSurprising, predictionLine } from './explain/prediction.ts';
-import { confirmedFindings, findingLines, preventionSentence } from './findings.ts';
+import { confirmedFindings, findingLines, splitBrainAdvice } from './findings.ts';
 import { failedStallCheck, stallIn } from './stall-sentences.ts';
 import { essentialHeight, storiesOf, renderStory, type Story } from './story.ts';
 import { phaseParts, type PhasePart } from './phase-parts.ts';
@@ -105,7 +105,7 @@ function headLines(record: RunRecord, { width, paint }: Screen): string[] {
 
 function clientLines({ clients, windows, twin }: RunRecord, { paint }: Screen): string[] {
   if (clients.length === 0) return [];
-  const countOrUnread = (writes: number | null): string => (writes === null ? 'unread' : count(writes));
+  const countOrUnknown = (writes: number | null): string => (writes === null ? 'unknown' : count(writes));
   const losses: ('lost' | 'damaged')[] = twin?.writes === false ? [] : ['lost'];
   if (clients.some(({ damaged }) => (damaged ?? 0) > 0)) losses.push('damaged');
   const titles = ['client', ...windows.map(({ name }) => name), 'writes', 'errors', ...losses];
@@ -114,7 +114,7 @@ function clientLines({ clients, windows, twin }: RunRecord, { paint }: Screen): 
     ...windows.map((window) => stallIn(window, client.name)),
     count(client.operations),
     count(sum(Object.values(client.errors))),
-    ...losses.map((kind) => countOrUnread(client[kind])),
+    ...losses.map((kind) => countOrUnknown(client[kind])),
   ]);
   const [head = '', ...lines] = aligned([titles, ...rows]);
   return [paint('dim', head), ...lines];
@@ -124,17 +124,15 @@ const maxBarWidth = 20;
 
 /** The setting that shortens the longest stall most, and how long file locks were unavailable. */
 function adviceLines(record: RunRecord, width: number, hasStory: boolean): string[] {
-  const { name, stallSeconds } = worstOf(record.windows) ?? {};
+  const { name, stallSeconds = null, phases = [] } = worstOf(record.windows) ?? {};
   // Give no advice on the stall if data was lost, because it would distract from the loss.
   const changes = hasLoss(record.clients) ? [] : changesOf(record);
-  // Hide savings that would distract from the cause: under 25 % of the stall if a story is shown, under 10 % if it was too long.
+  // Small savings would distract. If a story is shown, hide those under 25 %. If the stall exceeded its limit, hide those under 10 %.
   const minSavingSeconds = (stallSeconds ?? 0) * (hasStory ? 0.25 : failedStallCheck(record) ? 0.1 : 0);
   // Some advice cannot be tried with --set. Show it only if its phase took over 60 % of the stall; otherwise show the best --set option.
+  const mainPhase = phaseParts({ phases, stallSeconds }).find(({ share }) => share > 0.6);
   const change =
-    changes.find(
-      ({ option, seconds }) =>
-        option === null && seconds > 0.6 * (stallSeconds ?? Infinity) && seconds <= (stallSeconds ?? 0),
-    ) ??
+    changes.find(({ option, phase }) => option === null && phase === mainPhase?.label) ??
     changes.find(
       ({ window, savesSeconds, option }) =>
         option !== null && window === name && (savesSeconds ?? 0) >= minSavingSeconds,
@@ -143,7 +141,7 @@ function adviceLines(record: RunRecord, width: number, hasStory: boolean): strin
     ? `${change.option} saves about ${aboutSeconds(change.savesSeconds ?? 0)}`
     : change?.change;
   return [
-    ...wrap(preventionSentence(record), width),
+    ...wrap(splitBrainAdvice(record), width),
     ...(advice === undefined ? [] : hanging('To shorten it: ', advice, width)),
     ...(change?.lines ?? []).flatMap((line) => hanging('  ', line, width)),
     ...(hasStory ? [] : wrap(lockWaitSentence(record), width)),

@@ -8,7 +8,7 @@ export function blindWaiting(journal = startJournal()): WaitContext {
   return {
     watch,
     signal: new AbortController().signal,
-    tell: () => undefined,
+    showProgress: () => undefined,
     isOnlyRunningStep: () => true,
     everyMs: 2,
   };

@@ -84,7 +84,16 @@ const good: Record<string, Files> = {
     'EOF\necho done\n',
     crm(/^/, "set -e\nsudo crm -F configure <<'EOF'\n"),
   ),
+  'a here-document for crmsh whose delimiter has a hyphen': crm(
+    /[^]+/,
+    'crm configure <<END-CRM\n$&END-CRM\necho done\n',
+  ),
   'a variable that the script sets': setsAddress(script),
+  'a variable that is made from another one': crm(
+    /^/,
+    'NET=10.0.2\nADDRESS=$NET\nADDRESS="${ADDRESS}.20"\n\n',
+    script,
+  ),
   'a variable in a here-document': setsAddress(inHereDocument('EOF')),
   'commands with the prompt of crmsh': crm(/^(?=\w)/gm, 'crm(live/db1)configure# '),
   'a rule whose signs are escaped for the shell': crm(
@@ -165,6 +174,22 @@ const bad: [Files, ...string[]][] = [
   [drbd9, 'handler-of-other-version orders.res:8', 'handler-of-other-version orders.res:9'],
   [{ ...drbd9, 'proc/drbd': 'version: 8.4.11 (api:1)' }, 'needs-drbd-9 orders.res:5'],
   [script, 'placeholder crm.txt:7'],
+  [setsAddress(crm(/^/, 'ADDRESS=$(hostname -i)\n', script)), 'placeholder crm.txt:9'],
+  [
+    {
+      'setup.sh':
+        'IP=10.0.2.20\nIP=`hostname -i`\npcs resource create a IPaddr2 ip=$IP\npcs property set stonith-enabled=false\n',
+    },
+    'placeholder setup.sh:3',
+    'no-fencing setup.sh:4',
+  ],
+  [
+    {
+      ...below('left', heartbeat),
+      ...below('right', edited(heartbeat, 'drbd.conf', /10\.1\.1\.1([^]*)10\.1\.1\.2/, '10.1.1.2$110.1.1.1')),
+    },
+    'servers-differ right/drbd.conf:7',
+  ],
   [setsAddress(crm('${ADDRESS}', "'$&'", script)), 'placeholder crm.txt:8'],
   [setsAddress(inHereDocument("'EOF'")), 'placeholder crm.txt:9'],
   [crm('ms disks', 'clone disks'), 'never-promoted crm.txt:3'],

@@ -234,6 +234,19 @@ const cases: Record<string, [Files, ...string[]]> = {
   'a token of 3 ms, with encryption': [voting('token: 3000', 'token: 3'), 'rejected! corosync.conf:1'],
   'a quorum device with two_node': [voting('provider', 'two_node: 1\n$&'), 'rejected! corosync.conf:27'],
   'a wait that is shorter than the watchdog': [withoutDisk, 'watchdog-without-sbd! crm.txt:26'],
+  'a wait that is shorter than the default of the watchdog': [
+    {
+      ...plus('property stonith-watchdog-timeout=3', filesOf('three-nodes')),
+      'node/sbd': 'SBD_PACEMAKER=yes\n',
+    },
+    'watchdog-without-sbd! crm.txt:27',
+  ],
+  'a wait that Pacemaker derives from the watchdog': [
+    {
+      ...plus('property stonith-watchdog-timeout=-1', filesOf('three-nodes')),
+      'node/sbd': 'SBD_PACEMAKER=yes\n',
+    },
+  ],
   'a disk of SBD, and a slow quorum device': [
     voting('two_node: 1', 'device {\nmodel: net\nnet {\nhost: 192.0.2.20\n}\n}', 'sbd'),
     'sbd-needs-disk sbd.txt:2',

@@ -57,6 +57,15 @@ const cases: Record<string, [Files, ...string[]]> = {
     ),
     'two-primaries! setup.sh:9',
   ],
+  'a script that escapes a dollar sign in a file': [
+    {
+      ...beside,
+      'setup.sh': `cat >/root/cib.txt <<EOF\n${crm}location first disks rule \\$role=Master 50: #uname eq DB_1.example.com\nEOF\n`,
+    },
+  ],
+  'a variable with a comment after its value': [
+    withScript(`P=C # synchronous\n${writesRes(res.replace('net {', () => 'net { protocol $P;'))}`),
+  ],
   'a script that writes a file twice': [
     withScript(writesRes(twoPrimaries) + writesRes()),
     `not-checked setup.sh:${linesOfRes + 1}`,
@@ -76,6 +85,13 @@ const cases: Record<string, [Files, ...string[]]> = {
     withScript(
       `${writesRes()}sed -n p /etc/exports >/tmp/copy; cat /etc/exports\necho a >>/etc/hosts\n# echo >>/etc/exports\n`,
     ),
+  ],
+  'a here-document whose delimiter has hyphens': [
+    {
+      'corosync.conf': corosync,
+      'setup.sh': `cat >/etc/hostname <<END-OF-FILE\ndb1\nEND-OF-FILE\n${address}\n${off}\n`,
+    },
+    'no-fencing setup.sh:5',
   ],
   'a here-string before the commands of a script': [
     { 'corosync.conf': corosync, 'setup.sh': `tee /etc/hostname <<<"db1"\n${address}\n${off}\n` },

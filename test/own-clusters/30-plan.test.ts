@@ -393,6 +393,20 @@ describe('the plan of a twin', () => {
     expect((await planOf(files))('north', 'zz-lab.conf')).to.equal('[nfsd]\nlease-time=90\ngrace-time=90\n');
   });
 
+  it('mounts with the newest version of NFS that nfs.conf allows', async () => {
+    const versionWith = async (lines: string) => {
+      const { stdout } = await typed(
+        'plan',
+        folderWith({ ...nfs, 'nfs.conf': `[nfsd]\n${lines}\n` }),
+        '--json',
+      );
+      return /mount -t nfs .*?vers=([\d.]+)/.exec(stdout)?.[1];
+    };
+    expect(await versionWith('vers3=y')).to.equal('4.2');
+    expect(await versionWith('vers4.2=n')).to.equal('4.1');
+    expect(await versionWith('vers4.0=n\nvers4.1=n\nvers4.2=n')).to.equal('3');
+  });
+
   it("has no password of heartbeat's fence device", async () => {
     expect((await planOf(filesOf('heartbeat-mariadb')))('left', 'ha.cf')).to.include(
       'stonith_host * external/lab right',

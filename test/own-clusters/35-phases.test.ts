@@ -31,7 +31,7 @@ describe('a planned move of an export that waits for the lease', () => {
 
   it('ends with fencing if the stop times out first', async () => {
     expect(await firstPhasesOf(waitingForLease())).to.deep.equal([
-      'unexport: share.wait_for_leasetime_on_stop=true, until op_defaults.timeout=60s fails the stop (crm.txt:5)',
+      'unexport: share.wait_for_leasetime_on_stop=true; the stop times out first, at op_defaults.timeout=60s (crm.txt:5)',
       'fence: the failed stop of share',
     ]);
   });

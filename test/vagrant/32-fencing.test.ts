@@ -50,7 +50,7 @@ describe('fencing on libvirt', () => {
     for (const node of ['nfs01', 'nfs02', 'sv01', 'sv02'])
       await tool('virsh', ['destroy', `pacemaker-nfs-${node}`]);
     await waitFor(
-      'the end of the fence server',
+      'the end of the fencing process',
       async () =>
         (await hasFenceServerIfNeeded(directory()))
           ? { done: false, state: 'it runs' }

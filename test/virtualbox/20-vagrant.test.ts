@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { silent } from '../../lab/util/progress.ts';
 import type { Lab, Provider } from '../../lab/provider.ts';
-import { rememberedLabs } from '../../lab/providers/vagrant/all-labs.ts';
+import { knownVagrantLabs } from '../../lab/providers/vagrant/all-labs.ts';
 import { VagrantFailure } from '../../lab/providers/vagrant/command.ts';
 import { machineId } from '../../lab/providers/vagrant/state.ts';
 import { installedHypervisor, virtualboxProvider } from '../../lab/providers/virtualbox.ts';
@@ -96,7 +96,7 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
     expect(killed).to.equal(true);
     expect(await provider.attach(room.request, signal)).to.equal(undefined);
     expect(await provider.restore(room.request, 'healthy', silent, signal)).to.equal(undefined);
-    expect(await rememberedLabs()).to.deep.equal([{ directory: room.directory, provider: 'virtualbox' }]);
+    expect(await knownVagrantLabs()).to.deep.equal([{ directory: room.directory, provider: 'virtualbox' }]);
     const made = { sv01: await idOf('sv01'), sv02: await idOf('sv02') };
 
     const notes: string[] = [];
@@ -276,7 +276,7 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
       `name="${left[0] ?? ''}"`,
     );
     expect(existsSync(room.directory)).to.equal(false);
-    expect(await rememberedLabs()).to.deep.equal([]);
+    expect(await knownVagrantLabs()).to.deep.equal([]);
   }).timeout(longMs);
 
   /** Beside the box, Vagrant keeps which machine it clones from. */

@@ -1,6 +1,6 @@
 import type { Check } from '../../check.ts';
 import type { RunRecord } from '../../results/record.ts';
-import { isCurrent, serversInWords, serversThat } from '../../results/state/cluster-state.ts';
+import { isCurrent, serversInWords, runningServers } from '../../results/state/cluster-state.ts';
 import { historyOf, periodsOf } from '../../results/state/history.ts';
 
 /** Name of the window that covers the steps of a try (one run of a hunt) and the wait after them. */
@@ -62,7 +62,7 @@ export const servedWhenOwed: Check = {
       const newestFirst = fenceFaults.filter(({ node }) => node === name).reverse();
       return faults.filter(isFenceFault).every((_, n) => newestFirst[n]?.shows === 'only-slow');
     });
-    const [healthyServer] = serversThat(
+    const [healthyServer] = runningServers(
       state,
       (server) =>
         canFence &&

@@ -12,7 +12,7 @@ import {
   lacksDisk,
   roleOf,
   serversInWords,
-  serversThat,
+  runningServers,
   stateInWords,
   type ClusterState,
   type ServerState,
@@ -155,7 +155,7 @@ function causeOf(
     if (kind !== 'no-service' && kind !== 'needs-operator') return [];
     if (what === 'fence-failed') return 'fencing-failed';
     if (what === 'resource-failed') return 'resource-failed';
-    if (what === 'quorum-lost' && serversThat(state, isPrimary).length === 0) return 'no-quorum';
+    if (what === 'quorum-lost' && runningServers(state, isPrimary).length === 0) return 'no-quorum';
     return [];
   });
   const logged = loggedCauses.find(([sign]) =>
@@ -177,7 +177,7 @@ function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[]
   const [fromMs, window] = [stepsEndedMs(record), record.windows.find(({ name }) => name === faultsWindow)];
   const changes = history.filter(({ event }) => event.atMs <= (window?.endMs ?? 0));
   const last = changes.at(-1)?.state;
-  const active = history.flatMap(({ state }) => serversThat(state, isPrimary))[0];
+  const active = history.flatMap(({ state }) => runningServers(state, isPrimary))[0];
   if (fromMs === undefined || last === undefined || active === undefined) return [];
   const names = { active, standby: Object.keys(last.servers).find((name) => name !== active) ?? '' };
   const pairIn = ({ servers }: ClusterState) => roles.flatMap((role) => servers[names[role]] ?? []);

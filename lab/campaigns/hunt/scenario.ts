@@ -12,7 +12,7 @@ import { stepInWords, type OwnStep as Step, type Role } from '../../results/hunt
 import { rethrowAsClusterFailure, runWithRetries } from '../../stack/repair-commands.ts';
 import type { Scenario, Stage } from '../../scenario.ts';
 import { noFaultTargetsMessage, type FaultTargets } from '../../stack/fault-targets.ts';
-import { lacksDisk, serversThat, type ClusterState } from '../../results/state/cluster-state.ts';
+import { lacksDisk, runningServers, type ClusterState } from '../../results/state/cluster-state.ts';
 import { named } from '../../util/did-you-mean.ts';
 import {
   NotRecoveredError,
@@ -164,7 +164,7 @@ async function runStepsAndRepair(stage: Stage, steps: readonly Step[]): Promise<
   /** Removes the ban that a `move` step left on a server, unless that server has a fault. @returns true if any was removed */
   const removeBans = async (): Promise<boolean> => {
     const { forget: removeBan } = targets.moves;
-    const nodes = serversThat(stage.state(), ({ faults }) => faults.length === 0).filter((node) =>
+    const nodes = runningServers(stage.state(), ({ faults }) => faults.length === 0).filter((node) =>
       moved.has(node),
     );
     if (removeBan === undefined) return false;
@@ -207,12 +207,12 @@ async function runStepsAndRepair(stage: Stage, steps: readonly Step[]): Promise<
   await stage.window({ name: 'repair', title: 'everything is repaired', ...outage }, async () => {
     await heal(stage.topology.nodes.flatMap(({ name, role }) => (role === 'helper' ? name : [])));
     await heal(stage.servers);
-    for (const node of serversThat(stage.state(), lacksDisk))
+    for (const node of runningServers(stage.state(), lacksDisk))
       await stage.runCommand(targets.replication.reattach(node)).catch(rethrowAsClusterFailure);
     // After repairing or freeing a disk, an operator would also clear that server's failures in the cluster manager. Failures on other
     // servers are not cleared, and become a finding.
     const repaired = steps.flatMap((step) => (/disk|^busy-/.test(step.do) ? targetsOf(step, servers) : []));
-    for (const node of serversThat(stage.state(), ({ failed }) => failed))
+    for (const node of runningServers(stage.state(), ({ failed }) => failed))
       if (targets.clearFailures !== undefined && repaired.includes(node))
         await runWithRetries(stage, targets.clearFailures(node)).catch(rethrowAsClusterFailure);
     await removeBans();

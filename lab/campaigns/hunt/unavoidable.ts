@@ -1,7 +1,7 @@
 import { harmfulErrors } from '../../results/client-errors.ts';
 import type { Violation } from '../../results/hunt.ts';
 import type { RunRecord } from '../../results/record.ts';
-import { couldServe, serversThat } from '../../results/state/cluster-state.ts';
+import { couldServe, runningServers } from '../../results/state/cluster-state.ts';
 import { periodsOf, type StateChange } from '../../results/state/history.ts';
 
 type Span = [fromMs: number, toMs: number];
@@ -19,7 +19,7 @@ export function wasUnavoidable(
     kind === 'failed-writes' ? outagesWithErrors(record) : kind === 'lost-lock' ? [lockLoss(record)] : [];
   const lackedServer = (span: Span): boolean =>
     periodsOf(history, ...span).some(
-      ({ state, fromMs }) => serversThat(state, (server) => couldServe(server, fromMs)).length === 0,
+      ({ state, fromMs }) => runningServers(state, (server) => couldServe(server, fromMs)).length === 0,
     );
   return spans.length > 0 && spans.every(lackedServer);
 }

@@ -8,7 +8,6 @@ export interface Task {
   cell: NightCell;
   /** The number of the repeat, starting at 1. */
   repeat: number;
-  /** Name of the lab that it runs on. */
   lab: string;
 }
 

@@ -176,8 +176,8 @@ function runsOf(night: Night, planned: readonly PlannedCell[], runs: readonly Ru
 
 /** Returns the night with an unused id. Its id may be taken if another night started in the same second, or if a clock was set back. */
 export async function withFreeId(out: string, night: Night): Promise<Night> {
-  const { nights, setAside } = await readNights(out);
-  const taken = new Set([...nights.map(({ id }) => id), ...setAside.map((each) => each.night)]);
+  const { nights, unreadable } = await readNights(out);
+  const taken = new Set([...nights.map(({ id }) => id), ...unreadable.map((each) => each.night)]);
   const startedAt = new Date(night.startedAt);
   while (taken.has(nightId(startedAt, night.shard))) startedAt.setSeconds(startedAt.getSeconds() + 1);
   return { ...night, id: nightId(startedAt, night.shard) };

@@ -75,14 +75,12 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         scenarioNamed(scenario).unsuited?.(subject) !== undefined
           ? undefined
           : `lab scenario ${scenario} --stack ${stackArguments.map(shellQuote).join(' ')}`;
-      const found = all.map(({ isNotReproducedByTwin, ...each }) => {
+      // These three fields are internal to the audit, and are not printed.
+      const found = all.map(({ isNotReproducedByTwin, about: _about, set: _set, ...each }) => {
         const command =
           each.severity === 'note' || isNotReproducedByTwin === true
             ? undefined
             : scenarioCommand(catalogue[each.id].scenario);
-        // These two fields are internal to the audit, and are not printed.
-        delete each.about;
-        delete each.set;
         return command === undefined ? each : { ...each, command };
       });
       const accepted = [path === context.cwd ? undefined : ownConfig, config].flatMap((each) =>

@@ -9,7 +9,7 @@ import { didYouMean } from '../../util/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { outOption } from '../options.ts';
-import { print, printJson, printResult, table, tell } from '../output.ts';
+import { print, printJson, printResult, table, printNote } from '../output.ts';
 
 export const baselineActions = ['show', 'accept', 'reset'] as const;
 
@@ -69,7 +69,7 @@ async function show(context: CliContext, { folder, name, options }: BaselineRequ
 }
 
 async function accept(context: CliContext, { folder, name, options }: BaselineRequest): Promise<void> {
-  const { night, acceptance } = await acceptByHand(folder, name, tell.bind(undefined, context));
+  const { night, acceptance } = await acceptByHand(folder, name, printNote.bind(undefined, context));
   const { accepted, left } = acceptance;
   const rows = [
     ...accepted.map(({ cell, runs, afresh }) => [

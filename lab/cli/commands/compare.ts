@@ -9,7 +9,7 @@ import { compareNights, type ComparedNight, type NightComparison } from '../../.
 import { renderComparison } from '../../../reports/compare/text.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { outOption } from '../options.ts';
-import { layoutOf, printColoured, printJson, tell } from '../output.ts';
+import { layoutOf, printColoured, printJson, printNote } from '../output.ts';
 import { readRun, judgedAgain, noteUnreadable } from '../results/records.ts';
 import { versionsOf } from '../../campaigns/nightly/regressions/read-nights.ts';
 
@@ -44,7 +44,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
 
 /** Returns the two newest runs with the latest run's scenario and stack, the older first. @throws UsageError if there are fewer */
 async function newestRuns(context: CliContext, results: string): Promise<[string, string]> {
-  const { runs, setAside: unreadable } = await openStore(results).read();
+  const { runs, unreadable } = await openStore(results).read();
   noteUnreadable(context, unreadable);
   const latest = runs.at(-1);
   const before = runs
@@ -68,10 +68,10 @@ async function compareByName(
   first: string,
   second: string,
 ): Promise<RunComparison | NightComparison> {
-  const { nights, setAside } = await readNights(results);
+  const { nights, unreadable } = await readNights(results);
   const [a, b] = [first, second].map((asked) => {
     const name = basename(resolve(asked));
-    const broken = setAside.find(({ night }) => night === name);
+    const broken = unreadable.find(({ night }) => night === name);
     if (broken !== undefined) throw new UsageError(`night ${name} cannot be read: ${broken.problem}`);
     return nights.find(({ id }) => id === name);
   });
@@ -101,7 +101,7 @@ async function loadAndCompareNights(
 ): Promise<NightComparison> {
   const store = openStore(results);
   const { runs, notes } = await store.read();
-  for (const note of notes) tell(context, `note: ${note}`);
+  for (const note of notes) printNote(context, `note: ${note}`);
   const withRuns = (night: Night): ComparedNight => {
     const runIds = new Set(night.attempts.map(({ run }) => run));
     return { night, runs: runs.filter(({ id }) => runIds.has(id)) };

@@ -1,13 +1,13 @@
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { entryFile, rememberedLabs } from '../../providers/vagrant/all-labs.ts';
+import { entryFile, knownVagrantLabs } from '../../providers/vagrant/all-labs.ts';
 import { down } from '../../run/run.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { isRunning, listLabs, providerOfLab, unfinishedLabs } from '../labs/known-labs.ts';
 import { failedLabs, failedLogsDirectory, labDirectory, labsHome } from '../../run/lab-folder.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
-import { printResult, tell } from '../output.ts';
+import { printResult, printNote } from '../output.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { openProvider } from '../registry.ts';
 import { checkedName, existingLab } from '../labs/request.ts';
@@ -38,12 +38,15 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           ? await progress.step('stop all labs', () => takeAllDown(context, purge))
           : await takeOneDown(context, { ...options, ...(name === undefined ? {} : { name }) }, purge);
       });
-      const remembered = options.all === true ? await rememberedLabs() : [];
-      const lost = remembered.filter(({ directory }) => !existsSync(directory));
+      const vagrantLabs = options.all === true ? await knownVagrantLabs() : [];
+      const lost = vagrantLabs.filter(({ directory }) => !existsSync(directory));
       for (const { directory, provider } of lost) {
-        tell(context, `warning: ${directory} was moved or deleted, so its machines may still be running`);
+        printNote(
+          context,
+          `warning: ${directory} was moved or deleted, so its machines may still be running`,
+        );
         const remedy = `run 'lab down' in its new folder, or remove the machines ${basename(directory)}-* in ${provider}`;
-        tell(context, `hint: ${remedy}; then delete ${entryFile(directory)}`);
+        printNote(context, `hint: ${remedy}; then delete ${entryFile(directory)}`);
       }
       const none = lost.length === 0 ? 'no lab was running' : 'no lab was stopped';
       const lines = [ended.length === 0 ? none : `stopped: ${ended.join(', ')}`];
@@ -61,8 +64,8 @@ async function takeAllDown(context: CliContext, purge: boolean): Promise<Outcome
   // Also check the labs of this folder one by one: they may have been moved here, or started with another XDG_RUNTIME_DIR.
   const home = labsHome(context.cwd);
   const here = (await readdir(home).catch(() => [])).map((name) => join(home, name));
-  const remembered = (await rememberedLabs()).map(({ directory }) => directory).filter(existsSync);
-  for (const directory of new Set([...here, ...remembered])) {
+  const vagrantLabs = (await knownVagrantLabs()).map(({ directory }) => directory).filter(existsSync);
+  for (const directory of new Set([...here, ...vagrantLabs])) {
     const [itsHome, name] = [dirname(directory), basename(directory)];
     try {
       const provider = (await providerOfLab(itsHome, name)) ?? 'qemu';
@@ -71,21 +74,26 @@ async function takeAllDown(context: CliContext, purge: boolean): Promise<Outcome
       await takeDown(itsHome, name, false);
       ended.push(directory);
     } catch (error) {
-      tell(context, `could not stop ${directory}`);
+      printNote(context, `could not stop ${directory}`);
       failures.push(error);
     }
   }
-  const deleted = purge ? await purgeHere(home, remembered) : [];
+  const deleted = purge ? await purgeHere(home, vagrantLabs) : [];
   // Throw only now, so that one failure does not keep the other labs from being stopped.
   if (failures.length > 0) throw failures[0];
   return { ended, deleted };
 }
 
 /** Deletes the labs of the working folder, and returns their names. Labs in other folders may still be needed. */
-async function purgeHere(home: string, remembered: readonly string[]): Promise<string[]> {
+async function purgeHere(home: string, vagrantLabs: readonly string[]): Promise<string[]> {
   const known = (await listLabs(home)).map((lab) => lab.description.name);
-  const begun = remembered.filter((each) => dirname(each) === home).map((each) => basename(each));
-  const names = new Set([...known, ...begun, ...(await unfinishedLabs(home)), ...(await failedLabs(home))]);
+  const vagrantLabsHere = vagrantLabs.filter((each) => dirname(each) === home).map((each) => basename(each));
+  const names = new Set([
+    ...known,
+    ...vagrantLabsHere,
+    ...(await unfinishedLabs(home)),
+    ...(await failedLabs(home)),
+  ]);
   for (const name of names) await takeDown(home, name, true);
   return [...names];
 }
@@ -103,7 +111,8 @@ async function takeOneDown(context: CliContext, options: GlobalOptions, purge: b
     (existsSync(labDirectory(home, named)) || (purge && existsSync(failedLogsDirectory(home, named))));
   const name = hasFiles ? named : (await existingLab(context, options)).description.name;
   await takeDown(home, name, purge);
-  return { ended: [name], deleted: purge ? [name] : [] };
+  // A lab that never became healthy is deleted even without --purge.
+  return { ended: [name], deleted: existsSync(labDirectory(home, name)) ? [] : [name] };
 }
 
 async function takeDown(home: string, name: string, purge: boolean): Promise<void> {

@@ -36,15 +36,15 @@ import {
   setOption,
   stackArgument,
 } from '../options.ts';
-import { printResult, tell } from '../output.ts';
+import { printResult, printNote } from '../output.ts';
 import { progressOf } from '../terminal/progress.ts';
 import { auditStack } from '../load/built-in-files.ts';
 import { jobsOf, withRunner, type Runner } from '../workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
 
 /**
- * Tries run in parallel, so a hunt chooses each try without the results of the latest ones. `lag` is how many tries may be
- * unfinished at once. It is never less than 4, so that hunts with 1 to 4 jobs choose the same tries.
+ * When a hunt chooses a try, it ignores the results of the latest tries, which may still be running. `Hunt.lag` sets that
+ * distance. It is at least 4 even with fewer jobs, so that 1 to 4 jobs give the same hunt.
  */
 const minimumLag = 4;
 
@@ -62,7 +62,10 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .addArgument(stackArgument)
     .addOption(sameStackOption)
     .addOption(setOption)
-    .option('--for <time>', 'search this long, e.g. 4h; reducing the findings takes extra time (default: 1h)')
+    .option(
+      '--for <time>',
+      'search this long, e.g. 4h; reducing the findings takes extra time (default: 1h, or no limit with --tries)',
+    )
     .option('--tries <n>', 'stop searching after this many tries')
     .option('--faults <names>', 'comma-separated list of the faults to use')
     .option('--seed <n>', 'the same seed, --tries and --jobs give the same hunt')
@@ -125,7 +128,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         return (await labRequest(context, labOptions, { stack: asked.stack, set })).spec;
       };
       const spec = await specOf(asked.set);
-      const jobs = await jobsOf(context, options, spec, stored?.lag ?? limit.tries ?? Infinity);
+      const maxJobs = stored?.lag ?? limit.tries ?? Infinity; // More parallel tries would change the choices of a resumed hunt.
+      const jobs = await jobsOf(context, options, spec, maxJobs);
       const hunt: Hunt = {
         schema: 1,
         seed: randomInt(2 ** 32),
@@ -154,26 +158,27 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const remedySpec = (set: string[]): Promise<LabSpec> => {
         const nameOf = (each: string): string => each.replace(/=.*/, '');
         const others = hunt.set.filter((each) => !set.map(nameOf).includes(nameOf(each)));
-        return specOf([...others, ...set], `${spec.name.slice(0, 23)}-advised`);
+        return specOf([...others, ...set], `${spec.name.slice(0, 23)}-remedy`);
       };
       const { remedy } = options;
       // Check the settings of --remedy before the search begins.
       if (Array.isArray(remedy)) await remedySpec(remedy);
       const folder = resumedFolder ?? (await newHuntFolder(results, hunt));
       if (options.quiet !== true)
-        tell(
+        printNote(
           context,
           `hunting on ${spec.stack.name} with seed ${hunt.seed}, in virtual time so that findings are reproducible`,
         );
       const progress = progressOf(context, options);
       await prepareHost(context, spec, progress);
+      // The hunt begins with the scenarios in which the audit expects harm.
       if (stored === undefined) hunt.suspects = scenariosExpectedToFail(await auditStack(spec, context));
       const lock = await holdLock(join(folder, 'lock'), 'hunting', { what: folder });
       await saveHunt(folder, hunt);
       const isTemporary = !(await isRunning(spec));
       const view = progressOfRuns(context, options, { runs: Infinity, jobs }, progress);
-      const advise = async (violations: Violation[], runner: Runner): ReturnType<HuntContext['advise']> => {
-        const set = remedy === false ? [] : (remedy ?? remediesFor(spec.stack, spec.settings, violations));
+      const remedyFor = async (harms: Violation[], runner: Runner): ReturnType<HuntContext['remedyFor']> => {
+        const set = remedy === false ? [] : (remedy ?? remediesFor(spec.stack, spec.settings, harms));
         return set.length === 0
           ? undefined
           : { spec: await remedySpec(set), runner, setting: set.join(' and ') };
@@ -187,7 +192,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
               jobs,
               shrinks: options.shrink,
               cluster: { spec: { ...spec, isTemporary }, runner },
-              advise: (violations) => advise(violations, remedyRunner),
+              remedyFor: (harms) => remedyFor(harms, remedyRunner),
               progress: view,
               signal: context.signal,
             }).finally(() => {

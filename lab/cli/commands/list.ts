@@ -2,7 +2,6 @@ import { Option } from '@commander-js/extra-typings';
 import { resolve } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { labsHome } from '../../run/lab-folder.ts';
-import { didYouMean } from '../../util/did-you-mean.ts';
 import { providerCapabilities } from '../../provider.ts';
 import type { Stack } from '../../stack.ts';
 import { applicationSettings } from '../../stack/application-settings.ts';
@@ -10,7 +9,7 @@ import { openStore } from '../../results/store/open-store.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { namedFaults, type NamedFault } from '../../faults/parts/catalogue.ts';
 import { choiceOf, outOption } from '../options.ts';
-import { printResult, table, tell } from '../output.ts';
+import { printResult, table, printNote } from '../output.ts';
 import { providers, scenarios, stacks } from '../registry.ts';
 import { isPath } from '../load/own-file.ts';
 import { worstOf } from '../../results/record.ts';
@@ -141,9 +140,9 @@ function settingRows(stack: Stack): Row[] {
 
 /** All stacks with their latest results; records that cannot be read are reported on stderr. */
 async function stackListing(context: CliContext, { results }: ListRequest): Promise<Listing> {
-  const { runs, setAside: unreadable } = await openStore(results).read();
+  const { runs, unreadable } = await openStore(results).read();
   for (const { run, problem } of unreadable)
-    tell(context, `note: skipped ${run}, whose record cannot be read: ${problem}`);
+    printNote(context, `note: skipped ${run}, whose record cannot be read: ${problem}`);
   const data = stacks.map((stack) => stackRuns(stack, runs));
   return { data, rows: data.flatMap(editionRows) };
 }
@@ -157,8 +156,8 @@ async function runListing(
   { results, filter, ownStack, rebuild }: ListRequest,
 ): Promise<Listing> {
   const store = openStore(results);
-  const { runs, setAside: unreadable, notes } = rebuild ? await store.rebuild() : await store.read();
-  for (const note of notes) tell(context, `note: ${note}`);
+  const { runs, unreadable, notes } = rebuild ? await store.rebuild() : await store.read();
+  for (const note of notes) printNote(context, `note: ${note}`);
   const known = {
     stack: stacks.map(({ name }) => name).concat(ownStack ?? []),
     scenario: scenarios.map(({ name }) => name),
@@ -176,12 +175,10 @@ async function runListing(
 }
 
 function ensureKnown(what: string, name: string | undefined, known: readonly string[]): void {
-  if (name === undefined || known.includes(name)) return;
-  const names = [...new Set(known)].sort();
-  throw new UsageError(
-    `unknown ${what} ${inQuotes(name)}`,
-    names.length === 0 ? `none of the recorded runs belongs to a ${what}` : didYouMean(name, names),
-  );
+  if (name === undefined) return;
+  const hint = `none of the recorded runs belongs to a ${what}`;
+  if (known.length === 0) throw new UsageError(`unknown ${what} ${inQuotes(name)}`, hint);
+  choiceOf([...new Set(known)].sort(), name, `unknown ${what}`);
 }
 
 /** Returns the table row of a run, with the longest stall of all its windows. */
@@ -213,9 +210,8 @@ async function loadStack(context: CliContext, asked: string | undefined): Promis
 function renderTable(topic: Topic, rows: readonly Row[], titled: boolean): string {
   if (rows.length === 0) return `no ${topic}`;
   const hidden = [topic === 'scenarios' ? 'title' : '', titled ? 'article' : ''];
-  const columns = [...new Set(rows.flatMap((row) => Object.keys(row)))].filter(
-    (column) => !hidden.includes(column),
-  );
+  const keys = new Set(rows.flatMap((row) => Object.keys(row)));
+  const columns = [...keys].filter((column) => !hidden.includes(column));
   const body = table([columns, ...rows.map((row) => columns.map((column) => cell(row[column])))]);
   return titled ? `${topic.toUpperCase()}\n${body}` : body;
 }

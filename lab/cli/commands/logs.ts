@@ -34,9 +34,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       try {
         const nodes = node === undefined ? lab.topology.nodes.map((each) => each.name) : [node];
         const files = options.console === true ? [] : spec.stack.logFiles;
-        const parts = (
-          await Promise.all(nodes.map((each) => readLogs(lab, each, files, lines, context.signal)))
-        ).flat();
+        const reading = nodes.map((each) => readLogs(lab, each, files, lines, context.signal));
+        const parts = (await Promise.all(reading)).flat();
         if (options.json === true) printJson(context, parts);
         else
           for (const part of parts)

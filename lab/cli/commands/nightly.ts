@@ -19,7 +19,7 @@ import { listFormats, printPlan } from '../nights/night-list.ts';
 import { nightProvider, nightRequest, loadUserFiles, type NightRequest } from '../nights/night-request.ts';
 import { nightView } from '../nights/night-view.ts';
 import { configuredOutOption, notifyOption, setOption, withRunOptions } from '../options.ts';
-import { print, printResult, tell } from '../output.ts';
+import { print, printResult, printNote } from '../output.ts';
 import { finishNight } from '../nights/print-night.ts';
 import { withRunner } from '../workers/runner.ts';
 import { styleOf } from '../terminal/progress.ts';
@@ -68,11 +68,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
   nightlyCommand(subcommand).action(async (_options, command) => {
     const options: NightOptions = command.optsWithGlobals();
     if (options.resume !== undefined || options.failed === true) refuseConflictingOptions(options);
-    const { request, ...parts } = await loadUserFiles(
-      await nightRequest(context, options),
-      context,
-      options.config,
-    );
+    const asked = await nightRequest(context, options);
+    const { request, ...parts } = await loadUserFiles(asked, context, options.config);
     const home = labsHome(context.cwd);
     const host: NightHost = {
       ...parts,
@@ -82,7 +79,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       jobs: options.jobs,
       listLabs: () => listLabs(home),
       withRunner: (inWorkers, work) => withRunner(context, { home, inWorkers, keepsClusters: true }, work),
-      note: tell.bind(undefined, context),
+      note: printNote.bind(undefined, context),
     };
     const { prepared, why } = await prepareNight(context, options, request, host);
     if (prepared === undefined) {
@@ -94,7 +91,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       return;
     }
     for (const { cell, why, isUnsupported } of prepared.without)
-      if (isUnsupported) tell(context, `skipped: ${cell}: ${why}`);
+      if (isUnsupported) printNote(context, `skipped: ${cell}: ${why}`);
     const { rules, accept } = request.loadedConfig.config;
     const night = await runPrepared(host, prepared, {
       resumed: options.resume !== undefined,
@@ -103,7 +100,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       signal: context.signal,
       display: (each) => {
         const style = options.quiet === true ? 'quiet' : styleOf(context, options);
-        if (style !== 'quiet') tell(context, `provider: ${prepared.provider.name} (${why})`);
+        if (style !== 'quiet') printNote(context, `provider: ${prepared.provider.name} (${why})`);
         return nightView({ night: each, stream: context.stderr, style, fits: prepared.plan.fits });
       },
     });
@@ -137,10 +134,8 @@ async function prepareNight(
   };
   if (options.failed === true) {
     const { of: nightId, prepared } = await planRerunOfFailed(host, openProvider);
-    return {
-      prepared,
-      why: prepared === undefined ? `all runs of ${nightId} passed` : `${nightId} ran on it`,
-    };
+    const why = prepared === undefined ? `all runs of ${nightId} passed` : `${nightId} ran on it`;
+    return { prepared, why };
   }
   if (resume === undefined) {
     const { provider, choice } = await nightProvider(context, options, request.loadedConfig.config.provider);

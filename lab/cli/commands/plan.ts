@@ -40,11 +40,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         return;
       }
       const mode = format === 'sh' ? 0o755 : 0o644;
-      await writeOut(resolve(context.cwd, options.out), files, {
-        force: options.force === true,
-        mode,
-        isOwn: isPlan,
-      });
+      const folder = resolve(context.cwd, options.out);
+      await writeOut(folder, files, { force: options.force === true, mode, isOwn: isPlan });
       for (const { path } of files) print(context, join(options.out, path));
     });
 }

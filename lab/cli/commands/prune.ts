@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
-import { rememberedLabs } from '../../providers/vagrant/all-labs.ts';
+import { knownVagrantLabs } from '../../providers/vagrant/all-labs.ts';
 import { counted } from '../../util/counted.ts';
 import { sizeInWords, spaceOf } from '../../util/disk-usage.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
@@ -9,7 +9,7 @@ import { openStore } from '../../results/store/open-store.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { columns } from '../help.ts';
 import { countOf, outOption } from '../options.ts';
-import { print, printJson, table, tell } from '../output.ts';
+import { print, printJson, table, printNote } from '../output.ts';
 import { pruneSpace, type CachedImage, type SavedCluster, type Space } from '../labs/prune-space.ts';
 
 export const examples: Examples = [
@@ -60,11 +60,11 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         return;
       }
       if (options.quiet !== true)
-        for (const { directory, provider } of await rememberedLabs()) {
+        for (const { directory, provider } of await knownVagrantLabs()) {
           const how = existsSync(directory)
             ? `delete them with 'lab down ${basename(directory)} --purge' in ${resolve(directory, '../..')}`
             : `that folder is gone, so check for machines ${basename(directory)}-* in ${provider}`;
-          tell(context, `not counted: the disks that ${provider} keeps for ${directory}; ${how}`);
+          printNote(context, `not counted: the disks that ${provider} keeps for ${directory}; ${how}`);
         }
       if (prunesRuns) print(context, describeRuns(pruning, remove));
       if (!prunesRuns && !prunesCaches) {
@@ -78,7 +78,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         ...(space.images ? [] : deletable(found.images, 'unused image', '--images')),
       ];
       if (others.length > 0 && options.quiet !== true)
-        tell(context, `also on this disk: ${others.join('; ')}`);
+        printNote(context, `also on this disk: ${others.join('; ')}`);
     });
 }
 

@@ -10,7 +10,7 @@ import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program
 import { keptClusterHelp } from '../labs/kept-cluster.ts';
 import { prepareHost } from '../labs/ready-host.ts';
 import { outOption } from '../options.ts';
-import { printResult, tell } from '../output.ts';
+import { printResult, printNote } from '../output.ts';
 import { momentOf } from '../results/moments.ts';
 import { exitCodeOf } from '../results/print-run.ts';
 import { readRunOrLatest } from '../results/records.ts';
@@ -62,9 +62,9 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       if (untilMs !== undefined && options.pcap === true)
         throw new UsageError('--pcap cannot be used with --until', 'a complete replay saves the traffic');
       if (record.host['observer'] !== String(observerVersion))
-        tell(context, `note: ${record.id} ${otherReleaseWarning}`);
+        printNote(context, `note: ${record.id} ${otherReleaseWarning}`);
       else if (!replay.isSameLab)
-        tell(
+        printNote(
           context,
           `note: the cluster of ${record.id} is gone; the run will only be the same if this host still has the same build of the system image`,
         );
@@ -175,10 +175,8 @@ async function replayAll(context: CliContext, options: ReplayOptions, replay: Re
   );
   const [record = null] = records;
   const parting = firstDifferenceOf(recorded, record); // Where the two runs first diverge, if they do.
-  const lines = firstDifferenceLines(parting, context.stdout.columns ?? 100, {
-    a: 'recorded',
-    b: 'replayed',
-  });
+  const width = context.stdout.columns ?? 100;
+  const lines = firstDifferenceLines(parting, width, { a: 'recorded', b: 'replayed' });
   printResult(context, options, { recorded: recorded.id, parting, record }, `\n${lines.join('\n')}`);
   context.exitWith(exitCodeOf(records));
 }

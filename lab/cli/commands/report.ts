@@ -5,7 +5,7 @@ import { didYouMean } from '../../util/did-you-mean.ts';
 import { counted } from '../../util/counted.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { notifyOption, outOption, reportsOption } from '../options.ts';
-import { tell } from '../output.ts';
+import { printNote } from '../output.ts';
 import { exitCodeOf, reportRun, printRuns } from '../results/print-run.ts';
 import { sweepsIn } from '../../results/store/run-folder.ts';
 import { isNonRunEntry, latestRun, readRuns, runsIn, noRuns, judgedAgain } from '../results/records.ts';
@@ -99,7 +99,10 @@ async function reportRuns(
   for (const { record, directory } of await readRuns(context, results, runs)) {
     const judged = judgedAgain(record);
     if (judged.verdict !== record.verdict)
-      tell(context, `note: the verdict of ${record.id} was ${record.verdict} and is now ${judged.verdict}`);
+      printNote(
+        context,
+        `note: the verdict of ${record.id} was ${record.verdict} and is now ${judged.verdict}`,
+      );
     if (options.summary !== true)
       await reportRun(context, { ...options, isSingleRun: runs.length === 1 }, judged, directory);
     judgedRuns.push({ record: judged, directory });
@@ -139,7 +142,7 @@ async function reportSweep(
   const combinations = new Set(records.map(({ settings }) => JSON.stringify(settings))).size;
   const missing =
     Math.max(runs[at]?.length ?? 0, combinations * (records[0]?.blow?.of ?? 1)) - records.length;
-  if (missing > 0) tell(context, `note: the sweep lacks at least ${counted(missing, 'run')}`);
+  if (missing > 0) printNote(context, `note: the sweep lacks at least ${counted(missing, 'run')}`);
   printSweep(context, options, folder, records);
   await writeSweepReports(context, folder, records);
   if (options.reports !== undefined)

@@ -14,7 +14,7 @@ import {
   stackOption,
   withRunOptions,
 } from '../options.ts';
-import { print, tell } from '../output.ts';
+import { print, printNote } from '../output.ts';
 import { selectScenarios, ensureSuited, type ScenarioSelection } from '../load/own-scenario.ts';
 import { exitCodeOf, printRuns } from '../results/print-run.ts';
 import { failedBatches, repeatCommand, type Batch } from '../results/failed-runs.ts';
@@ -131,7 +131,7 @@ async function planBatch(
   for (const scenario of selection.matched) {
     const why = scenario.unsuited?.({ stack: spec.stack, edition: spec.edition, settings: spec.settings });
     if (why === undefined) chosen.push(scenario);
-    else tell(context, `note: ${scenario.name} is skipped: ${why}`);
+    else printNote(context, `note: ${scenario.name} is skipped: ${why}`);
   }
   if (chosen.length === 0)
     throw new UsageError(`none of these scenarios applies to ${spec.stack.name}`, "see 'lab list scenarios'");

@@ -64,9 +64,10 @@ export function define(subcommand: Subcommand, context: CliContext): void {
 async function runOnNode(
   machine: Machine,
   command: string,
-  { stdout, stderr, signal }: CliContext,
+  context: CliContext,
   { timeoutMs, input, keepOutput }: { timeoutMs: number; input: Readable | undefined; keepOutput: boolean },
 ): Promise<ExecResult> {
+  const { stdout, signal } = context;
   const stdoutClosed = new AbortController();
   const stop = (): void => {
     stdoutClosed.abort();
@@ -78,11 +79,7 @@ async function runOnNode(
       timeoutMs,
       signal: AbortSignal.any([signal, stdoutClosed.signal]),
       input,
-      onOutput: keepOutput
-        ? undefined
-        : (from, chunk) => {
-            (from === 'stdout' ? stdout : stderr).write(chunk);
-          },
+      onOutput: keepOutput ? undefined : (from, chunk) => context[from].write(chunk),
     });
     return await (input === undefined ? running : atHostPace(running));
   } catch (error) {

@@ -5,7 +5,7 @@ import { listLabs, unfinishedLabs, unfinishedNote } from '../labs/known-labs.ts'
 import { labsHome, type KnownLab } from '../../run/lab-folder.ts';
 import type { Health } from '../../stack.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
-import { healthLines, printResult, table, tell } from '../output.ts';
+import { healthLines, printResult, table, printNote } from '../output.ts';
 import { specOf } from '../labs/request.ts';
 
 export const examples: Examples = [
@@ -32,12 +32,12 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           health.set(lab.description.name, await healthOf(lab, context));
       const isUnknown = labs.some(({ state }) => state === 'unknown');
       const unfinished = await unfinishedLabs(home, options.name);
-      for (const name of unfinished) tell(context, `note: ${unfinishedNote(name)}`);
+      for (const name of unfinished) printNote(context, `note: ${unfinishedNote(name)}`);
       const kind = unfinished.length === 0 ? 'lab' : 'finished lab';
       if ([...health.values()].flat().some((condition) => !condition.ok)) context.exitWith(exitCode.fail);
       else if (options.health === true && (isUnknown || health.size === 0)) {
         const why = isUnknown ? ' on labs whose state is unknown' : `, because no such ${kind} is running`;
-        tell(context, `note: no health check was run${why}`);
+        printNote(context, `note: no health check was run${why}`);
         context.exitWith(exitCode.unknown);
       }
       const data = labs.map(({ description, ...rest }) => ({

@@ -26,7 +26,7 @@ import {
   stackOption,
   withRunOptions,
 } from '../options.ts';
-import { printResult, tell } from '../output.ts';
+import { printResult, printNote } from '../output.ts';
 import { exitCodeOf } from '../results/print-run.ts';
 import { withProgress } from '../terminal/progress.ts';
 import { prepareHost } from '../labs/ready-host.ts';
@@ -76,7 +76,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       await ensureNameIsFree(spec);
 
       const results = resolve(context.cwd, options.out);
-      const note = tell.bind(undefined, context);
+      const note = printNote.bind(undefined, context);
       const earlier = await earlierRuns(results, spec.stack.name, scenario.name, note);
       const runs = cells.length * repeat;
       const jobs = await jobsOf(context, options, spec, runs);

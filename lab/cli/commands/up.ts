@@ -1,7 +1,7 @@
 import { up } from '../../run/run.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { oneStack, withStackArgument } from '../options.ts';
-import { healthLines, tell, printResult } from '../output.ts';
+import { healthLines, printNote, printResult } from '../output.ts';
 import { prepareHost } from '../labs/ready-host.ts';
 import { labRequest } from '../labs/request.ts';
 import { checkOwn } from '../load/check-own.ts';
@@ -37,7 +37,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       }
       const { spec, provider } = await labRequest(context, options, { ...options, stack });
       const { lab, how, seconds, health } = await withProgress(context, options, async (progress) => {
-        if (options.quiet !== true) tell(context, `provider: ${spec.provider.name} (${provider.why})`);
+        if (options.quiet !== true) printNote(context, `provider: ${spec.provider.name} (${provider.why})`);
         await prepareHost(context, spec, progress);
         return await up(spec, progress, context.signal, { fresh: options.fresh === true });
       });

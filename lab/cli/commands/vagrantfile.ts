@@ -154,8 +154,6 @@ function chosenBox(options: BoxFlags, platform: Platform, provider: string, conf
   const { checksum: _checksum, ...rest } = known;
   // Drop the URL of the public box, because Vagrant rejects a version together with the URL of a .box file.
   if (known === publicBox(platform, provider)) delete rest.url;
-  return parseBox(
-    { ...rest, ...(version === undefined ? {} : { version }), ...(url === undefined ? {} : { url }) },
-    '--box',
-  );
+  const given = { ...(version !== undefined && { version }), ...(url !== undefined && { url }) };
+  return parseBox({ ...rest, ...given }, '--box');
 }

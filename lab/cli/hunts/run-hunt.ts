@@ -37,15 +37,15 @@ export interface HuntContext {
   shrinks: boolean;
   cluster: HuntedCluster;
   /** Returns the same cluster with settings that should prevent these violations; undefined if no such settings are known. */
-  advise: (violations: Violation[]) => Promise<(HuntedCluster & { setting: string }) | undefined>;
+  remedyFor: (violations: Violation[]) => Promise<(HuntedCluster & { setting: string }) | undefined>;
   progress: Progress;
   signal: AbortSignal;
 }
 
 /** Searches, then shrinks and confirms each finding. Updates `hunt` in place, so the results so far are kept even if this throws. */
-export async function runHunt(hunt: Hunt, rig: HuntContext): Promise<void> {
-  const slots = slotsFor(rig.jobs);
-  const run = stepsRunner(hunt, rig, slots);
+export async function runHunt(hunt: Hunt, context: HuntContext): Promise<void> {
+  const slots = slotsFor(context.jobs);
+  const run = stepsRunner(hunt, context, slots);
   // A merged hunt gets its full time again, to search what its missing shards should have searched.
   if (hunt.missingShards !== undefined) hunt.seconds = 0;
   delete hunt.missingShards;
@@ -80,9 +80,9 @@ export async function runHunt(hunt: Hunt, rig: HuntContext): Promise<void> {
   }
   const shrink = (finding: HuntFinding, n: number): Promise<HuntFinding> =>
     minimiseFinding(finding, (steps) => run(`shrink finding ${n + 1}`, steps));
-  if (rig.shrinks) hunt.findings = mergeByCause(await awaitAll(hunt.findings.map(shrink)));
-  await writeFindings(rig.folder, hunt);
-  const remedy = await rig.advise(hunt.findings.map(({ harm }) => harm));
+  if (context.shrinks) hunt.findings = mergeByCause(await awaitAll(hunt.findings.map(shrink)));
+  await writeFindings(context.folder, hunt);
+  const remedy = await context.remedyFor(hunt.findings.map(({ harm }) => harm));
   await awaitAll(
     hunt.findings.flatMap((finding, n) => [
       run(`replay finding ${n + 1}`, finding.steps, findingName(n + 1)).then(async (replay) => {

@@ -79,7 +79,7 @@ function validKeysAt([key]: YamlPath): string[] {
 
 export function providerSettings(config: LabConfig): Omit<ProviderOptions, 'home'> {
   return {
-    boxFor: (platform) => config.boxes?.[(platform.base ?? platform).name],
+    boxFor: (platform) => config.boxes?.[(platform.parent ?? platform).name],
     packages: config.image ?? {},
     virtualTime: config.virtualTime,
   };

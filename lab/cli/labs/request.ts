@@ -76,8 +76,7 @@ export async function labRequest(
   const onlyRunningLab = running.length === 1 ? running[0] : undefined;
   const namedLab = labs.find((lab) => lab.description.name === options.name);
   const fallbackLab = namedStack === undefined ? (namedLab ?? onlyRunningLab) : undefined;
-  const chosen =
-    namedStack ?? (fallbackLab === undefined ? undefined : await stackOfLab(fallbackLab, context));
+  const chosen = namedStack ?? (fallbackLab && (await stackOfLab(fallbackLab, context)));
   if (chosen === undefined) throw noStack();
   const { stack } = chosen;
   const name = checkedName(options.name ?? fallbackLab?.description.name ?? stack.name);

@@ -5,7 +5,7 @@ import type { Source } from '../../own-cluster/source.ts';
 import { LabError } from '../../util/errors.ts';
 import type { CliContext } from '../program.ts';
 import type { PlanRequest } from '../labs/request.ts';
-import { tell } from '../output.ts';
+import { printNote } from '../output.ts';
 import { askAboutConfigurations, openCluster } from './open-cluster.ts';
 
 /** Audits the configuration files of a stack. If they cannot be read, prints a note and returns no findings. */
@@ -18,7 +18,7 @@ export async function auditStack(request: PlanRequest, context: CliContext): Pro
     return audit(cluster, await askAboutConfigurations(cluster, tools));
   } catch (error) {
     if (!(error instanceof LabError) || context.signal.aborted) throw error;
-    tell(context, `note: continuing without an audit: ${error.message}`);
+    printNote(context, `note: continuing without an audit: ${error.message}`);
     return [];
   }
 }

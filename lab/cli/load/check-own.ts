@@ -74,7 +74,6 @@ const stageMembers = Object.keys({
   settled: true,
   bothActive: true,
   runCommand: true,
-  // Waits until the output of a command matches.
   see: true,
   until: true,
   state: true,

@@ -41,9 +41,7 @@ export function nightView(options: NightViewOptions): NightDisplay {
   if (style === 'quiet')
     return {
       progressOf: () => silent,
-      note: (text) => {
-        stream.write(`${printableLines(text)}\n`);
-      },
+      note: (text) => stream.write(`${printableLines(text)}\n`),
       end: () => undefined,
     };
   const screen = openScreen({ ...options, style }, () => head());

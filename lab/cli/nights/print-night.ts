@@ -13,7 +13,7 @@ import type { NightReport } from '../../results/night-report.ts';
 import { nightDirectory } from '../../results/store/night-files.ts';
 import { UsageError, exitCode, messageOf } from '../../util/errors.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
-import { layoutOf, print, printColoured, printJson, tell } from '../output.ts';
+import { layoutOf, print, printColoured, printJson, printNote } from '../output.ts';
 import { displayPath } from '../results/print-run.ts';
 import type { Layout } from '../../../reports/shared/terminal-text.ts';
 import { notify } from '../../campaigns/nightly/webhook.ts';
@@ -62,7 +62,7 @@ export async function finishNight(
 }
 
 function outputsOf(context: CliContext, parts = nightParts): NightOutputs {
-  return { ...parts, signal: context.signal, note: tell.bind(undefined, context) };
+  return { ...parts, signal: context.signal, note: printNote.bind(undefined, context) };
 }
 
 function printNight(
@@ -76,7 +76,7 @@ function printNight(
   try {
     printColoured(context, parts.renderText(report, layoutOf(context, options)));
   } catch (error) {
-    tell(context, `note: the result could not be shown in full: ${messageOf(error)}`);
+    printNote(context, `note: the result could not be shown in full: ${messageOf(error)}`);
     print(context, judgement.sentence);
   }
   const page = join(nightDirectory(out, judgement.night), nightPage);
@@ -90,7 +90,7 @@ function jsonOf(context: CliContext, report: NightReport, { writers } = nightPar
     if (writer === undefined) throw new Error(`no report is called ${dataFile}`);
     return JSON.parse(writer.render(report));
   } catch (error) {
-    tell(context, `note: ${dataFile} of ${report.night.id} could not be generated: ${messageOf(error)}`);
+    printNote(context, `note: ${dataFile} of ${report.night.id} could not be generated: ${messageOf(error)}`);
     return { judgement: report.judgement };
   }
 }
@@ -107,7 +107,8 @@ export async function regenerateNightReports(
   out: string,
   asked: readonly string[],
 ): Promise<number> {
-  const allNights = await nightsInOrder(out, await openStore(out).summaries(), tell.bind(undefined, context));
+  const runs = await openStore(out).summaries();
+  const allNights = await nightsInOrder(out, runs, printNote.bind(undefined, context));
   const [nightId = allNights.at(-1)?.id, ...more] = asked;
   if (nightId === undefined) throw new UsageError(`there is no night in ${out}`, "'lab nightly' runs one");
   if (more.length > 0)
@@ -124,7 +125,7 @@ export async function regenerateNightReports(
   });
   const { verdict } = finished.judgement;
   if (earlier !== undefined && earlier.verdict !== verdict)
-    tell(context, `note: ${nightId} was ${earlier.verdict} when it ended and is ${verdict} now`);
+    printNote(context, `note: ${nightId} was ${earlier.verdict} when it ended and is ${verdict} now`);
   return finished.exitCode;
 }
 
@@ -136,21 +137,22 @@ export async function mergeAndPrint(
 ): Promise<number> {
   const { merged, nights } = await mergeNights(asked, outputsOf(context));
   const { copied, present } = merged;
-  for (const { folder, run, problem } of merged.setAside)
-    tell(context, `note: ${displayPath(context, join(folder, run))} was skipped: ${problem}`);
+  for (const { folder, run, problem } of merged.unreadable)
+    printNote(context, `note: ${displayPath(context, join(folder, run))} was skipped: ${problem}`);
   for (const night of merged.joined)
     for (const { run, problem } of missingShards(night))
-      tell(context, `note: ${night.id} is incomplete: ${run} is missing: ${problem}`);
+      printNote(context, `note: ${night.id} is incomplete: ${run} is missing: ${problem}`);
   if (options.json === true)
     printJson(context, { copied, present, nights: nights.map(({ report }) => jsonOf(context, report)) });
   else {
     const counts = `${counted(copied.length, 'run')} copied, ${present.length} already there`;
     print(context, `${displayPath(context, asked.out)}: ${counts}`);
     for (const { report } of nights) printNight(context, options, asked.out, report);
-    if (nights.length === 0) tell(context, 'note: nothing was judged, because there were no shards to join');
+    if (nights.length === 0)
+      printNote(context, 'note: nothing was judged, because there were no shards to join');
   }
   // The verdict of a night already allows for its unreadable runs.
-  if (nights.length === 0 && merged.setAside.length > 0) return exitCode.unknown;
+  if (nights.length === 0 && merged.unreadable.length > 0) return exitCode.unknown;
   const codes = nights.map((night) => night.exitCode);
   return [exitCode.fail, exitCode.unknown].find((code) => codes.includes(code)) ?? exitCode.pass;
 }

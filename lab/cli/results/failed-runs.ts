@@ -12,7 +12,7 @@ import type { CliContext, GlobalOptions } from '../program.ts';
 import { labRequest, type RequestedLab } from '../labs/request.ts';
 import { isPath } from '../load/own-file.ts';
 import { defaultOut } from '../options.ts';
-import { tell } from '../output.ts';
+import { printNote } from '../output.ts';
 import { judgedAgain, noteUnreadable } from './records.ts';
 import { stackFrom } from '../load/own-stack.ts';
 import { ensureSuited } from '../load/own-scenario.ts';
@@ -70,7 +70,7 @@ export async function failedBatches(
 ): Promise<{ batches: Batch[]; skipped: number }> {
   const store = openStore(resolve(context.cwd, out));
   const chosen = stack === undefined ? undefined : await stackFrom(stack, context);
-  const { runs, setAside: unreadable } = await store.read();
+  const { runs, unreadable } = await store.read();
   noteUnreadable(context, unreadable);
   const wanted = newestSeries(runs).filter(
     ([run]) =>
@@ -111,7 +111,7 @@ export async function failedBatches(
       if (onSameLab === undefined) planned.push({ of: run, maxStall, batch });
     } catch (error) {
       if (!(error instanceof LabError)) throw error;
-      tell(context, `note: ${run.scenario} on ${run.stack} is skipped: ${error.message}`);
+      printNote(context, `note: ${run.scenario} on ${run.stack} is skipped: ${error.message}`);
       skipped += 1;
     }
   }

@@ -14,7 +14,7 @@ import { renderTerminal } from '../../../reports/run/terminal.ts';
 import { latestLink } from '../../results/store/latest-link.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { defaultOut } from '../options.ts';
-import { layoutOf, print, printColoured, printJson, tell } from '../output.ts';
+import { layoutOf, print, printColoured, printJson, printNote } from '../output.ts';
 
 /** The worst verdict decides: 1 for a fail, else 2 for an unknown, else 0. Runs that are `missing` count as unknown. */
 export function exitCodeOf(records: readonly Pick<RunRecord, 'verdict'>[], missing = 0): number {
@@ -36,7 +36,7 @@ export async function reportRun(
   scripts?: Script[],
 ): Promise<void> {
   const page = await writePage(record, directory).catch((error: unknown) => {
-    tell(context, `note: the report of ${record.id} could not be written: ${messageOf(error)}`);
+    printNote(context, `note: the report of ${record.id} could not be written: ${messageOf(error)}`);
     return undefined;
   });
   if (options.json === true) return;
@@ -49,10 +49,8 @@ export async function reportRun(
   printColoured(context, renderTerminal(record, layout, scripts));
   if (options.verbose === true && record.windows.length > 0) {
     print(context, '');
-    printColoured(
-      context,
-      renderExplanation(explain(record), { ...layout, evidence: true, withHead: false }),
-    );
+    const explanation = renderExplanation(explain(record), { ...layout, evidence: true, withHead: false });
+    printColoured(context, explanation);
   }
   const results = resolve(context.cwd, options.out);
   const isLatest = options.isSingleRun && (await pointsTo(join(results, latestLink), directory));

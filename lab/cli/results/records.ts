@@ -10,7 +10,7 @@ import { openStore } from '../../results/store/open-store.ts';
 import { latestLink } from '../../results/store/latest-link.ts';
 import { readRecordFile } from '../../results/store/record-files.ts';
 import type { CliContext } from '../program.ts';
-import { tell } from '../output.ts';
+import { printNote } from '../output.ts';
 import { judgeRun } from '../../run/judge-run.ts';
 import { withVerifiedPhases } from '../../run/analysis/verified-phases.ts';
 import { scenarios } from '../registry.ts';
@@ -18,7 +18,7 @@ import type { FinishedRun } from '../../run/run-once.ts';
 
 /** Names of the runs in a results folder: the unreadable ones, then the others from oldest to newest. */
 export async function runsIn(results: string): Promise<string[]> {
-  const { runs, setAside: unreadable } = await openStore(results).read();
+  const { runs, unreadable } = await openStore(results).read();
   return [...unreadable.map(({ run }) => run), ...runs.map(({ id }) => id)];
 }
 
@@ -61,7 +61,7 @@ export async function readRunOrLatest(context: CliContext, out: string, asked?: 
 
 /** Returns the latest readable run, and warns of unreadable ones, because they may be newer. */
 export async function latestRun(context: CliContext, results: string): Promise<string> {
-  const { runs, setAside: unreadable } = await openStore(results).read();
+  const { runs, unreadable } = await openStore(results).read();
   if (runs.length > 0) noteUnreadable(context, unreadable);
   const run = runs.at(-1)?.id ?? unreadable.at(-1)?.run;
   if (run === undefined) throw noRuns(results);
@@ -69,7 +69,7 @@ export async function latestRun(context: CliContext, results: string): Promise<s
 }
 
 export function noteUnreadable(context: CliContext, runs: readonly { run: string; problem: string }[]): void {
-  for (const { run, problem } of runs) tell(context, `note: ${run} is left out: ${problem}`);
+  for (const { run, problem } of runs) printNote(context, `note: ${run} is left out: ${problem}`);
 }
 
 export function noRuns(results: string): UsageError {

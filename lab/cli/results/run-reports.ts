@@ -5,7 +5,7 @@ import { messageOf } from '../../util/errors.ts';
 import { replaceFile, replaceOwnFile } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
-import { layoutOf, print, printColoured, printJson, tell } from '../output.ts';
+import { layoutOf, print, printColoured, printJson, printNote } from '../output.ts';
 import { displayPath } from './print-run.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { renderSweepHtml } from '../../../reports/sweep/html.ts';
@@ -50,7 +50,7 @@ export async function writeReports(
         await replaceOwnFile(join(folder, file), render(listed, missing), isLabReport);
       return true;
     } catch (error) {
-      tell(context, `note: the reports could not be written to ${folder}: ${messageOf(error)}`);
+      printNote(context, `note: the reports could not be written to ${folder}: ${messageOf(error)}`);
       return false;
     }
   };
@@ -72,7 +72,7 @@ export async function writeSweepReports(
     await replaceFile(join(folder, 'sweep.html'), renderSweepHtml(sweep));
     await replaceFile(join(folder, 'sweep.json'), `${JSON.stringify(sweep, null, 2)}\n`);
   } catch (error) {
-    tell(context, `note: cannot write the report of the sweep: ${messageOf(error)}`);
+    printNote(context, `note: cannot write the report of the sweep: ${messageOf(error)}`);
   }
 }
 

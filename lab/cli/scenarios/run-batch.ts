@@ -9,7 +9,7 @@ import { runInParallel } from '../../campaigns/workers/side-by-side.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { keptClusterHelp, isWorthKeeping } from '../labs/kept-cluster.ts';
 import { isRunning, prepareHost } from '../labs/ready-host.ts';
-import { tell } from '../output.ts';
+import { printNote } from '../output.ts';
 import type { Batch } from '../results/failed-runs.ts';
 import { reportRun } from '../results/print-run.ts';
 import type { DrawnProgress } from '../terminal/progress.ts';
@@ -39,7 +39,7 @@ export async function runBatch(
   progress: DrawnProgress,
 ): Promise<boolean> {
   const outDirectory = resolve(context.cwd, options.out);
-  const note = tell.bind(undefined, context);
+  const note = printNote.bind(undefined, context);
   let stopsAfterwards = false;
   const tasks = runs.flatMap(({ scenario, repeats }) =>
     repeats.map((repeat, i) => ({

@@ -3,7 +3,7 @@ import type { LabSpec } from '../../run/spec.ts';
 import type { Pool, PoolOptions } from '../../campaigns/workers/pool.ts';
 import { freeOnHost, jobsThatFit, reducedJobs, type Jobs } from '../../campaigns/workers/room.ts';
 import type { CliContext } from '../program.ts';
-import { tell } from '../output.ts';
+import { printNote } from '../output.ts';
 import { nameAndFileOf } from '../load/own-scenario.ts';
 import { runOnce, type RunHost } from '../../run/run-once.ts';
 import { down } from '../../run/run.ts';
@@ -67,7 +67,7 @@ export async function jobsOf(
   if (runs === 1 || asked.jobs === 1) return 1;
   const jobs = asked.jobs && Math.min(asked.jobs, runs);
   const { count, note } = await possibleJobs(context, { ...asked, jobs }, spec);
-  if (note !== undefined) tell(context, note);
+  if (note !== undefined) printNote(context, note);
   return Math.min(count, runs);
 }
 

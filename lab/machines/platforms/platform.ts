@@ -20,7 +20,7 @@ export interface Platform {
     own?: OwnPackages;
   };
   /** Set if this platform is another one with extra packages. The other's box is copied, and the packages are installed in the copy. */
-  base?: Platform;
+  parent?: Platform;
   /** A public Vagrant box with this system. If `cloudImage` is set, lab builds its own box by default instead. */
   box?: Box;
   /** The public box for VirtualBox, if it differs from `box`. */

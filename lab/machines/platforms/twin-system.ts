@@ -24,14 +24,14 @@ const disabledUnits = [
 export type TwinSystem = Platform & { image: NonNullable<Platform['image']> };
 
 /** Twins have separate images, so that their extra packages do not slow down the image build for the built-in stacks. */
-function twinSystemOf(release: number, base: Platform, extraPackages: readonly string[]): TwinSystem {
-  const image = debianImage(base.image?.suite ?? '');
+function twinSystemOf(release: number, parent: Platform, extraPackages: readonly string[]): TwinSystem {
+  const image = debianImage(parent.image?.suite ?? '');
   return {
     name: `debian-${release}-twin`,
     title: `Debian ${release} twin`,
     init: 'systemd',
-    haltNowCommand: base.haltNowCommand,
-    base,
+    haltNowCommand: parent.haltNowCommand,
+    parent,
     image: {
       ...image,
       packages: [...image.packages.filter((name) => !omitted.includes(name)), ...added, ...extraPackages],

@@ -8,7 +8,7 @@ export interface Entry {
 
 const entries = {
   'no-fencing': {
-    finds: 'fencing is off, or a server has no device that can switch it off',
+    finds: 'fencing is off or is skipped, or a server has no device that can switch it off',
     scenario: 'split-brain',
     source: 'Pacemaker Explained, "Fencing"; ha.cf(5)',
   },
@@ -47,7 +47,7 @@ const entries = {
   },
   'sbd-needs-disk': {
     finds:
-      "the quorum device's sync_timeout exceeds the watchdog timeout, so servers reset themselves if they lose the SBD disk",
+      "the quorum device's sync_timeout exceeds the watchdog timeout, so SBD cannot fall back on quorum if its disk is lost",
     source: 'ClusterLabs/sbd, sbd-cluster.c',
   },
   'unknown-node': {

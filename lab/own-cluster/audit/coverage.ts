@@ -97,8 +97,8 @@ export const missingParts: Rule = (configuration, { simulations }, cluster) => {
       text: `The exports of ${nfsWithoutExports.id} are unknown: /etc/exports is missing or empty`,
       at: nfsWithoutExports.at,
     },
-    simulations?.doubt !== undefined && {
-      text: `The simulation may not match your cluster: ${simulations.doubt}`,
+    simulations?.whyUnreliable !== undefined && {
+      text: `The simulation may not match your cluster: ${simulations.whyUnreliable}`,
       at,
     },
     ...(keepalived?.scripts ?? []).map(

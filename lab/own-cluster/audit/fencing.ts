@@ -9,7 +9,7 @@ import {
   quorumDeviceOf,
   sbdOf,
   defaultWatchdogSeconds,
-  watchdogWaitOf,
+  watchdogPropertyOf,
 } from '../fencing.ts';
 import { propertyOf } from '../formats/cib-pairs.ts';
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
@@ -48,7 +48,7 @@ export function unfenceable(configuration: Configuration): string[] {
   // The watchdog covers every node, unless a fence_watchdog resource limits it to some.
   const isWatchdogLimited = resourcesOf(configuration, 'fence').some(({ type }) => type === 'fence_watchdog');
   if (cib !== undefined)
-    return nodes.length < 2 || (watchdogWaitOf(configuration) && !isWatchdogLimited)
+    return nodes.length < 2 || (watchdogPropertyOf(configuration) && !isWatchdogLimited)
       ? []
       : nodes.filter((node) => devicesThatCanFence(configuration, node, nodes).length === 0);
   const fencingHosts = haCf.flatMap(({ name, value }) => {
@@ -73,7 +73,7 @@ export const noFencing: Rule = (configuration, { simulations }) => {
       ? splitBrainFinding(data.at, `keepalived moves ${data.id} without fencing.`, usePacemaker)
       : [];
   const unfenceableNodes = unfenceable(configuration);
-  const noDeviceMessage = `No real device can fence ${unfenceableNodes.join(' and ')}.`;
+  const noDeviceMessage = `No device can fence ${unfenceableNodes.join(' and ')} (ssh, kdump and test agents do not count).`;
   const realDeviceRemedy =
     'Give each server a fence device that works even if the server hangs, such as IPMI, and configure it with the exact node name.';
   if (cib === undefined) {
@@ -93,22 +93,22 @@ export const noFencing: Rule = (configuration, { simulations }) => {
       `property.${enabled.name}=true`,
     ]);
   const [device] = resourcesOf(configuration, 'fence');
-  const blockedFinding = (words: Parameters<typeof finding>[3]): AuditFinding =>
+  const cannotFenceFinding = (words: Parameters<typeof finding>[3]): AuditFinding =>
     finding('no-fencing', seriousIf(!cib.isPartial), device?.at ?? at, words);
   // The output of 'pcs resource config' omits fence devices, so do not report them as missing.
   if (device === undefined && cib.source.kind === 'pcs-config' && cib.isPartial) return [];
-  if (device === undefined && watchdogWaitOf(configuration) === undefined)
-    return blockedFinding({
+  if (device === undefined && watchdogPropertyOf(configuration) === undefined)
+    return cannotFenceFinding({
       message: 'Fencing is on, but there is no fence device.',
       consequence: 'If this is the whole configuration, Pacemaker starts no resource.',
       remedy,
     });
   if (unfenceableNodes.length > 0)
-    return blockedFinding({
+    return cannotFenceFinding({
       message: noDeviceMessage,
       consequence:
         'If such a server fails, the others keep waiting for it to be fenced, and nothing takes over.',
-      remedy: `${realDeviceRemedy} No location constraint may ban the device from the server that has to use it.${fencingLevelsOf(configuration, unfenceableNodes[0] ?? '').length > 0 ? ' It must be in a fencing level whose devices all work.' : ''}`,
+      remedy: `${realDeviceRemedy} No location constraint may ban the device from the server that has to use it.${fencingLevelsOf(configuration, unfenceableNodes[0] ?? '').length > 0 ? ' The device must also be in a fencing level whose devices all work.' : ''}`,
       about: unfenceableNodes,
     });
   const takeoverWithoutFencing = simulations?.byNode.find(
@@ -132,7 +132,7 @@ export const sameController: Rule = (configuration) => {
       .filter(({ type }) => /^(?:fence_(?:ipmilan(?:plus)?|ilo\d?|idrac|imm)|external\/ipmi)$/.test(type))
       .flatMap(({ params }, _, devices) => {
         const address = optionOf(params, 'ip', 'ipaddr');
-        // If a device has no host list, assume that it is meant for this node only if the node has no other device.
+        // Without a host list, we cannot tell which node a device is meant for. Skip it, unless no other device can fence this node.
         const targets =
           valueOf(params, 'pcmk_host_list', 'pcmk_host_map', 'hostname') ??
           (devices.length > 1 ? undefined : node);
@@ -192,7 +192,7 @@ export const fenceRace: Rule = (configuration) => {
   const hasAny = (pattern: RegExp): boolean =>
     devices.some(({ params }) => params.some(({ name, value }) => pattern.test(name) && /[1-9]/.test(value)));
   if (hasAny(/^pcmk_delay_max$/) || /[1-9]/.test(priorityDelayOf(configuration)?.value ?? '')) return [];
-  // Fixed delays decide the race only if they differ between the servers. If a delay is set, but for an unknown node, assume that they do.
+  // Fixed delays decide the race only if they differ between the servers.
   const fixedDelays = real.flatMap(({ params }) =>
     (nodes.length > 0 ? nodes : ['']).map(
       (node) =>
@@ -201,16 +201,14 @@ export const fenceRace: Rule = (configuration) => {
     ),
   );
   const [seconds = 0] = fixedDelays;
-  if (
-    fixedDelays.some((each) => each !== seconds) ||
-    (seconds === 0 && hasAny(/^(?:delay|pcmk_delay_base)$/))
-  )
-    return [];
+  if (fixedDelays.some((each) => each !== seconds)) return [];
+  // A per-node delay (`node1:5s;node2:0`) may name nodes that we do not know. Assume that it works.
+  if (seconds === 0 && hasAny(/^(?:delay|pcmk_delay_base)$/)) return [];
   const delay = real.length > 1 ? 'pcmk_delay_base' : 'pcmk_delay_max';
   return finding('fence-race', 'warning', deviceToDelay.at, {
     message: `Each server fences the other ${seconds === 0 ? 'without a delay' : `after the same delay of ${seconds} s`}.`,
     consequence: 'When they lose contact, both can be switched off at once.',
-    remedy: `Set ${seconds > 0 ? 'a longer ' : ''}${delay} on one device, or both priority-fencing-delay and the priority of a resource.`,
+    remedy: `Set ${delay} on ${deviceToDelay.id} only, to ${seconds + 5} s for example. Alternatively, set priority-fencing-delay and give a resource a priority.`,
     set: [`${deviceToDelay.id}.${delay}=${seconds + 5}s`],
   });
 };
@@ -232,7 +230,7 @@ export const fenceDelayTooLong: Rule = (configuration) => {
     const timeout = deviceTimeout ?? propertyOf(properties, 'fencing-timeout');
     const seconds = secondsOf(timeout?.value ?? '60');
     const msgwait = type === 'fence_sbd' ? sbdOf(configuration)?.msgwait : undefined;
-    // Fencing times out if a delay reaches `limit` seconds. Most delays count against the agent's timeout. priority-fencing-delay
+    // Fencing times out if a delay reaches `limit` seconds. `delay` and `msgwait` count against the agent's timeout. priority-fencing-delay
     // counts against the timeout of the whole operation, which is 20 % longer. `versions` is text for the message.
     const delays = [
       { option: optionOf(params, 'delay'), limit: seconds, versions: '' },
@@ -240,7 +238,7 @@ export const fenceDelayTooLong: Rule = (configuration) => {
       {
         option: extendsTimeout ? undefined : priorityDelayOf(configuration),
         limit: 1.2 * seconds,
-        versions: ' before Pacemaker 2.1.6',
+        versions: ' if your Pacemaker is older than 2.1.6',
       },
     ];
     return delays.flatMap(({ option, limit, versions }) =>
@@ -262,16 +260,20 @@ export const fenceDelayTooLong: Rule = (configuration) => {
 };
 
 export const watchdogWithoutSbd: Rule = (configuration) => {
-  const property = watchdogWaitOf(configuration);
+  const property = watchdogPropertyOf(configuration);
   const sbdTimeout = optionOf(configuration.sbd, 'SBD_WATCHDOG_TIMEOUT');
   const hasSbd = sbdOf(configuration) !== undefined;
   if (property === undefined) return [];
-  if (hasSbd && !(secondsOf(property.value) < secondsOf(sbdTimeout?.value ?? '0'))) return [];
+  // Assume the default only if we have SBD's configuration file. Without that file, the timeout is unknown.
+  const timeout = sbdTimeout?.value ?? (configuration.sbd.length > 0 ? String(defaultWatchdogSeconds) : '0');
+  if (hasSbd && !(secondsOf(property.value) < secondsOf(timeout))) return [];
   return finding('watchdog-without-sbd', 'serious', property.at, {
     message: hasSbd
-      ? `${property.name}=${property.value} is shorter than SBD_WATCHDOG_TIMEOUT=${sbdTimeout?.value ?? ''}.`
+      ? `${property.name}=${property.value} is shorter than SBD_WATCHDOG_TIMEOUT=${timeout}${sbdTimeout ? '' : ', the default'}.`
       : `${property.name} is set, but Pacemaker has found no SBD (have-watchdog is false).`,
-    consequence: `Pacemaker shuts down on every server ${hasSbd ? 'that has this value of SBD_WATCHDOG_TIMEOUT' : 'on which SBD does not run'}.`,
+    consequence: hasSbd
+      ? 'Pacemaker shuts down if it notices this. Otherwise it can take over before the watchdog has reset a lost server.'
+      : 'Pacemaker shuts down on every server on which SBD does not run.',
     remedy: hasSbd
       ? 'Make it twice as long as SBD_WATCHDOG_TIMEOUT.'
       : `Enable sbd.service on all servers, or remove ${property.name}.`,
@@ -294,7 +296,9 @@ export const watchdogShorterThanQdeviceTimeout: Rule = (configuration) => {
   const [sbd, device] = [sbdOf(configuration), quorumDeviceOf(configuration)];
   const seconds = Number(sbd?.watchdog?.value ?? defaultWatchdogSeconds);
   if (sbd === undefined || device === undefined || 1000 * seconds >= device.syncMs) return [];
-  const isTimeoutKnown = sbd.disks.length > 0 ? sbd.watchdog !== undefined : configuration.sbd.length > 0;
+  const hasSbdFile = configuration.sbd.length > 0;
+  // With a disk, the timeout is in the disk's header. Without one, it is in SBD's configuration file, or else has its default.
+  const isTimeoutKnown = sbd.disks.length > 0 ? sbd.watchdog !== undefined : hasSbdFile;
   const at = sbd.watchdog?.at ?? device.at;
   const message = `The quorum device may take ${device.syncMs / 1000} s to vote (sync_timeout), but the SBD watchdog waits only ${seconds} s${isTimeoutKnown ? '' : ' by default'}.`;
   return sbd.disks.length > 0

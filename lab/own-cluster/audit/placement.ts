@@ -21,7 +21,7 @@ export function missingConstraintSeverity(
   { cib }: Configuration,
   { simulations }: Answers,
 ): AuditFinding['severity'] {
-  return cib?.isPartial === true || simulations?.doubt !== undefined ? 'warning' : 'serious';
+  return cib?.isPartial === true || simulations?.whyUnreliable !== undefined ? 'warning' : 'serious';
 }
 
 export const notTiedToData: Rule = (configuration, toolResults) => {

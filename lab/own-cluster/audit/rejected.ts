@@ -32,7 +32,7 @@ export const rejectedByAgent: Rule = (configuration, toolResults) => {
   const userVersion = versionOf(configuration, 'resource-agents');
   // Skip what `runsTwice` and `neverPromoted` report, because they have clearer messages for the same mistakes.
   const reported = [...runsTwice(configuration, toolResults), ...neverPromoted(configuration)].map(placeText);
-  return (cib?.refusals ?? []).flatMap(({ id, said: agentError, since: acceptedSince }) => {
+  return (cib?.refusals ?? []).flatMap(({ id, message: agentError, since: acceptedSince }) => {
     const [resource] = membersOf(configuration, id);
     if (resource === undefined || reported.includes(placeText(outermostOf(resource).at))) return [];
     const { type, params, at } = resource;
@@ -67,11 +67,11 @@ export const rejectedByAgent: Rule = (configuration, toolResults) => {
 /** Errors that only occur because the sandbox has neither the key nor the addresses of the servers. */
 const sandboxOnlyErrors = /authkey|local host|No valid (?:name|address)|local node|bindnet|No interfaces/i;
 
-export const rejectedByCorosync: Rule = (configuration, { corosyncSaid = '' }) => {
+export const rejectedByCorosync: Rule = (configuration, { corosyncErrors = '' }) => {
   const { corosync, sources } = configuration;
   const source = sources.find(({ kind }) => kind === 'corosync');
   const [quorum] = sectionsOf(corosync, 'quorum');
-  const [, quorumError] = /for reason 'configuration error: (.*?)!?'/.exec(corosyncSaid) ?? [];
+  const [, quorumError] = /for reason 'configuration error: (.*?)!?'/.exec(corosyncErrors) ?? [];
   const refusal = (severity: 'serious' | 'note', at: Place, reason: string, remedy: string): AuditFinding =>
     finding('rejected', severity, at, {
       message: `Corosync reports: ${reason.replace(/\.?\s*$/, '')}.`,
@@ -86,9 +86,9 @@ export const rejectedByCorosync: Rule = (configuration, { corosyncSaid = '' }) =
     const { at } = quorum.options.find(({ name }) => quorumError.includes(name)) ?? quorum;
     return refusal('serious', at, quorumError, "See votequorum(5); 'corosync -t' does not notice this.");
   }
-  const lastError = /error +\[MAIN *\] (.*)\n+.*Engine exiting with status 8/.exec(corosyncSaid)?.[1];
+  const lastError = /error +\[MAIN *\] (.*)\n+.*Engine exiting with status 8/.exec(corosyncErrors)?.[1];
   const [, line, reason = lastError] =
-    /parser? error(?: in config)?: (?:\/tmp\/corosync\.conf:(\d+): )?(.*)/.exec(corosyncSaid) ?? [];
+    /parser? error(?: in config)?: (?:\/tmp\/corosync\.conf:(\d+): )?(.*)/.exec(corosyncErrors) ?? [];
   // Skip `invalidLines` (lines without a colon), because the finding unknown-option reports them.
   if (
     source === undefined ||

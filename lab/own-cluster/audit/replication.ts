@@ -34,7 +34,7 @@ export const staleDataProtection: Rule = (configuration) =>
     const set = twinSetting('fencing=resource-only');
     // A missing include file may contain the option, so the findings are serious only if all files are present.
     const hasAllFiles = configuration.drbd?.missing.length === 0;
-    const doubt = hasAllFiles ? '' : ', unless a missing file sets one';
+    const unlessMissing = hasAllFiles ? '' : ', unless a missing file sets one';
     if (quorum !== undefined && resource?.hosts.length === 2)
       return finding('quorum-of-two', 'serious', quorum.at, {
         message: `${resource.name} needs quorum, and has only two replicas.`,
@@ -44,7 +44,7 @@ export const staleDataProtection: Rule = (configuration) =>
     const lacksPacemaker = manager === 'heartbeat' && handler?.value.includes('crm-fence-peer') === true;
     if (policy !== undefined && (handler === undefined || lacksPacemaker))
       return finding('policy-without-handler', seriousIf(hasAllFiles), policy.at, {
-        message: `DRBD has the fencing policy ${policy.value}, but no fence-peer handler${lacksPacemaker ? ' that works without Pacemaker' : doubt}.`,
+        message: `DRBD has the fencing policy ${policy.value}, but no fence-peer handler${lacksPacemaker ? ' that works without Pacemaker' : unlessMissing}.`,
         consequence:
           'It cannot mark a lost peer as outdated, so it refuses the promotion or blocks all writes.',
         remedy: `Add the handler ${script}.`,
@@ -71,7 +71,7 @@ export const staleDataProtection: Rule = (configuration) =>
     const customScript = onResync.find((each) => !each.startsWith('/usr/lib/drbd/'));
     if (policy && handler?.value.includes('crm-fence-peer') && !onResync.join().includes('crm-unfence-peer'))
       return finding('never-unfenced', seriousIf(hasAllFiles && !customScript), handler.at, {
-        message: `This handler bans the peer when replication fails, and no handler lifts the ban${customScript ? `, unless ${customScript} does` : doubt}.`,
+        message: `This handler bans the peer when replication fails, and no handler lifts the ban${customScript ? `, unless ${customScript} does` : unlessMissing}.`,
         consequence: `At the next failure ${customScript ? 'the takeover may be blocked' : 'nothing takes over'}, even if the replicas are in sync again.`,
         remedy: 'Add the handler unfence-peer, with crm-unfence-peer.sh (crm-unfence-peer.9.sh for DRBD 9).',
         set: twinSetting('unfence-peer=/usr/lib/drbd/crm-unfence-peer.sh'),
@@ -87,7 +87,7 @@ export const staleDataProtection: Rule = (configuration) =>
     // There is no fence-peer handler for keepalived; the finding no-fencing covers that case.
     if (resource === undefined || (policy ?? quorum) !== undefined || manager === 'keepalived') return [];
     return finding('stale-takeover', seriousIf(hasAllFiles && manager !== undefined), resource.at, {
-      message: `${resource.name} has neither a fencing policy nor quorum${doubt}.`,
+      message: `${resource.name} has neither a fencing policy nor quorum${unlessMissing}.`,
       consequence: `If replication fails first, ${consequence.toLowerCase()}`,
       remedy: `Add ${addPolicy}. Use the handler ${script}.`,
       set,

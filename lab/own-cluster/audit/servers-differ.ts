@@ -22,14 +22,28 @@ const comparableLines = (source: Source): Line[] =>
     .map(({ text, at }) => ({ text: text.replace(/\s+/g, ' '), at }))
     .filter(({ text }) => withoutNodeName(text) !== 'SBD_OPTS=');
 
+/** Returns the lines with a `key` for comparing them. In DRBD's files, it includes the sections in which the line stands. */
+function keyedLines(source: Source): (Line & { key: string })[] {
+  const sections: string[] = [];
+  return comparableLines(source).map((line) => {
+    const key = [...sections, withoutNodeName(line.text)].join('/');
+    for (const [brace, header] of source.kind === 'drbd'
+      ? line.text.matchAll(/(?<=^|[;{}])([^;{}]*)\{|\}/g)
+      : [])
+      if (brace === '}') sections.pop();
+      else sections.push(header?.trim() ?? '');
+    return { ...line, key };
+  });
+}
+
 export function serversDiffer({ configurations: [first, ...otherServers] }: OwnCluster): AuditFinding[] {
   const onlyIn = (one: Source, other: Source): AuditFinding[] => {
-    const known = new Set(comparableLines(other).map(({ text }) => withoutNodeName(text)));
-    return comparableLines(one)
-      .filter(({ text }) => !known.has(withoutNodeName(text)))
+    const known = new Set(keyedLines(other).map(({ key }) => key));
+    return keyedLines(one)
+      .filter(({ key }) => !known.has(key))
       .map(({ text, at }) =>
         finding('servers-differ', 'warning', at, {
-          message: `${other.file} does not have '${text}'.`,
+          message: `${other.file} does not have '${text}'${one.kind === 'drbd' ? ' in this section' : ''}.`,
           consequence: 'The cluster behaves differently after a failover.',
           remedy: 'Use the same file on both servers.',
         }),
@@ -39,6 +53,7 @@ export function serversDiffer({ configurations: [first, ...otherServers] }: OwnC
     .flatMap(({ sources }) => sources)
     .filter(mustMatch)
     .flatMap((source) => {
+      // Several DRBD files can have the same base name, so prefer the one with the same path on the server.
       const name = sharedName(otherServers, source.file);
       const copies = first.sources.filter(({ file }) => basename(file) === basename(source.file));
       const other = copies.find(({ file }) => sharedName([first], file) === name) ?? copies[0];

@@ -87,7 +87,7 @@ export function neverPromoted(configuration: Configuration): AuditFinding[] {
         message: `Nothing promotes ${deviceOf(each) ?? ''} before ${each.id} uses it.`,
         consequence: `The start fails with DRBD 8${isPromotedAtBoot ? ', unless its init script promotes it at boot' : ''}. Only DRBD 9 promotes itself.`,
         remedy:
-          'Let the cluster manager promote DRBD. If you run DRBD 9, copy /proc/drbd into the audited folder.',
+          'Let the cluster manager promote DRBD. If you run DRBD 9, copy /proc/drbd into the audited folder, so that lab can see the version.',
       }),
     ),
   ];
@@ -114,7 +114,8 @@ export const promotedTwice: Rule = (configuration) =>
     const promotedMax =
       metaOf(configuration, disk, 'promoted-max') ?? metaOf(configuration, disk, 'master-max');
     const drbdResource = drbdResourceOf(configuration, disk);
-    if (promotedMax?.value !== '2' || drbdResource === undefined) return [];
+    if (promotedMax === undefined || !(Number(promotedMax.value) > 1) || drbdResource === undefined)
+      return [];
     if (isOn(valueOf(drbdResource.options, 'allow-two-primaries'))) return [];
     return finding('two-primaries', 'warning', promotedMax.at, {
       message: `Pacemaker promotes ${disk.id} on two servers, but DRBD allows one primary.`,

@@ -8,7 +8,7 @@ import { linksOf, votesOf } from './quorum.ts';
 import { quorumOf } from './replication.ts';
 import { outcomeOf } from './takeover.ts';
 import type { Configuration, Resource } from '../cluster.ts';
-import { isFencingOff, sbdOf, watchdogWaitOf } from '../fencing.ts';
+import { isFencingOff, sbdOf, watchdogPropertyOf } from '../fencing.ts';
 import { maskPlaceholders } from '../input/placeholders.ts';
 import { clusterMembersOf, nodeLists, ringAddresses } from '../nodes.ts';
 import { isInPlainClone, kindOf, managerOf, movingWith, resourcesOf } from '../resources.ts';
@@ -93,8 +93,8 @@ function fencingText(configuration: Configuration): string {
 function replicationTexts(configuration: Configuration): string[] {
   const { resources = [], lines = [], missing = [] } = configuration.drbd ?? {};
   // If lab has not seen a common section, one in another file may override the defaults.
-  const doubt = lines.some(({ text }) => /(?:^|[;}])\s*common\b/.test(text)) ? '' : ' (assumed)';
-  const byDefault = (value: string): string => (missing.length > 0 ? unknown : value + doubt);
+  const assumed = lines.some(({ text }) => /(?:^|[;}])\s*common\b/.test(text)) ? '' : ' (assumed)';
+  const byDefault = (value: string): string => (missing.length > 0 ? unknown : value + assumed);
   const texts = resources.map(({ name, hosts, options }) => {
     const quorum = quorumOf(options);
     return [
@@ -142,7 +142,7 @@ export function simulatedOutcomes(
 ): Row[] {
   // Show nothing if the real cluster would not start, e.g. without a fence device. (The simulation adds a dummy device.)
   const lacksDevice =
-    resourcesOf(configuration, 'fence').length === 0 && watchdogWaitOf(configuration) === undefined;
+    resourcesOf(configuration, 'fence').length === 0 && watchdogPropertyOf(configuration) === undefined;
   if ((lacksDevice && !isFencingOff(configuration)) || findings.some(keepsFromStarting)) return [];
   const obstacles = words(`
     votes sbd-without-majority watchdog-before-vote fence-delay-eats-timeout quorum-of-two policy-without-handler without-notify

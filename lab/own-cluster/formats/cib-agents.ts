@@ -8,7 +8,7 @@ export interface AgentAnswers {
   /** The parameters of each agent; null if the agent is not installed in the sandbox. */
   knownParams: Record<string, string[] | null>;
   /** The agents' error messages. `since` is the version of resource-agents from which the parameters are valid, if any. */
-  refusals: { id: string; said: string; since?: string }[];
+  refusals: { id: string; message: string; since?: string }[];
   /** The resources whose agent did not answer in time. */
   unanswered: Resource[];
 }
@@ -48,8 +48,8 @@ export async function askAgents(
     refusals: resources.flatMap(({ id }) => {
       // exportfs was validated again without the default fsid. If only that attempt failed, the resource needs a newer agent.
       const [error, secondError] = refusals.filter((_, n) => questions[n]?.id === id);
-      if (typeof error === 'string') return { id, said: error };
-      return typeof secondError === 'string' ? { id, said: secondError, since: fsidDefault.since } : [];
+      if (typeof error === 'string') return { id, message: error };
+      return typeof secondError === 'string' ? { id, message: secondError, since: fsidDefault.since } : [];
     }),
   };
 }

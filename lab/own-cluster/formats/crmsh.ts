@@ -1,5 +1,5 @@
 import { statementsOf, type Line, type Place, type Source } from '../source.ts';
-import { expandInCommand, expandInText, prompt } from '../input/shell-scripts.ts';
+import { applyAssignment, expandInCommand, expandInText, prompt } from '../input/shell-scripts.ts';
 
 const program = String.raw`(?:sudo )?crm(?: -[\w-]+)*`;
 /** Matches the prefix of a statement: `crm configure` in a shell, `configure` in a file for crm -f, or crmsh's prompt. */
@@ -7,11 +7,10 @@ const prefixPattern = String.raw`(?:(?:${program} )?configure\b|crm\([^)]*\)conf
 
 const prefix = new RegExp(String.raw`^[ \t]*${prefixPattern}[ \t]*`);
 const shellCommand = new RegExp(String.raw`^${program} configure\s+\w`);
-const hereDocument = new RegExp(String.raw`^${program}(?: configure)?\s*<<-?\s*['"\\]?(\w+)`);
+const hereDocument = new RegExp(String.raw`^${program}(?: configure)?\s*<<-?\s*['"\\]?([\w.!@%+-]+)`);
 const definition =
   /^(?:node|primitive|rsc_template|tag|fencing_topology|group|clone|ms|master|coll?ocation|order|location|property|rsc_defaults|op_defaults)\s+[\w$]/;
 const quotedDelimiter = /<<-?\s*['"\\]/;
-const assignment = /^(?:export )?(\w+)=(["']?)([^$`"'\s]*)\2$/;
 const promptLine = new RegExp(`${prompt}.*`);
 const sessionCommand = /^[ \t]*(?:commit|verify|show|end|exit|quit|bye)[ \t]*$/;
 
@@ -31,8 +30,7 @@ export function plainCrmsh(source: Source): { source: Source; foreign: Line[] } 
   const lines = source.text.split('\n').map((line, n) => {
     statement = starts.get(n + 1) ?? statement;
     if (statement !== undefined && leftOut.has(statement)) {
-      const [, name, , value = ''] = assignment.exec(statement.text) ?? [];
-      if (name !== undefined) variables.set(name, value);
+      if (starts.has(n + 1)) applyAssignment(statement.text, variables);
       opener = hereDocument.test(statement.text) ? statement : undefined;
       return '';
     }

@@ -81,11 +81,10 @@ export async function readDrbd(sources: readonly Source[], tools: Tools): Promis
     const index = among.findIndex(({ text }) => new RegExp(pattern).test(text));
     return among.slice(Math.max(0, index));
   };
-  const placeOf = (name: string, among: Line[]): Place =>
-    fromFirstMatch(
-      `${wordPattern(name)}|${wordPattern(oldNameByNewName.get(name) ?? `no-${name}`)}`,
-      among,
-    )[0]?.at ?? start;
+  const placeOf = (name: string, among: Line[]): Place => {
+    const otherName = oldNameByNewName.get(name) ?? `no-${name}`;
+    return fromFirstMatch(`${wordPattern(name)}|${wordPattern(otherName)}`, among)[0]?.at ?? start;
+  };
   const optionsOf = (parent: Element | undefined, among: Line[]): Option[] =>
     descendantsOf(parent, 'option').map(({ attributes: { name = '', value = 'yes' } }) => ({
       name,

@@ -14,7 +14,7 @@ import {
 } from '../source.ts';
 import { groupBy } from '../../util/group-by.ts';
 import type { ResourceLine } from './heartbeat.ts';
-import { expandInCommand } from '../input/shell-scripts.ts';
+import { applyAssignment, expandInCommand } from '../input/shell-scripts.ts';
 
 export interface Keepalived {
   source: Source;
@@ -128,10 +128,8 @@ function readScripts(blocks: readonly Block[], copied: readonly Source[]) {
     if (isScript) scripts.push({ text: path, at, source: script });
     const commands = isScript && script ? statementsOf(script) : [{ text: value, at }];
     const seen = new Set(script && [script]);
-    commandsOf.set(
-      value,
-      commands.flatMap((each) => withHelpers(each, dirname(path), seen)),
-    );
+    const allCommands = commands.flatMap((each) => withHelpers(each, dirname(path), seen));
+    commandsOf.set(value, allCommands);
   }
   return { scripts, commandsOf, unchecked };
 }
@@ -228,8 +226,7 @@ function resourcesIn(commands: readonly Line[], fstab: Source | undefined): Reso
   const variables = new Map<string, string>();
   const found = commands.flatMap(({ text: written, at }) => {
     const text = expandInCommand(written, variables).replace(/["']/g, '');
-    const [, variable, value = ''] = /^(?:export )?(\w+)=([^\s$`]*)$/.exec(text) ?? [];
-    if (variable !== undefined) variables.set(variable, value);
+    applyAssignment(written, variables);
     return text.split(/[;&|]+/).flatMap((command) => {
       const program = /^[\s{(]*(?:(?:if|then|else|do|until|while|sudo|!) +)*(?:\S*\/)?(\S*)/.exec(
         command,

@@ -10,7 +10,6 @@ export function flattenEntry(entry: Entry): Entry[] {
   return [entry, ...entry.below.flatMap(flattenEntry)];
 }
 
-/** Helpers for parsing the output of `pcs config`. */
 export interface PcsParseContext {
   /** Returns the entries below all titles that match. */
   section: (title: RegExp) => Entry[];

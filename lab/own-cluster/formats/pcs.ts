@@ -56,6 +56,7 @@ export function readPcsScript(source: Source): PcsScript {
       const file = all.find((_, n) => all[n - 1] === '-f');
       if (isForPcs && file && changesCib.test(command)) unpushed.set(file, unpushed.get(file) ?? at);
       if (/^cluster \S*push/.test(command)) for (const word of given) unpushed.delete(word);
+      variables.delete(/^(\w+)=/.exec(program)?.[1] ?? ''); // The old value is gone, even if the new one is unknown.
       if (name !== undefined) variables.set(name, value);
       else if (!isForPcs) script.foreign.push({ text: statement.trim(), at });
       else if (changesNothing.test(command)) continue;

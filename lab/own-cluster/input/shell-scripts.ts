@@ -1,7 +1,7 @@
 /** The variables that a script has set so far. Unknown variables stay in the text, and count as placeholders. */
 type Variables = ReadonlyMap<string, string>;
 
-/** Expands variables as the shell does in a here-document, where only a backslash prevents expansion. */
+/** Expands the variables in a here-document, where only a backslash prevents expansion. The backslashes stay. */
 export function expandInText(text: string, variables: Variables): string {
   return text.replace(
     /\\.|\$\{(\w+)\}|\$(\w+)/g,
@@ -16,6 +16,15 @@ export function expandInCommand(command: string, variables: Variables): string {
   );
 }
 
+/** Updates `variables` if a command is an assignment. If only a shell could work out the value, the variable becomes unknown. */
+export function applyAssignment(command: string, variables: Map<string, string>): void {
+  const [, name, written = ''] = /^\s*(?:export )?(\w+)=(.*)/.exec(command) ?? [];
+  if (name === undefined) return;
+  const value = expandInCommand(written.replace(/\s#.*/, '').trimEnd(), variables).replace(/["']/g, '');
+  if (/[$`\s]/.test(value) || value.length > 1000) variables.delete(name);
+  else variables.set(name, value);
+}
+
 /** A part of a script. Its lines keep the numbers that they have in the script. */
 export interface Part {
   /** The file to which the script writes this text; absent for the script itself. */
@@ -23,7 +32,7 @@ export interface Part {
   text: string;
 }
 
-const hereDocumentStart = /(?<!<)<<-?\s*(['"\\]?)(\w+)/;
+const hereDocumentStart = /(?<!<)<<-?\s*(['"\\]?)([\w.!@%+-]+)/;
 const outputFile = /(?:\bcat\b[^|]*?>(>)?|\btee( +-a| +--append)? )\s*["']?([\w./${}-]+)/;
 /** Captures a file below /etc that a redirection, `tee` or `sed -i` changes. */
 const changedFile =
@@ -42,11 +51,10 @@ export function partsOf(script: string): { parts: Part[]; otherChanges: { path: 
   const rest = lines.map((line, n) => {
     if (open !== undefined) {
       if (line.trim().replace(/["']$/, '') === open.delimiter) open = undefined;
-      else open.lines[n] = open.isQuoted ? line : expandInText(line, variables);
+      else open.lines[n] = open.isQuoted ? line : expandInText(line, variables).replace(/\\([$`\\])/g, '$1');
       return '';
     }
-    const [, name, , value = ''] = /^\s*(?:export )?(\w+)=(["']?)([^$`"'\s]*)\2\s*$/.exec(line) ?? [];
-    if (name !== undefined) variables.set(name, value);
+    applyAssignment(line, variables);
     const [whole = '', quote, delimiter] = hereDocumentStart.exec(line) ?? [];
     const [, catAppends, teeAppends, target] = outputFile.exec(line.replace(whole, ' ')) ?? [];
     if (/^\s*#/.test(line)) return line;
@@ -57,7 +65,7 @@ export function partsOf(script: string): { parts: Part[]; otherChanges: { path: 
     }
     const path = expandInText(target, variables);
     if ((catAppends ?? teeAppends) === undefined) {
-      // The file starts empty, so earlier changes no longer matter. An earlier here-document may be meant for another server.
+      // This overwrites the file, so forget earlier edits. But report an overwritten here-document: it may be meant for another server.
       otherChanges = otherChanges.filter((each) => each.path !== path);
       if (files.delete(path)) otherChanges.push({ path, line: n + 1 });
     }

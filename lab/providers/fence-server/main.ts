@@ -1,4 +1,4 @@
-// The fence server of a Vagrant cluster. It outlives the `lab` command, and gets the folder of the cluster as its argument.
+// The fencing process of a Vagrant cluster. It outlives the `lab` command, and gets the folder of the cluster as its argument.
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { openTerminal } from '../../machines/ssh.ts';
 import { holdLock } from '../../util/file-lock.ts';
@@ -32,6 +32,6 @@ await Promise.race([
     log,
   }),
 ]);
-log('the fence server exits');
+log('the fencing process exits');
 await lock.release();
 process.exit(0);

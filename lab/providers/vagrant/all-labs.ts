@@ -31,7 +31,7 @@ export async function forgetLab(directory: string): Promise<void> {
   await rm(entryFile(directory), { force: true });
 }
 
-export async function rememberedLabs(): Promise<VagrantLabEntry[]> {
+export async function knownVagrantLabs(): Promise<VagrantLabEntry[]> {
   const names = await readdir(indexDirectory()).catch(() => []);
   const entries = await Promise.all(names.map((name) => readJson(join(indexDirectory(), name), Entry)));
   return entries.filter((entry) => entry !== undefined);

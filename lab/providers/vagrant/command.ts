@@ -32,14 +32,14 @@ export function parseMessage(line: string): VagrantMessage | undefined {
 }
 
 /**
- * Distinguishes an escaped newline from the `\n` in `C:\nodes`. It is a newline if it is `\r\n`, or is followed by another
- * newline, white space, a capital letter, "hint: " or the end of the text.
+ * In a Windows path, `\n` may begin a name (`C:\nodes`) or be an escaped newline that ends the path. It is taken as a newline if the
+ * text after the backslash matches this: CR LF, or LF followed by another newline, white space, a capital letter, "hint: " or the end.
  */
-const plainLineEnd = String.raw`r\\n|n(?:\\[nr]|[\sA-Z]|hint: |$)`;
+const newlineAfterBackslash = String.raw`r\\n|n(?:\\[nr]|[\sA-Z]|hint: |$)`;
 const drive = String.raw`[A-Za-z]:(?=\\)`;
 /** One component of a Windows path. It ends before a closing quote, the next path, or a character that Windows forbids. */
 const fileName = String.raw`(?:(?!${drive}|['\x60]\B)[^\\/:*?"<>|])+`;
-const windowsPath = String.raw`(?<=^|\W|\\[nr])(?:${drive}|\\)(?:\\(?!${plainLineEnd})${fileName})+`;
+const windowsPath = String.raw`(?<=^|\W|\\[nr])(?:${drive}|\\)(?:\\(?!${newlineAfterBackslash})${fileName})+`;
 const pathOrLineEnd = new RegExp(String.raw`${windowsPath}|\\[nr]`, 'g');
 
 /** Restores commas and line ends. Vagrant does not escape backslashes, so Windows paths such as `C:\runs\nodes` must be skipped. */

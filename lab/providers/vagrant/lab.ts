@@ -77,7 +77,7 @@ export function openVagrantLab(setup: VagrantSetup, { checkEveryMs }: { checkEve
       reportBroken(`${name} is ${power}; last lines of its console:\n${await lastLines(name, 15)}`);
     }
     if (switchedOffByLab.size < names.length && !(await hasFenceServerIfNeeded(directory)))
-      reportBroken('the fence server has ended', `see ${fencingFiles(directory).log}`);
+      reportBroken('the fencing process has ended', `see ${fencingFiles(directory).log}`);
   };
   const checkUnlessBusy = (): void => {
     if (isChecking) return;
@@ -118,7 +118,7 @@ export function openVagrantLab(setup: VagrantSetup, { checkEveryMs }: { checkEve
       machine(node).setAway('its power is off');
       if (wanted === 'off') return;
       await hypervisor.powerOn(id);
-      // The fence server exits when all machines are off, so it may have to be started again.
+      // The fencing process exits when all machines are off, so it may have to be started again.
       await startFencing(directory, fenceConfigOf(setup));
       switchedOffByLab.delete(node);
     },

@@ -91,7 +91,7 @@ async function writeVagrantProject(
   const machine = vagrantfile({
     lab: `lab-${id}`,
     topology: oneMachine,
-    platform: platform.base ?? platform,
+    platform: platform.parent ?? platform,
     provider,
     box: source,
     options: {

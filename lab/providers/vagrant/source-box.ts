@@ -12,6 +12,7 @@ import { hasBox, vagrant } from './command.ts';
 import { preparedBox, type Preparation } from './prepared-box.ts';
 
 export interface BoxHost {
+  /** The host's operating system. Elsewhere in this file, a platform is a guest system, such as Debian 12. */
   platform: NodeJS.Platform;
   arch: string;
   /** Programs that packing a box needs, and that are not installed. */
@@ -38,9 +39,9 @@ export function sourceBox(
 ): SourceBox {
   const title = ({ name, version = '' }: Box): string => `${name} ${version}`.trim();
   if (configured !== undefined) {
-    // A platform with a `base`, such as that of twins, adds packages to the base's box. It therefore always needs a prepared box.
+    // Twins add packages to an ordinary guest system (`platform.parent`), so their box must always be prepared.
     const needsNoPreparation =
-      platform.base === undefined &&
+      platform.parent === undefined &&
       (platform.image === undefined || configured.name.startsWith('lab/') || configured.prepare === false);
     return {
       use: needsNoPreparation ? 'as it is' : 'prepared',
@@ -51,15 +52,15 @@ export function sourceBox(
   const obstacle =
     platform.image === undefined ? `lab cannot build one for ${platform.title}` : buildObstacle(host);
   if (obstacle === undefined) return { use: 'packed', why: 'packed from the system image' };
-  const { base: basePlatform = platform } = platform;
-  const box = defaultBox(basePlatform, provider);
+  const { parent = platform } = platform;
+  const box = defaultBox(parent, provider);
   if (box === undefined)
     throw new HostError(
       `there is no public box of ${platform.title}, and no system image: ${obstacle}`,
       `use --edition current, or name your own box under boxes.${platform.name} in lab.yaml`,
     );
   const use = platform.image === undefined ? 'as it is' : 'prepared';
-  const origin = baseBox(basePlatform) === undefined ? 'public' : "from Debian's cloud image";
+  const origin = baseBox(parent) === undefined ? 'public' : "from Debian's cloud image";
   return { use, box, why: `${title(box)} (${origin}; no system image, because ${obstacle})` };
 }
 
@@ -83,16 +84,16 @@ export async function boxOfNodes(request: BoxRequest, progress: Progress, signal
   try {
     return await preparedBox({ ...request, source: source.box }, progress, signal);
   } catch (error) {
-    // If the user's own box cannot be prepared, use it unchanged: it may lack only packages that other stacks need.
+    // If the user's own box cannot be prepared, use it unchanged: it may already have everything that this stack needs.
     if (
       configured === undefined ||
-      platform.base !== undefined ||
+      platform.parent !== undefined ||
       configured.name === baseBox(platform)?.name ||
       !(error instanceof HostError)
     )
       throw error;
     progress.note(
-      `using ${configured.name} as it is; "prepare: false" in lab.yaml skips this attempt: ${error.message}`,
+      `could not prepare ${configured.name}, so it is used as it is ("prepare: false" in lab.yaml skips the preparation): ${error.message}`,
     );
     return configured;
   }

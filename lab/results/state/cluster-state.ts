@@ -77,7 +77,7 @@ export function afterPowerLoss() {
 }
 
 /** Returns the names of the servers that are up and pass a test. */
-export function serversThat(
+export function runningServers(
   { servers }: ClusterState,
   test: (server: ServerState) => boolean = () => true,
 ): string[] {
@@ -95,7 +95,7 @@ export function isPrimary({ replicas }: ServerState): boolean {
   return Object.values(replicas).some(({ primary }) => primary);
 }
 
-export const hasPrimary = (state: ClusterState): boolean => serversThat(state, isPrimary).length > 0;
+export const hasPrimary = (state: ClusterState): boolean => runningServers(state, isPrimary).length > 0;
 
 export function isActive(server: ServerState): boolean {
   return server.serves && isPrimary(server);

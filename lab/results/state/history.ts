@@ -1,7 +1,7 @@
 import type { RunRecord } from '../record.ts';
 import type { Stall } from '../stall.ts';
 import type { TimelineEvent } from '../timeline.ts';
-import { couldServe, initialState, isBehind, serversThat, type ClusterState } from './cluster-state.ts';
+import { couldServe, initialState, isBehind, runningServers, type ClusterState } from './cluster-state.ts';
 import { nextState } from './next-state.ts';
 
 /** An event that changed the state of the cluster, with the states before and after the event. */
@@ -50,7 +50,7 @@ const monitorsStartMs = 2000;
 
 /** Returns the periods in which a server ran without its monitors, so that its state is unknown. */
 export function blindPeriods(periods: readonly Period[]): Period[] {
-  const isBlind = ({ state }: Period): boolean => serversThat(state, ({ watched }) => !watched).length > 0;
+  const isBlind = ({ state }: Period): boolean => runningServers(state, ({ watched }) => !watched).length > 0;
   return periods.filter((period, n) => {
     const fromMs = periods.slice(0, n).findLast((each) => !isBlind(each))?.toMs ?? periods[0]?.fromMs ?? 0;
     const toMs = periods.slice(n).find((each) => !isBlind(each))?.fromMs ?? periods.at(-1)?.toMs ?? 0;
@@ -75,7 +75,7 @@ export function secondsWithoutSafeServer(
       .kind === 'peer-active';
   const unsafe = periods.filter(
     ({ state }, n) =>
-      serversThat(state, (server) => couldServe(server, startMs)).every((name) => waitsForPeer(name, n)) &&
+      runningServers(state, (server) => couldServe(server, startMs)).every((name) => waitsForPeer(name, n)) &&
       Object.values(state.servers).some((server) => !isBehind(server, startMs)),
   );
   return Math.round(unsafe.reduce((ms, { fromMs, toMs }) => ms + toMs - fromMs, 0)) / 1000;
@@ -85,7 +85,7 @@ export function secondsWithoutSafeServer(
 export function promotesOldData({ event: { kind, node = '', atMs }, before }: StateChange): boolean {
   const server = before.servers[node];
   if (kind !== 'promoted' || server === undefined || !isBehind(server, atMs)) return false;
-  const connected = serversThat(before, ({ replicas }) =>
+  const connected = runningServers(before, ({ replicas }) =>
     Object.values(replicas).some(({ connection }) => connection === 'Connected'),
   );
   return connected.every((name) => name === node);

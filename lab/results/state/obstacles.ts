@@ -7,7 +7,7 @@ import {
   hasPrimary,
   isPrimary,
   reachesData,
-  serversThat,
+  runningServers,
   type ClusterState,
   type ServerState,
 } from './cluster-state.ts';
@@ -156,7 +156,7 @@ function bootedTogether(previous: Stretch | undefined, { obstacle, state, until 
   if (previous?.obstacle !== 'server-boot' || obstacle !== 'wait-for-peer' || until?.kind !== 'peer-active')
     return false;
   const allBoot = Object.values(previous.state.servers).every(({ power }) => power === 'booting');
-  return allBoot && until.atMs - previous.endMs < 15_000 && serversThat(state, hasFault).length === 0;
+  return allBoot && until.atMs - previous.endMs < 15_000 && runningServers(state, hasFault).length === 0;
 }
 
 /** Returns what the cluster was really waiting for, judging by the event that ended the stretch. */

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { Baseline } from '../baseline.ts';
-import { HostError, messageOf, hostFailure } from '../../util/errors.ts';
+import { HostError, hostFailure } from '../../util/errors.ts';
+import { reasonOf } from '../../util/strict-schema.ts';
 import { withIndexLock } from './open-store.ts';
 import { readIfExists, replaceFile } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
@@ -17,7 +18,7 @@ export async function readBaseline(folder: string): Promise<Baseline> {
     return text === undefined ? emptyBaseline : Baseline.parse(JSON.parse(text));
   } catch (error) {
     throw new HostError(
-      `cannot read the accepted runs from ${file}: ${messageOf(error).replaceAll(/\s+/g, ' ').slice(0, 300)}`,
+      `cannot read the accepted runs from ${file}: ${reasonOf(error)}`,
       "repair the file, or move it away and accept a night with 'lab baseline accept'",
       error,
     );

@@ -24,7 +24,7 @@ export async function earlierRuns(
     note(`note: ${id} is not used for predictions: ${problem.split('\n')[0] ?? ''}`);
   };
   for (const store of folders.map(openStore)) {
-    const { runs, setAside: unreadable } = await store.read();
+    const { runs, unreadable } = await store.read();
     const matching = runs.filter((run) => run.stack === stack && run.scenario === scenario);
     found.push(...matching.slice(-maxRecords).map(({ id }) => ({ store, id })));
     for (const { run, problem } of unreadable) if (run.includes(`-${stack}-${scenario}-`)) skip(run, problem);

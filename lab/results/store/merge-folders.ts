@@ -4,7 +4,7 @@ import { UsageError } from '../../util/errors.ts';
 import type { Night } from '../night.ts';
 import { joinShards, nightsOfShards } from '../night-shards.ts';
 import type { RunSummary } from '../run-summary.ts';
-import type { SetAside, Store } from '../store.ts';
+import type { UnreadableRun, Store } from '../store.ts';
 import { copyRun, filesOfRun, sameRun, type RunFiles } from './copy-run.ts';
 import { summaryFrom } from './index-file.ts';
 import { linkLatest } from './latest-link.ts';
@@ -20,7 +20,7 @@ export interface Merged {
   /** Nights that were joined from shards. */
   joined: Night[];
   /** Unreadable records, which are copied, and unreadable nights, which are not. */
-  setAside: (SetAside & { folder: string })[];
+  unreadable: (UnreadableRun & { folder: string })[];
 }
 
 interface Run {
@@ -37,7 +37,7 @@ interface Source {
   /** In the order in which they were added to the folder. */
   runs: Run[];
   nights: Night[];
-  setAside: Merged['setAside'];
+  unreadable: Merged['unreadable'];
 }
 
 /**
@@ -58,8 +58,8 @@ export async function mergeFolders(into: string, folders: readonly string[]): Pr
   // Update the target's index before copying, so that its existing runs are numbered before the new ones.
   await store.read();
   for (const night of allNights) await saveNight(into, night);
-  const setAside = sources.flatMap((source) => source.setAside);
-  const merged: Merged = { copied: [], present: [], joined, setAside };
+  const unreadable = sources.flatMap((source) => source.unreadable);
+  const merged: Merged = { copied: [], present: [], joined, unreadable };
   for (const [i, { id, from, files, summary, present }] of inOrderOfNights(runs, allNights).entries()) {
     if (!present) {
       const entry = summary && { sequence: i + 1, ...summary, night: nightOf.get(id) ?? summary.night };
@@ -78,19 +78,19 @@ async function readSource(into: string, folder: string): Promise<Source> {
   if (found?.isDirectory() !== true) throw new UsageError(`there is no folder ${folder}`);
   if ((await realpath(folder)) === (await realpath(into).catch(() => resolve(into))))
     throw new UsageError(`${folder} cannot be merged into itself`, 'name another target with --out');
-  const { entries, setAside } = await reconcile(folder, { trusted: false });
+  const { entries, unreadable } = await reconcile(folder, { trusted: false });
   const runs: Run[] = [];
   const summaries = new Map(entries.map((entry) => [entry.id, summaryFrom(entry)]));
-  for (const id of [...summaries.keys(), ...setAside.map(({ run }) => run)]) {
+  for (const id of [...summaries.keys(), ...unreadable.map(({ run }) => run)]) {
     const summary = summaries.get(id);
     if (!isCopiable(id)) throw new UsageError(`${JSON.stringify(join(folder, id))} is not a valid run name`);
     runs.push({ id, from: folder, files: await filesOfRun(join(folder, id)), summary, present: false });
   }
-  const { nights, setAside: broken } = await readNights(folder);
+  const { nights, unreadable: broken } = await readNights(folder);
   if (runs.length + nights.length + broken.length === 0)
     throw new UsageError(`there are no runs or nights in ${folder}`, 'name the results folders themselves');
   const brokenNights = broken.map(({ night, problem }) => ({ run: `nights/${night}`, problem }));
-  return { runs, nights, setAside: [...setAside, ...brokenNights].map((each) => ({ ...each, folder })) };
+  return { runs, nights, unreadable: [...unreadable, ...brokenNights].map((each) => ({ ...each, folder })) };
 }
 
 /** Returns false for unsafe names, and for names that would clash with the index or baseline files. */

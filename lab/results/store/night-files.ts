@@ -37,22 +37,21 @@ export function nightNamed(id: string, nights: readonly Night[]): Night {
   );
 }
 
-/** Reads the nights of a results folder, sorted by id. `setAside` has those that cannot be read. */
+/** Reads the nights of a results folder, sorted by id. `unreadable` has those that cannot be read. */
 export async function readNights(
   folder: string,
-): Promise<{ nights: Night[]; setAside: { night: string; problem: string }[] }> {
+): Promise<{ nights: Night[]; unreadable: { night: string; problem: string }[] }> {
   const nights: Night[] = [];
-  const setAside: { night: string; problem: string }[] = [];
+  const unreadable: { night: string; problem: string }[] = [];
   for (const name of await foldersIn(join(folder, 'nights')))
     try {
-      const night = Night.parse(
-        JSON.parse(await readFile(join(nightDirectory(folder, name), nightFile), 'utf8')),
-      );
+      const text = await readFile(join(nightDirectory(folder, name), nightFile), 'utf8');
+      const night = Night.parse(JSON.parse(text));
       const mismatch = `it contains ${night.id}, which does not match the name of the folder`;
       if (night.id === name) nights.push(night);
-      else setAside.push({ night: name, problem: mismatch });
+      else unreadable.push({ night: name, problem: mismatch });
     } catch (error) {
-      setAside.push({ night: name, problem: reasonOf(error) });
+      unreadable.push({ night: name, problem: reasonOf(error) });
     }
-  return { nights, setAside };
+  return { nights, unreadable };
 }

@@ -44,7 +44,10 @@ export function openStore(folder: string): Store {
       }
     },
     add: (record, night = null) => explainSystemError(failure, add(folder, record, night)),
-    rebuild: () => rebuild(folder),
+    rebuild: async () => {
+      if (!existsSync(folder)) return { runs: [], unreadable: [], notes: [] };
+      return await bringUpToDate(folder, { trusted: false, inspections: new Map() });
+    },
     prune: (retention, { remove }) =>
       explainSystemError(
         failure,
@@ -67,12 +70,6 @@ async function read(folder: string): Promise<StoreContents> {
   return stale ? await bringUpToDate(folder, options) : contentsOf(found);
 }
 
-/** Reads every folder again. The order of the runs is preserved. */
-async function rebuild(folder: string): Promise<StoreContents> {
-  if (!existsSync(folder)) return { runs: [], setAside: [], notes: [] };
-  return await bringUpToDate(folder, { trusted: false, inspections: new Map() });
-}
-
 /** Updates the index. If it cannot be written or locked, the runs are still returned, with a note. */
 async function bringUpToDate(folder: string, options: ReconcileOptions): Promise<StoreContents> {
   try {
@@ -93,8 +90,8 @@ async function persist(folder: string, found: Reconciled, { whole }: { whole: bo
   else await appendToIndex(folder, found.fresh);
 }
 
-function contentsOf({ entries, setAside }: Reconciled, notes: string[] = []): StoreContents {
-  return { runs: entries.map(summaryFrom), setAside, notes };
+function contentsOf({ entries, unreadable }: Reconciled, notes: string[] = []): StoreContents {
+  return { runs: entries.map(summaryFrom), unreadable, notes };
 }
 
 async function add(folder: string, record: RunRecord, night: string | null): Promise<void> {

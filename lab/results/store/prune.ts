@@ -10,7 +10,6 @@ import { savingPrefix } from './run-folder.ts';
 import { readIfExists, ifExists } from '../../util/files.ts';
 import { fileStatsIn } from '../../util/disk-usage.ts';
 
-/** Prefix of a folder that is being deleted. */
 const removingPrefix = '.removing-';
 const capturingPrefix = '.capturing-';
 /** Unfinished folders that are older than this are deleted. */
@@ -83,7 +82,6 @@ async function leftovers(folder: string, now: Date): Promise<string[]> {
   return old;
 }
 
-/** @throws HostError */
 async function removeAtomically(folder: string, parent: string, name: string): Promise<void> {
   const tempName = join(folder, `${removingPrefix}${name}`);
   try {

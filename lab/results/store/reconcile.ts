@@ -4,7 +4,7 @@ import { setImmediate } from 'node:timers/promises';
 import { z } from 'zod';
 import { messageOf } from '../../util/errors.ts';
 import type { RunSummary } from '../run-summary.ts';
-import type { SetAside } from '../store.ts';
+import type { UnreadableRun } from '../store.ts';
 import { summaryOf } from '../summarise.ts';
 import { readIndex, type IndexEntry } from './index-file.ts';
 import { readRecordFile, recordFile } from './record-files.ts';
@@ -21,8 +21,7 @@ export interface Reconciled {
   needSummaryFile: IndexEntry[];
   /** Entries that the index lacks. */
   fresh: IndexEntry[];
-  /** The runs whose record cannot be read. */
-  setAside: SetAside[];
+  unreadable: UnreadableRun[];
   /** True if the index has to be rewritten. */
   damaged: boolean;
 }
@@ -58,7 +57,7 @@ export async function reconcile(
   const entries: IndexEntry[] = [];
   const needSummaryFile: IndexEntry[] = [];
   const fresh: IndexEntry[] = [];
-  const setAside: SetAside[] = [];
+  const unreadable: UnreadableRun[] = [];
   const notInIndex: Found[] = [];
   let nights: Map<string, string> | undefined;
   let inspectedCount = 0;
@@ -77,7 +76,7 @@ export async function reconcile(
     }
     const found = inspections.get(run);
     if (found === undefined) continue;
-    if (typeof found === 'string') setAside.push({ run, problem: found });
+    if (typeof found === 'string') unreadable.push({ run, problem: found });
     else if (entry === undefined) notInIndex.push(found);
     else {
       const updated = { ...found.summary, sequence: entry.sequence };
@@ -96,7 +95,7 @@ export async function reconcile(
     fresh.push(entry);
     if (!hasValidFile || storedSequence !== last) needSummaryFile.push(entry);
   }
-  return { entries: [...entries, ...fresh], needSummaryFile, fresh, setAside, damaged };
+  return { entries: [...entries, ...fresh], needSummaryFile, fresh, unreadable, damaged };
 }
 
 async function inspectFolder(

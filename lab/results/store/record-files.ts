@@ -4,6 +4,7 @@ import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import { z } from 'zod';
 import { InfrastructureError, messageOf } from '../../util/errors.ts';
+import { reasonOf } from '../../util/strict-schema.ts';
 import { recordOf, type RunRecord } from '../record.ts';
 import { replaceFile } from '../../util/files.ts';
 
@@ -69,8 +70,6 @@ async function readSamples(file: string): Promise<z.infer<typeof SamplesOfRun>> 
     const text = await promisify(gunzip)(await readFile(file), { maxOutputLength: maxSampleBytes });
     return SamplesOfRun.parse(JSON.parse(text.toString('utf8')));
   } catch (error) {
-    throw new InfrastructureError(
-      `cannot read the samples in ${file}: ${messageOf(error).split('\n')[0] ?? ''}`,
-    );
+    throw new InfrastructureError(`cannot read the samples in ${file}: ${reasonOf(error)}`);
   }
 }

@@ -19,6 +19,8 @@ export function outagePhases({ outageMs, outageEnds = 'fault-lifted', waitsFor }
   return [phase('outage', { ends: [[outageEnds]], governedBy: outageCauses[outageEnds] }), reconnect];
 }
 
+export const untilFaultEnds = (): PhaseMarker[] => outagePhases({ outageMs: 0, outageEnds: 'fault-lifted' });
+
 /** Returns the phases of a stall that lasted until the server stopped waiting for its peer's replica; none for other stalls. */
 export function replicationOutage(events: readonly TimelineEvent[], stall: Period): PhaseMarker[] {
   const isLost = eventsDuring(events, stall).some(({ kind }) => kind === 'replication-lost');

@@ -2,7 +2,7 @@ import { differsBetweenFiles } from '../../results/implied-settings.ts';
 import { isClientPhase } from '../../results/phases.ts';
 import type { Phase, RunRecord, Window } from '../../results/record.ts';
 import type { TimelineEvent } from '../../results/timeline.ts';
-import { hasAddress, hasPrimary, serversThat } from '../../results/state/cluster-state.ts';
+import { hasAddress, hasPrimary, runningServers } from '../../results/state/cluster-state.ts';
 import { busyMs, periodsOf } from '../../results/state/history.ts';
 import { obstaclesDuring } from '../../results/state/obstacles.ts';
 import { longWaitMs, type Wait } from '../../results/state/story/story-line.ts';
@@ -281,7 +281,7 @@ function splitOffDowntime(phase: Phase, client: string | null, record: RunRecord
   const run = storyLinesOf(record);
   const withoutAddress = periodsOf(run.history, startMs, endMs).filter(
     ({ state, until }) =>
-      until?.event.kind === 'address-added' && serversThat(state, hasAddress).length === 0,
+      until?.event.kind === 'address-added' && runningServers(state, hasAddress).length === 0,
   );
   // Use only the waits of this client that have a specific, known cause.
   const waits = run.storyLines

@@ -3,10 +3,10 @@ import { eventsDuring, type TimelineEvent } from '../../results/timeline.ts';
 import type { WindowRequest } from '../../scenario.ts';
 import type { PhaseMarker, Takeover } from '../../stack.ts';
 import { phase } from '../../stack/phase-marker.ts';
-import { hasPrimary, isPrimary, serversThat } from '../../results/state/cluster-state.ts';
+import { hasPrimary, isPrimary, runningServers } from '../../results/state/cluster-state.ts';
 import type { Episode } from './explain-stall.ts';
 import { takeoverSeen } from './observed-takeover.ts';
-import { outagePhases, replicationOutage, resyncPhases } from './outage.ts';
+import { outagePhases, replicationOutage, resyncPhases, untilFaultEnds } from './outage.ts';
 
 /**
  * Returns the phases to look for in an episode. Most stalls are a single episode. If something blocks the cluster for a while, such
@@ -31,39 +31,40 @@ export function markersOf(
           ? { name: 'decide', matches: (event) => marker.matches(event) }
           : marker,
       );
-    // Without a primary, the stall cannot be blamed on the clients' retries.
+    // If there is no DRBD primary, the clients are not just waiting for their next retry, so start with the phase `unexplained`.
     return state && !hasPrimary(state) ? [phase('unexplained'), phase('reconnect')] : [phase('reconnect')];
   }
-  const runningServers = state && serversThat(state);
+  const running = state && runningServers(state);
   // If the active server is down and writes never resumed, use the phases of a takeover, whatever the scenario expected.
-  if (episode.open && runningServers?.[0] !== undefined && !runningServers.includes(window.from)) {
+  if (episode.open && running?.[0] !== undefined && !running.includes(window.from)) {
     const cause = window.cause === 'planned' ? 'planned' : 'node-lost';
-    const expected = { ...window.takeover, cause, to: runningServers[0] } as const;
+    const expected = { ...window.takeover, cause, to: running[0] } as const;
     return phasesOf(takeoverSeen(events, episode, cause, expected, servers) ?? expected);
   }
   const seen = takeoverSeen(events, episode, window.cause, window.takeover, servers);
   if (seen !== undefined && wasActiveAlready(seen, episode, events))
     return phasesOf(seen).filter(({ name }) => isClientPhase(name));
-  const unblocking = seen && unblockingOf(seen.from, episode, events);
-  if (unblocking !== undefined)
-    return replicationOutage(events, episode).map((marker) =>
-      marker.name === 'outage' ? { ...marker, matches: (event) => event === unblocking } : marker,
-    );
+  // In a split brain, the old server may answer again once its DRBD drops the peer. The client then never waited for the takeover.
+  const peerDropped = seen && unblockedByOldServer(seen.from, episode, events);
+  if (peerDropped !== undefined)
+    return withFirstPhaseEndingAt(peerDropped, replicationOutage(events, episode));
   const outageEnds = window.cause === 'none' ? window.outageEnds : undefined;
-  // After a boot or a repair, the start of the service on the same server looks like a takeover, but is not one.
+  // `takeoverSeen` also reports a start on the same server. That is no takeover if the scenario expects the service to start again,
+  // either after a power loss (`service-started`) or after a repair (`service-restarted`).
   const isRestart =
     (outageEnds === 'service-started' || outageEnds === 'service-restarted') && seen?.to === window.from;
-  // If the state of the cluster is unknown, trust the scenario, which expects a start after a boot.
+  // If the scenario expects a start after a reboot, and the cluster's state is unknown, assume that it was on the same server.
   return seen === undefined || isRestart || (outageEnds === 'service-started' && state === undefined)
     ? markersWithoutTakeover(window, episode, events)
     : phasesOf(seen);
 }
 
-/**
- * In a split brain, the old server may answer the client as soon as DRBD has dropped its peer. The client then never waited for the
- * takeover. Returns that event of DRBD if it ended the stall.
- */
-function unblockingOf(
+function withFirstPhaseEndingAt(end: TimelineEvent, markers: readonly PhaseMarker[]): PhaseMarker[] {
+  return markers.map((marker, n) => (n === 0 ? { ...marker, matches: (event) => event === end } : marker));
+}
+
+/** In a split brain, returns the event in which the old server's DRBD dropped its peer, if that server then answered the client. */
+function unblockedByOldServer(
   oldServer: string,
   episode: Episode,
   events: readonly TimelineEvent[],
@@ -71,7 +72,7 @@ function unblockingOf(
   const { startMs, endMs, client, state, open } = episode;
   const lastSecond = eventsDuring(events, { startMs: Math.max(startMs, endMs - 1000), endMs });
   const reply = lastSecond.findLast(({ kind, subject }) => kind === 'first-reply' && subject === client);
-  const isSplit = state !== undefined && serversThat(state, isPrimary).length > 1;
+  const isSplit = state !== undefined && runningServers(state, isPrimary).length > 1;
   if (!isSplit || open || reply?.node !== oldServer) return undefined;
   return lastSecond.find(
     ({ kind, node, atMs }) => kind === 'replication-lost' && node === oldServer && atMs <= reply.atMs,
@@ -89,7 +90,7 @@ function wasActiveAlready(
   return (
     !open &&
     state !== undefined &&
-    serversThat(state, isPrimary).includes(to) &&
+    runningServers(state, isPrimary).includes(to) &&
     has(from, 'demoted') &&
     !has(to, 'promoted', 'mounted', 'serving', 'resource-stopping')
   );
@@ -104,27 +105,26 @@ function markersWithoutTakeover(
   const hasFaultEnded = during.some(
     ({ kind, atMs }) => kind === 'fault-lifted' && atMs > episode.startMs + 1000,
   );
-  // The scenario may expect clients to wait (`outageMs`) until a certain event, such as the end of the fault.
-  const expectedWait = window.cause === 'none' ? outagePhases(window) : [];
-  const isSeen = during.some((event) => expectedWait[0]?.matches(event));
+  // The phases that the scenario expects, if it names the event that will unblock the clients, such as the repair.
+  const expectedPhases = window.cause === 'none' ? outagePhases(window) : [];
+  const wasUnblocked = during.some((event) => expectedPhases[0]?.matches(event));
   const faults = Object.values(episode.state?.servers ?? {}).flatMap((server) => server.faults);
-  // Slow disks delay writes but do not block them. If that is the only fault, use the expected wait only if its event occurred.
   const isOnlySlow = faults.length > 0 && faults.every((name) => name === 'slow-disk');
-  // Use the first explanation that applies. A fault only explains the stall if it ended during the stall.
-  const [markers = []] = [
-    isSeen ? expectedWait : [],
-    replicationOutage(events, episode),
-    isOnlySlow ? [] : expectedWait,
-    hasFaultEnded ? outagePhases({ outageMs: 0 }) : [],
+  // Use the first of these explanations that applies.
+  const [phases = []] = [
+    wasUnblocked ? expectedPhases : [], // The event that the scenario expected has occurred.
+    replicationOutage(events, episode), // DRBD gave up on its peer.
+    isOnlySlow ? [] : expectedPhases, // That event is missing. Blame the fault anyway, unless it is only a slow disk.
+    hasFaultEnded ? untilFaultEnds() : [], // A fault ended during the stall, so blame the time until then on it.
     resyncPhases(events, episode),
   ].filter((each) => each.length > 0);
-  if (markers[0]?.name !== 'outage') return markers;
-  // Both servers report a lost connection, but the clients wait for the active one.
+  // The rest only concerns the phase `outage`, which reports call "blocked by the fault".
+  if (phases[0]?.name !== 'outage') return phases;
+  // Both servers log the loss of the DRBD connection. End the phase at the active server's event, because that unblocks the writes.
   const gaveUp = during.find(({ kind, node }) => kind === 'replication-lost' && node === window.from);
-  if (gaveUp && markers[0].matches(gaveUp))
-    markers[0] = { ...markers[0], matches: (event) => event === gaveUp };
-  // Add a `fence` phase if fencing came last, since DRBD may suspend writes until then. SBD only produces `fence-confirmed`.
-  const fencing = during.some(({ kind }) => kind === 'fenced') ? 'fenced' : 'fence-confirmed';
+  const markers = gaveUp && phases[0].matches(gaveUp) ? withFirstPhaseEndingAt(gaveUp, phases) : phases;
+  // If the peer was fenced after DRBD lost the connection, add a `fence` phase, because DRBD may suspend writes until then.
+  const fencing = during.some(({ kind }) => kind === 'fenced') ? 'fenced' : 'fence-confirmed'; // SBD only has the latter.
   const last = during.findLast(({ kind }) => kind === fencing || kind === 'replication-lost');
   return last?.kind === fencing ? markers.toSpliced(1, 0, phase('fence', { ends: [[fencing]] })) : markers;
 }

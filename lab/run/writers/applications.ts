@@ -28,7 +28,7 @@ const maxInitialFailures = 10;
 /** The load is timed over this many calls, before the scenario and after it. */
 const timedCalls = 4;
 
-export function applicationsOf(lab: Lab, stack: Stack, settings: Settings, zeroMs: number): Applications {
+export function applicationsOf(lab: Lab, stack: Stack, settings: Settings, runStartMs: number): Applications {
   const limitMs = 1000 * Number(settings['client.wait'] ?? applicationDefaults.timeoutSeconds);
   const running: Caller[] = [];
   const onLiveClients = (): Caller[] => running.filter(({ writer }) => !writer.away);
@@ -45,7 +45,7 @@ export function applicationsOf(lab: Lab, stack: Stack, settings: Settings, zeroM
     await machine.exec('echo 3 >/proc/sys/vm/drop_caches', { signal, allowFailure: true });
     const environment = { ...job.environment, LAB_SUCCEEDED: `${clientFolder}.succeeded` };
     const runOnce = { ...job, command: String(command), intervalMs: 1e9, environment };
-    const verifier = await startCaller(lab, runOnce, zeroMs);
+    const verifier = await startCaller(lab, runOnce, runStartMs);
     await waitAtMost(timeoutMs, signal, () => verifier.calls > 0).finally(verifier.stop);
     result.verified = verifier.result.failures[0] ?? verifier.result.unfinished ?? verifier.calls > 0;
   };
@@ -65,7 +65,7 @@ export function applicationsOf(lab: Lab, stack: Stack, settings: Settings, zeroM
         for (const { path, content } of own) await machine.upload(`${clientFolder}/${path}`, content, 0o755);
         // Flush the uploaded files, because the scenario may power off the client.
         await machine.exec(`sync -f ${clientFolder}`, { signal });
-        running.push(await startCaller(lab, job, zeroMs));
+        running.push(await startCaller(lab, job, runStartMs));
       }
       for (const caller of running) {
         const { writer, job, result } = caller;

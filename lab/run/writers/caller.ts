@@ -18,7 +18,7 @@ export type RepeatedCommand = Pick<Application, 'kind' | 'client' | 'bytes'> & {
 export type Caller = Awaited<ReturnType<typeof startCaller>>;
 
 /** Calls a command repeatedly on a client. `result` is complete after `stop`, which returns the successful calls' indexes. */
-export async function startCaller(lab: Lab, job: RepeatedCommand, zeroMs: number) {
+export async function startCaller(lab: Lab, job: RepeatedCommand, runStartMs: number) {
   const { kind, client, bytes, command, intervalMs, environment } = job;
   const samples: Application['samples'] = { intervalMs, dueMs: [], startMs: [], endMs: [], error: [] };
   const result: Application = { kind, client, ...(bytes && { bytes }), samples, failures: [], stoppedMs: 0 };
@@ -27,7 +27,7 @@ export async function startCaller(lab: Lab, job: RepeatedCommand, zeroMs: number
   const onLine = (line: string, hostMs: number): void => {
     // application.pl prints `B` when a call begins, and `T <hex>` with the last output of a failed call.
     if (line === 'B')
-      pending = { call: counters.calls, atMs: Math.round(hostMs - zeroMs), error: null, output: '' };
+      pending = { call: counters.calls, atMs: Math.round(hostMs - runStartMs), error: null, output: '' };
     if (line.startsWith('T ') && pending)
       pending.output = printableLines(Buffer.from(line.slice(2), 'hex').toString()).trim();
     const sample = parseSample(line);
@@ -43,10 +43,10 @@ export async function startCaller(lab: Lab, job: RepeatedCommand, zeroMs: number
   };
   const extraArguments = [`cd ${clientFolder} || exit\n${command}`, ...Object.entries(environment).flat()];
   const program = { program: clientProgram('application'), path: '', intervalMs, extraArguments, onLine };
-  const writer = await startWriterProgram(lab, client, program, zeroMs);
+  const writer = await startWriterProgram(lab, client, program, runStartMs);
   let stopped: Promise<number[]> | undefined;
   const stop = async (): Promise<number[]> => {
-    result.stoppedMs = Math.round(labClock.nowMs() - zeroMs);
+    result.stoppedMs = Math.round(labClock.nowMs() - runStartMs);
     const data = await writer.stop();
     for (const sample of data.samples) {
       for (const key of ['dueMs', 'startMs', 'endMs'] as const)

@@ -38,8 +38,11 @@ interface LockContender extends LockProgram {
   tryNow(timeoutMs: number, signal: AbortSignal): Promise<LockTry | null>;
 }
 
-/** @param zeroMs when the run began, on `labClock` */
-export async function startLockHolder(machine: Machine, path: string, zeroMs: number): Promise<LockHolder> {
+export async function startLockHolder(
+  machine: Machine,
+  path: string,
+  runStartMs: number,
+): Promise<LockHolder> {
   let mountOptions: string | null = null;
   let taken: LockAction | undefined;
   let released: LockAction | undefined;
@@ -49,14 +52,14 @@ export async function startLockHolder(machine: Machine, path: string, zeroMs: nu
     const answer = parseLockLine(line);
     if (answer === undefined || answer.what === 'T') return;
     const action = {
-      atMs: toHostMs(machine, answer.endMs, hostMs) - zeroMs,
+      atMs: toHostMs(machine, answer.endMs, hostMs) - runStartMs,
       error: answer.result === '-' ? null : answer.result,
     };
     if (answer.what === 'H') taken = action;
     else released = action;
   });
   return {
-    ...programOf(command, zeroMs),
+    ...programOf(command, runStartMs),
     mountOptions: () => mountOptions,
     taken: (timeoutMs, signal) =>
       untilSeen(`${machine.name} to lock ${path}`, () => taken, timeoutMs, signal),
@@ -67,25 +70,24 @@ export async function startLockHolder(machine: Machine, path: string, zeroMs: nu
   };
 }
 
-/** @param zeroMs when the run began, on `labClock` */
 export async function startLockContender(
   machine: Machine,
   path: string,
-  zeroMs: number,
+  runStartMs: number,
 ): Promise<LockContender> {
   const tries: LockTry[] = [];
   const command = await machine.stream(commandFor('lock-contender', machine, path), (line, hostMs) => {
     const answer = parseLockLine(line);
     if (answer?.what !== 'T') return;
-    const endMs = toHostMs(machine, answer.endMs, hostMs) - zeroMs;
+    const endMs = toHostMs(machine, answer.endMs, hostMs) - runStartMs;
     tries.push({ startMs: endMs - (answer.endMs - answer.startMs), endMs, result: answer.result });
   });
-  const program = programOf(command, zeroMs);
+  const program = programOf(command, runStartMs);
   return {
     ...program,
     tries,
     tryNow: (timeoutMs, signal) => {
-      const askedMs = labClock.nowMs() - zeroMs - clockToleranceMs;
+      const askedMs = labClock.nowMs() - runStartMs - clockToleranceMs;
       // Skip the attempts that are already answered, because the clock tolerance could otherwise match one of them.
       const answered = tries.length;
       command.write('try\n');
@@ -97,11 +99,11 @@ export async function startLockContender(
   };
 }
 
-function programOf(command: RunningCommand, zeroMs: number): LockProgram {
+function programOf(command: RunningCommand, runStartMs: number): LockProgram {
   let endedMs: number | null = null;
   let stopping = false;
   void command.ended.then(() => {
-    if (!stopping) endedMs = labClock.nowMs() - zeroMs;
+    if (!stopping) endedMs = labClock.nowMs() - runStartMs;
   });
   return {
     endedMs: () => endedMs,
@@ -137,9 +139,9 @@ async function untilSeen<T>(
   timeoutMs: number,
   signal: AbortSignal,
 ): Promise<T> {
-  const look = (): PollResult<T> => {
+  const pollOnce = (): PollResult<T> => {
     const value = poll();
     return value === undefined ? { done: false, state: 'no answer' } : { done: true, value };
   };
-  return await waitFor(awaited, look, { timeoutMs, everyMs: 50, signal });
+  return await waitFor(awaited, pollOnce, { timeoutMs, everyMs: 50, signal });
 }

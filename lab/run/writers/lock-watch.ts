@@ -15,11 +15,11 @@ export interface LockWatch {
   stop(): Promise<NfsLock>;
 }
 
-/** Starts the lock test, and returns when the lock is held or could not be taken. `zeroMs` is when the run began. */
+/** Starts the lock test, and returns when the lock is held or could not be taken. `runStartMs` is when the run began. */
 export type StartLockWatch = (
   lab: Lab,
   workload: Workload,
-  at: { zeroMs: number; signal: AbortSignal },
+  at: { runStartMs: number; signal: AbortSignal },
 ) => Promise<LockWatch>;
 
 /** Long enough to outlast the grace period of a newly started server, which is 50 s by default for lockd. */
@@ -27,11 +27,11 @@ const lockTimeoutMs = 75_000;
 const stopTimeoutMs = 3000;
 
 /** Starts the NFS lock test: the first client locks a file on the export, and the second keeps trying to lock it too. */
-export const startLockWatch: StartLockWatch = async (lab, workload, { zeroMs, signal }) => {
+export const startLockWatch: StartLockWatch = async (lab, workload, { runStartMs, signal }) => {
   const [first, second] = clientsOf(lab.topology).map(({ name }) => lab.machine(name));
   if (workload.kind !== 'nfs-append' || first === undefined) return nothingToWatch;
   const path = `${workload.directory}/lock-${hexToken('lock', 4)}`;
-  const holder = await startLockHolder(first, path, zeroMs);
+  const holder = await startLockHolder(first, path, runStartMs);
   const stopHolder = async (error: unknown): Promise<never> => {
     await holder.stop(stopTimeoutMs);
     throw error;
@@ -49,7 +49,7 @@ export const startLockWatch: StartLockWatch = async (lab, workload, { zeroMs, si
   let contender =
     second === undefined || facts.takenMs === null
       ? undefined
-      : await startLockContender(second, path, zeroMs).catch(stopHolder);
+      : await startLockContender(second, path, runStartMs).catch(stopHolder);
   let stopped: Promise<NfsLock> | undefined;
   let triesBeforeReboot: readonly LockTry[] = [];
   let triesWhileHeld: number | undefined;
@@ -68,7 +68,7 @@ export const startLockWatch: StartLockWatch = async (lab, workload, { zeroMs, si
       if (contender.endedMs() !== null) {
         // The contender's client has rebooted, so start the contender again.
         triesBeforeReboot = contender.tries;
-        contender = await startLockContender(second, path, zeroMs);
+        contender = await startLockContender(second, path, runStartMs);
       }
       facts.lastTry = await contender.tryNow(timeoutMs, inner).catch(ignoring(TimeoutError));
       triesWhileHeld = contender.tries.length;

@@ -9,17 +9,22 @@ import { startWriterProgram, type WriterProgram } from './writer.ts';
 /** A writer on a block device allocates this much of its file in advance. That is enough for most runs; later records extend the file. */
 const allocatedSectors = 4096;
 
-export const startWriter: StartWriter = (lab, client, workload, zeroMs) => {
+export const startWriter: StartWriter = (lab, client, workload, runStartMs) => {
   const { directory, intervalMs } = workload;
   const path = `${directory}/records-${client}-${hexToken(`records of ${client}`, 4)}`;
-  return startWriterProgram(lab, client, { ...programFor(lab, client, workload), path, intervalMs }, zeroMs);
+  return startWriterProgram(
+    lab,
+    client,
+    { ...programFor(lab, client, workload), path, intervalMs },
+    runStartMs,
+  );
 };
 
 function programFor(
   lab: Lab,
   client: string,
   workload: Workload,
-): Pick<WriterProgram, 'program' | 'extraArguments' | 'operationMs'> {
+): Pick<WriterProgram, 'program' | 'extraArguments' | 'extraStopMs'> {
   switch (workload.kind) {
     case 'nfs-append':
     case 'smb-append':
@@ -42,7 +47,7 @@ function programFor(
       return {
         program: clientProgram('http-writer'),
         extraArguments: [addressFor(lab, client, workload), port, timeoutMs, readEvery],
-        operationMs: timeoutMs,
+        extraStopMs: timeoutMs, // When the writer is stopped, let its last request run into its timeout.
       };
     }
   }

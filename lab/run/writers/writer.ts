@@ -32,8 +32,8 @@ export interface WriterProgram {
   path: string;
   intervalMs: number;
   extraArguments?: readonly (string | number)[];
-  /** Time limit of an operation, where the program has one. */
-  operationMs?: number;
+  /** How much longer than 15 s `stop` waits for the last operation to return. */
+  extraStopMs?: number;
   /** Called with each line of the program's output. */
   onLine?: (line: string, hostMs: number) => void;
 }
@@ -41,13 +41,13 @@ export interface WriterProgram {
 /**
  * Starts a writer on a client. It prints a line for each finished operation. The host keeps these lines, so nothing that was
  * acknowledged is forgotten when the client dies.
- * @param zeroMs when the run began, on `labClock`
+ * @param runStartMs when the run began, on `labClock`
  */
 export async function startWriterProgram(
   lab: Lab,
   client: string,
-  { program, path, intervalMs, extraArguments = [], operationMs = 0, onLine }: WriterProgram,
-  zeroMs: number,
+  { program, path, intervalMs, extraArguments = [], extraStopMs = 0, onLine }: WriterProgram,
+  runStartMs: number,
 ): Promise<RunningWriter & { writeToStdin(text: string): void }> {
   const machine = lab.machine(client);
   const runs: ProgramRun[] = [];
@@ -72,7 +72,7 @@ export async function startWriterProgram(
       if (sample.error !== null) return;
       confirmed.add(sample.sequence);
       writer.acknowledged += 1;
-      writer.lastAcknowledgedMs = hostMs - zeroMs;
+      writer.lastAcknowledgedMs = hostMs - runStartMs;
       const due = machine.monotonicClock.toHost(sample.dueMs);
       writer.behindMs = due === undefined ? undefined : hostMs - due.hostMs;
     });
@@ -100,7 +100,7 @@ export async function startWriterProgram(
       // Writes are due at fixed intervals, so count back from this sample to write 0.
       const mapped =
         sample === undefined ? undefined : run?.clock.toHost(sample.dueMs - sample.sequence * intervalMs);
-      return mapped === undefined ? undefined : mapped.hostMs - zeroMs;
+      return mapped === undefined ? undefined : mapped.hostMs - runStartMs;
     },
     // The program has exited, although no fault has taken its client down.
     get ended() {
@@ -126,29 +126,29 @@ export async function startWriterProgram(
     },
     stop: async (): Promise<WriterData> => {
       // The program exits as soon as its current operation returns.
-      const [askedMs, timeoutMs] = [labClock.nowMs(), 15_000 + operationMs];
+      const [askedMs, timeoutMs] = [labClock.nowMs(), 15_000 + extraStopMs];
       const exitCode = await running?.stop(timeoutMs);
       const isStuck = exitCode === null && !isExitExpected && labClock.nowMs() - askedMs > timeoutMs / 2;
-      const samples = runs.flatMap((run) => onRunClock(run, client, zeroMs));
+      const samples = runs.flatMap((run) => onRunClock(run, client, runStartMs));
       const ledger: LedgerEntry[] = [...confirmed]
         .sort((a, b) => a - b)
         .map((sequence) => ({ sequence, crc: crcOf(payloadOf(client, sequence)) }));
       const restarts = runs
         .slice(1)
-        .map(({ startedMs, first }) => ({ atMs: startedMs - zeroMs, sequence: first }));
+        .map(({ startedMs, first }) => ({ atMs: startedMs - runStartMs, sequence: first }));
       const data = { client, intervalMs, samples, ledger, path, ...(restarts.length > 0 && { restarts }) };
-      return isStuck ? { ...data, abandonedMs: labClock.nowMs() - zeroMs } : data;
+      return isStuck ? { ...data, abandonedMs: labClock.nowMs() - runStartMs } : data;
     },
   };
   await begin();
   return writer;
 }
 
-function onRunClock({ samples, clock }: ProgramRun, client: string, zeroMs: number): Sample[] {
+function onRunClock({ samples, clock }: ProgramRun, client: string, runStartMs: number): Sample[] {
   const toRun = (guestMs: number): number => {
     const mapped = clock.toHost(guestMs);
     if (mapped === undefined) throw new InfrastructureError(`the clock of ${client} was never read`);
-    return mapped.hostMs - zeroMs;
+    return mapped.hostMs - runStartMs;
   };
   return samples.map(({ dueMs, startMs, endMs, error }) => ({
     dueMs: toRun(dueMs),

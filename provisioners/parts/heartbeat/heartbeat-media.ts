@@ -62,7 +62,7 @@ export function serialLineProblems(settings: Settings, baud: number): string[] {
 export function serialLineTimers(settings: Settings, baud: number): Timer[] {
   if (!hasSerialLine(settings)) return [];
   const seconds = transitSeconds(baud);
-  const from = `a heartbeat of about 200 bytes takes this long at ${baud} baud`;
+  const reason = `a heartbeat of about 200 bytes takes this long at ${baud} baud`;
   const times = { leastSeconds: 0, likelySeconds: seconds, mostSeconds: seconds };
-  return [{ name: 'serial line', phase: 'detect', ...times, from }];
+  return [{ name: 'serial line', phase: 'detect', ...times, from: reason }];
 }

@@ -14,7 +14,7 @@ import { tunedText } from '../tuned-files.ts';
 function whyUnusable({ configuration: { corosync, haCf }, servers, mainFile }: Layout): Line | undefined {
   if (corosync === undefined)
     return {
-      text: haCf === undefined ? 'your files include none' : 'Pacemaker 2 does not run on heartbeat',
+      text: haCf === undefined ? 'your files lack corosync.conf' : 'Pacemaker 2 does not run on heartbeat',
       at: haCf?.[0]?.at ?? mainFile,
     };
   const { options, invalidLines, sections } = corosync;
@@ -26,8 +26,9 @@ function whyUnusable({ configuration: { corosync, haCf }, servers, mainFile }: L
   if (invalidLines[0] !== undefined) return { text: 'Corosync 3 rejects this line', at: invalidLines[0].at };
   if (!optionOf(options, 'quorum.provider') || servers.some(({ entry }) => !optionOf(entry, 'nodeid')))
     return { text: 'Corosync 3 needs a quorum provider, and a nodelist with ids', at };
+  // Corosync names a node after its entry in the nodelist, or else its host. That must be the name that Pacemaker uses (`member`).
   const renamed = servers.find(({ entry, host, member }) => (entryName(entry) ?? host) !== member);
-  if (renamed) return { text: `its nodelist does not use the node name ${renamed.member}`, at };
+  if (renamed) return { text: `your nodelist does not use the node name ${renamed.member}`, at };
   // Without a transport, these options indicate Corosync 2 multicast. With knet they are leftovers, which Corosync 3 ignores.
   const isMulticast =
     transport === undefined &&
@@ -52,7 +53,7 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, given:
   if (source !== undefined && !hasToken && versionOf(configuration, 'Corosync') === undefined)
     layout.addCaveat(
       { file: source.file, line: 1 },
-      'token has its default of 3000 ms. For a Corosync older than 3.1, use --set token=1000.',
+      'Your files set no token, so its default is 3000 ms. For a Corosync older than 3.1, use --set token=1000.',
     );
   const text =
     source &&
@@ -69,7 +70,7 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, given:
   const votes = userQuorum === undefined ? defaultVotes : 'your quorum section';
   layout.addCaveat(
     obstacle?.at ?? layout.mainFile,
-    `The twin generates a new corosync.conf with ${votes}${source === undefined ? '' : ' and your timers'}: ${obstacle?.text ?? ''}.`,
+    `The twin generates a new corosync.conf with ${votes}${source === undefined ? '' : ' and your timers'}, because ${obstacle?.text ?? ''}.`,
   );
   const paths = layout.networks.heartbeat;
   const nodes = layout.servers.map((server, s) => {

@@ -12,7 +12,7 @@ import {
   fencingLevelsOf,
   isSbdDevice,
   sbdOf,
-  watchdogWaitOf,
+  watchdogPropertyOf,
 } from '../../../lab/own-cluster/fencing.ts';
 import type { FenceLevel } from '../../../lab/stack/fault-targets.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
@@ -93,7 +93,7 @@ function levelsOf(layout: Layout, victim: string, settings: Settings): Level[] {
         (isSbdDevice(each) || !['all', each.id].includes(String(settings['fence.failing']))),
     ),
   }));
-  const wait = sbdOf(configuration) && watchdogWaitOf(configuration);
+  const wait = sbdOf(configuration) && watchdogPropertyOf(configuration);
   if (wait === undefined)
     return levels.length > 0 ? levels : [{ devices: [], delays: powerSwitchDelays(settings), works: true }];
   const setting = `property.${wait.name}`;

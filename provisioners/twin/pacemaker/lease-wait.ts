@@ -32,8 +32,8 @@ function exceededTimeout({ id }: Resource, settings: Settings): string | undefin
 }
 
 /**
- * Returns the phases of an export with wait_for_leasetime_on_stop: the wait for the NFSv4 lease, then the unmount (which can take
- * longer), or fencing if the stop times out. A group stops in reverse order, so the last export that times out is blamed.
+ * Returns the phases of an export with wait_for_leasetime_on_stop: first the wait for the NFSv4 lease, and then the unmount, or
+ * fencing if the stop times out. If several exports would time out, the one listed last is blamed, because a group stops it first.
  */
 export function leasePhases(layout: Layout, { from, to }: Takeover, settings: Settings): PhaseMarker[] {
   const all = waitingExports(layout, settings);
@@ -46,7 +46,7 @@ export function leasePhases(layout: Layout, { from, to }: Takeover, settings: Se
     on: from,
     ends: stopOf(waiting),
     setting,
-    governedBy: `${withValue(setting)}${timeout === undefined ? '' : `, until ${withValue(timeout)} fails the stop`}`,
+    governedBy: `${withValue(setting)}${timeout === undefined ? '' : `; the stop times out first, at ${withValue(timeout)}`}`,
     shorten: [
       {
         change: `${setting}=false: the export stops at once`,

@@ -75,7 +75,7 @@ export function prepareNfs(
         ...folders,
         // fsidd would keep a file in /var/lib/nfs open.
         ...(system.release === 12 ? [] : ['systemctl disable fsidd.service']),
-        // If the user's /var/lib/nfs is a link, create it. `initialData` later copies the original content to the link's target.
+        // If /var/lib/nfs is a link on the user's servers, make the same link here. `initialData` copies the old content to its target.
         ...stateFolders.map((folder) => `mv /var/lib/nfs /var/lib/nfs.new; ln -s ${folder} /var/lib/nfs`),
         `systemctl enable --no-reload --now rpcbind.socket${isManaged ? '' : ' nfs-server.service'}`,
       ]),
@@ -106,8 +106,9 @@ export function nfsClientSetup(layout: Layout, plainClients: readonly Client[]):
     );
   const root =
     all.find((each) => each.options.some((option) => /^fsid=(?:0|root)$/.test(option)))?.directory ?? '/';
-  const hasVersion4 =
-    isOn(valueOf(configuration.nfsConf, 'nfsd.vers4') ?? 'y') && isBelow(chosen.directory, root);
+  const serves = (version: string): boolean =>
+    isOn(valueOf(configuration.nfsConf, `nfsd.vers${version}`) ?? 'y');
+  const hasVersion4 = serves('4') && isBelow(chosen.directory, root);
   const clients = withExportAccess(layout, plainClients, chosen, writable);
   const attach = (settings: Settings): string => {
     const version = textSetting(settings, 'nfs.version');
@@ -128,7 +129,7 @@ export function nfsClientSetup(layout: Layout, plainClients: readonly Client[]):
       {
         name: 'nfs.version',
         description: 'Version of NFS that the clients use.',
-        defaults: allEditions(hasVersion4 ? '4.2' : '3'),
+        defaults: allEditions((hasVersion4 ? ['4.2', '4.1', '4.0'] : []).find(serves) ?? '3'),
         schema: oneOf('3', '4.0', '4.1', '4.2'),
       },
       mountOptionsSetting('Mount options of the clients, without the version.', 'hard'),
@@ -140,7 +141,7 @@ export function nfsClientSetup(layout: Layout, plainClients: readonly Client[]):
         clients.map(({ name }) => name),
         'Mount the export, and wait until it grants locks',
         [
-          // Retry, because an NFS server that starts after the exportfs resource drops the export until the next monitor restores it.
+          // If nfsd starts later than the exportfs resource, it clears the export. The next monitor restores it, so retry.
           `tries=0; until ${attach(settings)}; do tries=$((tries + 1)); [ $tries -lt 20 ]; sleep 5; done`,
           `flock ${directory}/.lock-$(hostname) true`,
         ],
@@ -191,6 +192,7 @@ function withExportAccess(
     for (const { address, prefix } of ranges) {
       const source = takeAddress(address, prefix, taken);
       if (source === undefined) continue;
+      // An allowed address in the client's subnet replaces its address. Any other becomes an extra address to send from.
       return commonPrefix([source, client.address]) >= networks.all[0].prefix
         ? { ...client, address: source }
         : { ...client, source };

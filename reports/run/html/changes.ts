@@ -2,13 +2,13 @@ import type { RunRecord } from '../../../lab/results/record.ts';
 import { aboutSeconds, capitalised } from '../../shared/figures.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
 import { changesOf, testedOnSentence, type Change } from '../changes.ts';
-import { confirmedFindings, preventionSentence } from '../findings.ts';
+import { confirmedFindings, splitBrainAdvice } from '../findings.ts';
 import { nonBreaking } from '../../shared/page.ts';
 
 /** Renders the confirmed audit findings and the suggested changes, each with its saving, reason and risk. */
 export function changeSection(record: RunRecord): Html {
   const changes = changesOf(record);
-  const prevention = preventionSentence(record);
+  const prevention = splitBrainAdvice(record);
   const findings = confirmedFindings(record).map(
     ({ id, place, message, remedy, tryIt }) =>
       h`<p><code>${place}</code> <b>${id}</b>: ${message} ${remedy}</p>${tryIt !== undefined && h`<p>Try it: <code>${tryIt}</code></p>`}`,

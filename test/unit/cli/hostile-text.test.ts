@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { join } from 'node:path';
-import { healthLines, print, printColoured, printJson, tell } from '../../../lab/cli/output.ts';
+import { healthLines, print, printColoured, printJson, printNote } from '../../../lab/cli/output.ts';
 import { nightView } from '../../../lab/cli/nights/night-view.ts';
 import { drawProgress } from '../../../lab/cli/terminal/progress.ts';
 import { openStore } from '../../../lab/results/store/open-store.ts';
@@ -44,7 +44,7 @@ describe('hostile text', () => {
         print(context, healthLines([{ what: hostile, ok: false, found: hostile }]).join('\n'));
       }),
       printed((context) => {
-        tell(context, `note: ${hostile}`);
+        printNote(context, `note: ${hostile}`);
       }),
     ];
     for (const output of outputs) expect(output.replace(own, '')).to.equal(output).and.include('c');

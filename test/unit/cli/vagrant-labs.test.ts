@@ -5,7 +5,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import type { LabDescription } from '../../../lab/run/lab-folder.ts';
-import { rememberLab, rememberedLabs } from '../../../lab/providers/vagrant/all-labs.ts';
+import { rememberLab, knownVagrantLabs } from '../../../lab/providers/vagrant/all-labs.ts';
 import { writeState } from '../../../lab/providers/vagrant/state.ts';
 import { generateKeyPair } from '../../../lab/machines/ssh.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
@@ -329,7 +329,7 @@ describe('a lab through Vagrant, on the command line', () => {
       const half = await make('half', { whole: false });
       expect((await lab(['down', 'half'])).code).to.equal(0);
       expect([existsSync(half), await vagrant()]).to.deep.equal([false, ['destroy', 'destroy']]);
-      expect(await rememberedLabs()).to.deep.equal([]);
+      expect(await knownVagrantLabs()).to.deep.equal([]);
     }),
   );
 
@@ -356,7 +356,7 @@ describe('a lab through Vagrant, on the command line', () => {
       expect({ code, stdout }).to.deep.equal({ code: 0, stdout: `stopped: ${far}\n` });
       expect(await readFile(join(folder, ids[0]), 'utf8')).to.equal('shut off\n');
       expect([existsSync(far), await vagrant()]).to.deep.equal([true, []]);
-      expect((await rememberedLabs()).map(({ directory }) => directory)).to.deep.equal([far]);
+      expect((await knownVagrantLabs()).map(({ directory }) => directory)).to.deep.equal([far]);
       expect((await lab(['down', '--all'])).stdout).to.equal('no lab was running\n');
     }),
   );

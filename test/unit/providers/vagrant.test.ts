@@ -8,7 +8,7 @@ import { HostError, InterruptedError, InfrastructureError } from '../../../lab/u
 import { debian12 } from '../../../lab/machines/platforms/debian-12.ts';
 import type { Lab, LabRequest, Provider } from '../../../lab/provider.ts';
 import { runsOnVagrant, vagrantProvider } from '../../../lab/providers/vagrant.ts';
-import { rememberedLabs } from '../../../lab/providers/vagrant/all-labs.ts';
+import { knownVagrantLabs } from '../../../lab/providers/vagrant/all-labs.ts';
 import { shiftOf, tellsClocks } from '../../fakes/clock-agent.ts';
 import { eventually, failureOf } from '../../fakes/failure.ts';
 import { fakeTopology } from '../../fakes/lab.ts';
@@ -128,7 +128,7 @@ describe('the provider through Vagrant', () => {
       const access = await lab.shellAccess?.('nfs01');
       expect(access).to.include({ user: 'root', host: '127.0.0.1', port: server.endpoint.port });
       expect(access?.hostKey).to.equal(server.endpoint.hostKey.split(' ').slice(0, 2).join(' '));
-      expect(await rememberedLabs()).to.deep.equal([{ directory, provider: 'libvirt' }]);
+      expect(await knownVagrantLabs()).to.deep.equal([{ directory, provider: 'libvirt' }]);
       for (const name of names) expect(existsSync(join(directory, 'nodes', name))).to.equal(true);
       expect(existsSync(join(directory, 'Vagrantfile.new'))).to.equal(false);
     }),
@@ -184,7 +184,7 @@ describe('the provider through Vagrant', () => {
       expect(provider.resumesUp).to.equal(true);
       expect(existsSync(join(directory, '.vagrant/machines/sv01/libvirt/id'))).to.equal(true);
       expect(existsSync(join(directory, 'vagrant.json'))).to.equal(false);
-      expect(await rememberedLabs()).to.have.length(1);
+      expect(await knownVagrantLabs()).to.have.length(1);
       expect(await provider.attach(request, never)).to.equal(undefined);
       await knob('up-dies-at', undefined);
       await up();
@@ -414,7 +414,7 @@ exec sleep 30`,
       expect(done.slice(0, 2)).to.have.members(names.map((name) => `off ${idOf(name)}`));
       expect(await verbs()).to.deep.equal([]);
       expect(await runsOnVagrant(home, 'one', hypervisor)).to.equal(false);
-      expect([existsSync(join(directory, 'vagrant.json')), (await rememberedLabs()).length]).to.deep.equal([
+      expect([existsSync(join(directory, 'vagrant.json')), (await knownVagrantLabs()).length]).to.deep.equal([
         true,
         1,
       ]);
@@ -428,11 +428,11 @@ exec sleep 30`,
     onRig(async ({ provider, up, knob, directory, verbs }) => {
       (await up()).close();
       for (let i = 0; i < 2; i++) await provider.destroy('one', { purge: true });
-      expect([existsSync(directory), await rememberedLabs()]).to.deep.equal([false, []]);
+      expect([existsSync(directory), await knownVagrantLabs()]).to.deep.equal([false, []]);
       await knob('up-dies-at', 'nfs01');
       await failureOf(up());
       await provider.destroy('one', { purge: true });
-      expect([existsSync(directory), await rememberedLabs()]).to.deep.equal([false, []]);
+      expect([existsSync(directory), await knownVagrantLabs()]).to.deep.equal([false, []]);
       expect(await verbs()).to.deep.equal(['up', 'ssh-config', 'destroy', 'up', 'destroy']);
     }),
   );
@@ -444,7 +444,7 @@ exec sleep 30`,
       await knob('destroy-fails', 'it is locked');
       expect(await failureOf(provider.destroy('one', { purge: true }))).to.be.instanceOf(HostError);
       expect(existsSync(join(directory, '.vagrant/machines/nfs01/libvirt/id'))).to.equal(true);
-      expect(await rememberedLabs()).to.have.length(1);
+      expect(await knownVagrantLabs()).to.have.length(1);
       await knob('destroy-fails', undefined);
       await provider.destroy('one', { purge: true });
       expect(existsSync(directory)).to.equal(false);

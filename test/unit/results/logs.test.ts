@@ -83,8 +83,8 @@ describe('the logs of a run', () => {
       runLogsOf({ events: [known(10, 'one')], durationMs: 30_000 }, [['nodes/a/syslog', log]], ...clock)
         .filter(({ text }) => text.includes('error'))
         .map(({ atMs, text }) => `${atMs} ${text}`);
-    const zeroMs = 2e12 + 100_000;
-    expect(times(({ atMs }) => (atMs < zeroMs ? atMs - zeroMs : undefined))).to.deep.equal([
+    const runStartMs = 2e12 + 100_000;
+    expect(times(({ atMs }) => (atMs < runStartMs ? atMs - runStartMs : undefined))).to.deep.equal([
       '12000 x: an error',
     ]);
     expect(times()).not.to.include('11000 x: an error before the run');

@@ -444,9 +444,9 @@ describe('the record of a run', () => {
 describe('the journal', () => {
   it('tells times on the clock of the run and counts what it does not keep', () => {
     const journal = startJournal();
-    journal.note({ source: 'lab', kind: 'log', text: 'x' }, journal.zeroMs + 12.3456789, 0.5);
+    journal.note({ source: 'lab', kind: 'log', text: 'x' }, journal.runStartMs + 12.3456789, 0.5);
     expect(journal.events[0]).to.include({ atMs: 12.346, uncertaintyMs: 0.5 });
-    expect(journal.nowMs()).to.be.closeTo(hostClock.nowMs() - journal.zeroMs, 5);
+    expect(journal.nowMs()).to.be.closeTo(hostClock.nowMs() - journal.runStartMs, 5);
     expect(journal.iso(1500)).to.equal(new Date(journal.startedAt.getTime() + 1500).toISOString());
     for (let i = 0; i < 20_000; i++) journal.note({ source: 'lab', kind: 'log', text: 'x' });
     expect([journal.events.length, journal.dropped]).to.deep.equal([20_000, 1]);

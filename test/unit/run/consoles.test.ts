@@ -7,13 +7,13 @@ import { fakeLab } from '../../fakes/lab.ts';
 async function eventsFrom(printed: string, lastMs: number, isKnown = false) {
   const journal = startJournal();
   const { lab } = fakeLab();
-  const network = { ...lab.network, lastFrameFromMs: () => Promise.resolve(journal.zeroMs + lastMs) };
+  const network = { ...lab.network, lastFrameFromMs: () => Promise.resolve(journal.runStartMs + lastMs) };
   const consoleOf = (node: string) =>
     Promise.resolve(node === 'nfs02' ? printed : '[ 1.0] reboot: System halted\nlogin:');
   if (isKnown)
     journal.note(
       { source: 'fabric', kind: 'node-lost', subject: 'nfs02', text: '' },
-      journal.zeroMs + lastMs,
+      journal.runStartMs + lastMs,
     );
   await (
     await watchConsoles({ ...lab, network, console: consoleOf }, journal)

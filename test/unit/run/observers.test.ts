@@ -77,9 +77,9 @@ describe('the observers of a run', () => {
     const { machine, observers, journal } = await rig();
     const clock = machine('nfs01').wallClock;
     clock.reset();
-    clock.add({ sentMs: journal.zeroMs, receivedMs: journal.zeroMs + 2, guestMs: 1_000_000 });
-    machine('nfs01').say('tail', '1000099.000', journal.zeroMs + 120);
-    machine('nfs01').say('tail', 'no time in it', journal.zeroMs + 500);
+    clock.add({ sentMs: journal.runStartMs, receivedMs: journal.runStartMs + 2, guestMs: 1_000_000 });
+    machine('nfs01').say('tail', '1000099.000', journal.runStartMs + 120);
+    machine('nfs01').say('tail', 'no time in it', journal.runStartMs + 500);
     machine('nfs01').say('tail', 'nothing');
     machine('nfs01').say('tail', 'bad');
     expect(journal.events.map((event) => [event.kind, event.atMs])).to.deep.include.members([
@@ -95,11 +95,15 @@ describe('the observers of a run', () => {
     const { machine, observers, journal } = await rig();
     const clock = machine('nfs01').wallClock;
     const readAt = (atMs: number, guestMs: number): void => {
-      clock.add({ sentMs: journal.zeroMs + atMs - 1, receivedMs: journal.zeroMs + atMs + 1, guestMs });
+      clock.add({
+        sentMs: journal.runStartMs + atMs - 1,
+        receivedMs: journal.runStartMs + atMs + 1,
+        guestMs,
+      });
     };
     clock.reset();
     readAt(100, 1e12 + 100);
-    machine('nfs01').say('tail', '1000000001900.000', journal.zeroMs + 1010);
+    machine('nfs01').say('tail', '1000000001900.000', journal.runStartMs + 1010);
     const when = (): number | undefined => journal.events[0]?.atMs;
     expect(when()).to.equal(1010);
     readAt(2000, 1e12 + 2900);
@@ -109,7 +113,7 @@ describe('the observers of a run', () => {
 
   it('follow the service address on the servers, whatever the stack watches', async () => {
     const { machine, journal } = await rig([]);
-    const now = journal.zeroMs;
+    const now = journal.runStartMs;
     machine('nfs02').say('ip -o -ts monitor', `2: eth1    inet ${service.address}/24 scope global eth1`, now);
     expect(journal.events[0]).to.include({ node: 'nfs02', kind: 'address-added', subject: service.address });
     expect(machine('sv01').streams).to.deep.equal([]);
@@ -181,7 +185,7 @@ describe('the observers of a run', () => {
 
   it('give names to what the fabric sees', async () => {
     const { tell, observers, kinds, journal } = await rig();
-    const at = { atMs: journal.zeroMs + 1, network: 'lan', node: 'nfs02' };
+    const at = { atMs: journal.runStartMs + 1, network: 'lan', node: 'nfs02' };
     const arp = {
       kind: 'arp',
       ...at,
@@ -226,7 +230,7 @@ describe('the observers of a run', () => {
     tell({ ...tcp, flags: ['ACK'], payloadBytes: 40, again: true });
     tell({ ...fromClient, flags: ['ACK'], payloadBytes: 40, silentMs: 60_000 });
     tell({ ...tcp, flags: ['ACK'], payloadBytes: 40, silentMs: 60_000 });
-    tell({ kind: 'missed', atMs: journal.zeroMs + 2, count: 7 });
+    tell({ kind: 'missed', atMs: journal.runStartMs + 2, count: 7 });
     expect(kinds()).to.deep.equal([
       'address-holder',
       'address-announcer',
@@ -278,7 +282,7 @@ describe('the observers of a run', () => {
     const accepted = (afterMs: number, node: string, port: number, client = '192.168.33.11'): void => {
       tell({
         kind: 'tcp',
-        atMs: journal.zeroMs + afterMs,
+        atMs: journal.runStartMs + afterMs,
         network: 'lan',
         node,
         from: `${service.address}:2049`,
@@ -302,7 +306,7 @@ describe('the observers of a run', () => {
 
   it('watch a fenced node again when it has booted, without calling its monitors ended', async () => {
     const { tell, machine, done, kinds, journal } = await rig();
-    const fencing = { kind: 'fencing', atMs: journal.zeroMs, node: 'nfs02', target: 'nfs01' } as const;
+    const fencing = { kind: 'fencing', atMs: journal.runStartMs, node: 'nfs02', target: 'nfs01' } as const;
     machine('nfs01').disconnect = () => {
       followed(machine('nfs01'))[0]?.end(null);
     };
@@ -318,7 +322,7 @@ describe('the observers of a run', () => {
     machine('nfs01').disconnect = () => followed(machine('nfs01'))[0]?.end(null);
     tell({
       kind: 'fencing',
-      atMs: journal.zeroMs,
+      atMs: journal.runStartMs,
       node: 'nfs02',
       target: 'nfs01',
       action: 'reboot',
@@ -335,7 +339,7 @@ describe('the observers of a run', () => {
     lab.powerState = () => Promise.resolve('off');
     tell({
       kind: 'fencing',
-      atMs: journal.zeroMs,
+      atMs: journal.runStartMs,
       node: 'nfs02',
       target: 'nfs01',
       action: 'off',
@@ -352,7 +356,7 @@ describe('the observers of a run', () => {
     lab.reachable = () => Promise.reject(new Error('no answer'));
     tell({
       kind: 'fencing',
-      atMs: journal.zeroMs,
+      atMs: journal.runStartMs,
       node: 'nfs02',
       target: 'nfs01',
       action: 'off',

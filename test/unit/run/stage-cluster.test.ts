@@ -59,7 +59,7 @@ describe('the cluster on the stage', () => {
     const { cluster } = rig();
     expect(cluster.nicsOf('nfs01', 'lan')).to.deep.equal(['eth1']);
     expect(() => cluster.nicsOf('nfs01', 'cross')).to.throw(UsageError, 'nfs01 has no NIC on cross');
-    expect(() => cluster.nicsOf('nfs03', 'lan')).to.throw(UsageError);
+    expect(() => cluster.nicsOf('nfs03', 'lan')).to.throw(UsageError, 'there is no node "nfs03"');
   });
 
   it('is settled when a single server stays active, and expects the service there', async () => {

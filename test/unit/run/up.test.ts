@@ -116,6 +116,27 @@ describe('bringing a lab up', () => {
     expect((await readLabJson(unfit.directory))?.snapshot).to.equal('healthy');
   });
 
+  it("provisions a user's stack again if its plan for the current settings was edited", async () => {
+    const { spec, progress, controller } = await rig({
+      known: false,
+      provider: { attach: () => Promise.resolve(lab()) },
+    });
+    const upWith = async (title: string) => {
+      const plan: Stack['plan'] = (...given) => ({ ...spec.stack.plan(...given), title });
+      const own = {
+        ...spec,
+        stack: { ...spec.stack, plan },
+        ownStack: { file: '/srv/mine.ts', plan: 'same' },
+      };
+      return (await bringUp(own, progress, controller.signal)).how;
+    };
+    expect([await upWith('a'), await upWith('a'), await upWith('b')]).to.deep.equal([
+      'provisioned',
+      'attached',
+      'provisioned',
+    ]);
+  });
+
   it('restores it once more when a machine dies meanwhile', async () => {
     let tries = 0;
     const restore = () =>

@@ -19,7 +19,7 @@ async function rig(change: (fake: FakeLab) => void = () => undefined) {
   change(fake);
   const journal = startJournal();
   const watchdogs = await startWatchdogs(fake.lab, journal);
-  const at = (afterMs: number): number => journal.zeroMs + afterMs;
+  const at = (afterMs: number): number => journal.runStartMs + afterMs;
   return {
     ...fake,
     journal,

@@ -142,7 +142,7 @@ export async function acceptByHand(
   id: string | undefined,
   note: (text: string) => void,
 ): Promise<{ night: Night; acceptance: Acceptance }> {
-  const { runs, setAside: unreadable } = await openStore(folder).read();
+  const { runs, unreadable } = await openStore(folder).read();
   for (const { run, problem } of unreadable) note(`note: ${run} is skipped: ${problem}`);
   const nights = await nightsInOrder(folder, runs, note);
   const night = id === undefined ? nights.at(-1) : nightNamed(id, nights);

@@ -34,13 +34,13 @@ const rankTestThreshold = 0.01;
 export function compareStalls(
   now: readonly number[],
   before: readonly number[],
-  { level, spread }: Significance,
+  significance: Significance,
   rules: Rules,
 ): Comparison | null {
   if (now.length === 0 || before.length === 0) return null;
   const change = changeOf(now, before, rules);
-  const pValue = pValueOf(now, before, change.seconds >= 0, { level, spread }, rules);
-  return { ...change, pValue, way: pValue > level ? 'same' : change.way };
+  const pValue = pValueOf(now, before, change.seconds >= 0, significance, rules);
+  return { ...change, pValue, way: pValue > significance.level ? 'same' : change.way };
 }
 
 /** Returns how much the stalls changed. `way` is `same` below the thresholds in the rules. Does not test for significance. */
@@ -88,7 +88,6 @@ export function isSuspicious(
   significance: Significance,
   rules: Rules,
 ): boolean {
-  if (now.length === 0 || before.length === 0) return false;
   const { seconds, share } = changeOf(now, before, rules);
   if (share < rules.shiftShare / 2 || seconds < rules.shiftSeconds / 2) return false;
   const lenient = { level: rules.suspicion, spread: significance.spread };

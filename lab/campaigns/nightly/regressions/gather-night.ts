@@ -5,7 +5,7 @@ import type { CellJudgement, Judgement, Rules } from '../../../results/judgement
 import type { NightPoint, NightReport } from '../../../results/night-report.ts';
 import { inOrderOfHistory, inOrderOfPlan, measuredRuns, type Night } from '../../../results/night.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
-import type { SetAside } from '../../../results/store.ts';
+import type { UnreadableRun } from '../../../results/store.ts';
 import { nightNamed } from '../../../results/store/night-files.ts';
 import { distributionOf } from '../../../util/statistics.ts';
 
@@ -19,10 +19,9 @@ export interface NightSources {
   nights: readonly Night[];
   baseline: Baseline;
   /** Broken records and nights. */
-  setAside: readonly SetAside[];
+  unreadable: readonly UnreadableRun[];
   /** Verdicts of earlier nights, by night and cell. */
   earlierVerdicts: ReadonlyMap<string, ReadonlyMap<string, CellJudgement['verdict']>>;
-  /** Ids of the runs that have an HTML report. */
   runsWithReport: ReadonlySet<string>;
 }
 
@@ -64,7 +63,7 @@ export function gatherNight(id: string, sources: NightSources, rules: Rules): Ga
     trend,
     // The links are relative to the night's page in `nights/<night>/`.
     pages: new Map(linked.map((run) => [run.id, `../../${encodeURIComponent(run.id)}/report.html`])),
-    setAside: [...sources.setAside, ...missingShards(night), ...missingRuns(night, sources)],
+    unreadable: [...sources.unreadable, ...missingShards(night), ...missingRuns(night, sources)],
   };
 }
 
@@ -111,13 +110,13 @@ function pointOf(
 }
 
 /** Returns the cells that are missing because their shards were not merged. */
-export function missingShards({ cells, leftOut }: Night): SetAside[] {
+export function missingShards({ cells, leftOut }: Night): UnreadableRun[] {
   const known = new Set(cells.map(({ key }) => key));
   return leftOut.flatMap(({ cell, why }) => (known.has(cell) ? [] : [{ run: cell, problem: why }]));
 }
 
-function missingRuns(night: Night, { runs, setAside }: NightSources): SetAside[] {
-  const known = new Set([...runs.map(({ id }) => id), ...setAside.map(({ run }) => run)]);
+function missingRuns(night: Night, { runs, unreadable }: NightSources): UnreadableRun[] {
+  const known = new Set([...runs.map(({ id }) => id), ...unreadable.map(({ run }) => run)]);
   return night.attempts.flatMap(({ run }) =>
     known.has(run) ? [] : { run, problem: 'the record is missing' },
   );

@@ -88,14 +88,12 @@ function judgeCell(figures: CellFigures, significance: Significance, input: Judg
   };
 }
 
-/** Downgrades a finding to a notice if a change in `lab` itself may explain it. */
 function downgradeIfCausedByLab(finding: NightFinding, reason: string | undefined): NightFinding {
   if (reason === undefined) return finding;
   const message = `${finding.message}; this may be due to ${reason}`;
   return { ...finding, kind: 'moved', weight: 'notice', message };
 }
 
-/** Returns a notice if runs failed in a cell that has too little history to compare with. */
 function failuresWithoutHistory({ runs, history }: CellFigures, leastHistory: number): NightFinding[] {
   const fails = runs.filter(({ verdict }) => verdict === 'fail');
   if (history.length >= leastHistory || fails.length === 0) return [];

@@ -87,8 +87,9 @@ function mostFrequent(words: readonly string[]): string | undefined {
 }
 
 function seriesOf(runs: readonly RunSummary[], history: readonly RunSummary[]): Series[] {
-  const windows = new Set(runs.flatMap((run) => run.windows.map(({ name }) => name)));
-  return [null, ...windows].map((window) => ({
+  // A summary has the first window's stall in `stallSeconds`, and only the later windows in `windows`.
+  const laterWindows = new Set(runs.flatMap((run) => run.windows.map(({ name }) => name)));
+  return [null, ...laterWindows].map((window) => ({
     window,
     now: stallsOf(runs, window),
     before: stallsOf(history, window),

@@ -18,8 +18,8 @@ const overlapCheck = 'never-two-active';
 const stallCheck = 'stall-within-budget';
 
 /**
- * Reports lost writes if the scenario does not cause the loss on purpose, or if no accepted run lost writes. Reports no
- * regression if an accepted run passed despite a loss, which older versions of `lab` allowed for some scenarios.
+ * An unintended loss is a regression. An intended loss, in a deliberate split brain, is one only if no accepted run lost writes.
+ * If an older `lab` passed an accepted run although it lost N writes, a loss of up to 2 N writes gets only a notice.
  */
 export function lostWrites({ runs, unknown, broken, history }: CellFigures, rules: Rules): NightFinding[] {
   const all = [...runs, ...unknown, ...broken.flatMap(({ summary }) => summary ?? [])];
@@ -31,7 +31,8 @@ export function lostWrites({ runs, unknown, broken, history }: CellFigures, rule
   const forbidden = withLoss.filter(
     ({ failed, lossExpected }) => !lossExpected && failed.some(({ name }) => name === lossCheck),
   );
-  const wasAllowed = history.some((run) => lossOf(run) > 0 && run.verdict === 'pass');
+  const allowedLoss = Math.max(0, ...history.filter(({ verdict }) => verdict === 'pass').map(lossOf));
+  const wasAllowed = forbidden.every((run) => lossOf(run) <= 2 * allowedLoss);
   if (forbidden.length > 0 && !wasAllowed) return [lossFinding(forbidden, 'regression', '')];
   if (forbidden.length > 0) return notice('; an accepted run passed despite a loss');
   if (hasLoss(history)) return [];
@@ -120,7 +121,7 @@ export function failureRateFindings(
   }
   const now = { failed: fails.length, of: runs.length };
   const accepted = { failed: failedBefore, of: history.length };
-  // In virtual time nothing fails by chance, so one more failure among the same repeats is enough.
+  // In virtual time, compare only runs that have an accepted counterpart. A check regressed if it fails in more of them than before.
   const compared = fails.filter((run) => !isVirtual || counterpart(history, run)).flatMap(failsOf);
   const moreOften = [...groupBy(compared, (name) => name)].flatMap(([name, { length }]) => {
     const earlier = before.filter((names) => names.includes(name)).length;
@@ -162,7 +163,7 @@ export function outsidePrediction({ runs }: CellFigures): NightFinding[] {
 
 /**
  * Returns the checks that are unknown in all of tonight's runs, and in no accepted run. They need their own test, because a run
- * in which another check fails has the verdict `fail`, and so looks unchanged.
+ * in which another check fails has the verdict `fail`, and so looks unchanged. (A summary's `failed` includes the unknown checks.)
  */
 export function newlyUnknownChecks({ runs, history }: CellFigures): string[] {
   const unknownIn = ({ failed }: RunSummary): string[] =>
@@ -236,8 +237,9 @@ function wasOverlapIgnored({ overlapMs }: RunSummary, history: readonly RunSumma
 function failedUnderCurrentRules(run: RunSummary, budgets: readonly number[]): string[] {
   const { errors, lock } = run;
   const stalls = [run.stallSeconds, ...run.windows.map(({ stallSeconds }) => stallSeconds)];
-  // A summary does not show whether the scenario filled the disk, so assume that it did, and excuse "disk full" errors.
+  // A summary does not name the protocol, so recognise SMB by its setting. `harmfulErrors` recognises NFS by the result of the lock test.
   const workload = 'smb.mount' in run.settings ? 'smb-append' : undefined;
+  // A summary also does not show whether the scenario filled the disk, so assume that it did, and excuse "disk full" errors.
   const harmful = harmfulErrors(errors, { lock, diskWasFull: true, workload });
   return [
     ...failedChecks(run),

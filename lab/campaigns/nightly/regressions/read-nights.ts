@@ -39,8 +39,8 @@ export async function nightsInOrder(
   runs: readonly RunSummary[],
   note: (text: string) => void,
 ): Promise<Night[]> {
-  const { nights, setAside } = await readNights(folder);
-  for (const { night, problem } of setAside) note(`note: ${night} is skipped: ${problem}`);
+  const { nights, unreadable } = await readNights(folder);
+  for (const { night, problem } of unreadable) note(`note: ${night} is skipped: ${problem}`);
   return inOrderOfHistory(nights, runs);
 }
 
@@ -54,8 +54,8 @@ interface ReadSources {
 
 export async function readSources(store: Store): Promise<ReadSources> {
   const { folder } = store;
-  const { runs, setAside, notes } = await store.read();
-  const { nights, setAside: brokenNights } = await readNights(folder);
+  const { runs, unreadable, notes } = await store.read();
+  const { nights, unreadable: brokenNights } = await readNights(folder);
   const { baseline, problem } = await readBaseline(folder).then(
     (read) => ({ baseline: read, problem: null }),
     (error: unknown) => ({ baseline: emptyBaseline, problem: reasonOf(error) }),
@@ -67,13 +67,13 @@ export async function readSources(store: Store): Promise<ReadSources> {
   }
   // Strip the results folder from the messages, because reports must not contain paths of the host.
   const problems = [
-    ...setAside,
+    ...unreadable,
     ...brokenNights.map(({ night, problem: why }) => ({ run: `nights/${night}`, problem: why })),
     ...(problem === null ? [] : [{ run: 'baseline.json', problem }]),
   ].map((each) => ({ run: each.run, problem: each.problem.replaceAll(`${folder}/`, '') }));
   const hasReport = (id: string): boolean => existsSync(join(folder, id, 'report.html'));
   const runsWithReport = new Set(runs.map(({ id }) => id).filter(hasReport));
-  const sources = { runs, nights, baseline, setAside: problems, earlierVerdicts: judged, runsWithReport };
+  const sources = { runs, nights, baseline, unreadable: problems, earlierVerdicts: judged, runsWithReport };
   return { sources, notes, baselineProblem: problem };
 }
 

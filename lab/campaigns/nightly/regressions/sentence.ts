@@ -2,7 +2,6 @@ import type { CellJudgement, Judgement, NightFinding } from '../../../results/ju
 import { counted, listed } from '../../../util/counted.ts';
 import { changeText } from './words.ts';
 
-/** Describes the result of a night in one sentence. */
 export function verdictSentence(
   verdict: Judgement['verdict'],
   cells: readonly CellJudgement[],

@@ -9,8 +9,7 @@ export function fisherHigher(
   const all = first.of + second.of;
   let p = 0;
   for (let k = first.failed; k <= Math.min(failed, first.of); k++)
-    if (failed - k <= second.of)
-      p += Math.exp(logBinomial(first.of, k) + logBinomial(second.of, failed - k) - logBinomial(all, failed));
+    p += Math.exp(logBinomial(first.of, k) + logBinomial(second.of, failed - k) - logBinomial(all, failed));
   return Math.min(1, p);
 }
 

@@ -19,7 +19,7 @@ export interface Answers {
   /** The results of crm_simulate; absent if the cluster does not use Pacemaker. */
   simulations?: Simulations;
   /** The output of Corosync when it tests corosync.conf, and when it starts with the quorum options of that file. */
-  corosyncSaid?: string;
+  corosyncErrors?: string;
 }
 
 export async function askPacemakerAndCorosync(configuration: Configuration, tools: Tools): Promise<Answers> {
@@ -31,7 +31,7 @@ export async function askPacemakerAndCorosync(configuration: Configuration, tool
   ]);
   return {
     ...(simulations && { simulations }),
-    corosyncSaid: z.object({ said: z.string() }).parse(corosyncAnswer).said,
+    corosyncErrors: z.object({ said: z.string() }).parse(corosyncAnswer).said,
   };
 }
 
@@ -56,7 +56,7 @@ export interface Simulations {
   /** One simulated resource failure for each monitored service: where the resource ran, and where it is restarted, if at all. */
   failures: { resource: Resource; from: string; to: string | undefined }[];
   /** Why the simulation may not match the real servers; undefined if no such reason is known. */
-  doubt: string | undefined;
+  whyUnreliable: string | undefined;
 }
 
 const Answer = z.object({
@@ -122,7 +122,7 @@ async function simulate(configuration: Configuration, cib: Cib, tools: Tools): P
     byNode,
     startsWithDisksOnDifferentNodes: answers.slice(nodes.length).map(({ start }) => activations(start)),
     failures,
-    doubt:
+    whyUnreliable:
       error === undefined
         ? simulationCaveat(configuration, cib)
         : `crm_simulate failed (${error.split('\n')[0]})`,

@@ -51,7 +51,7 @@ async function findProblem(plugin: string, version: number): Promise<string | un
     await writeFile(join(work, 'firmware'), probeFirmware());
     await writeFile(join(work, 'disk'), Buffer.alloc(4096));
     await once(server.listen(join(work, 'gate')), 'listening');
-    // Use env(1) so that only QEMU preloads the plugin. setpriv(1), which runs first, lacks the symbols that the plugin needs.
+    // The plugin also needs LD_PRELOAD. That must not apply to setpriv(1), which `runProgram` starts first, so set it with env(1).
     const environment = Object.entries(gateEnvironment(version)).map(([name, value]) => `${name}=${value}`);
     qemu = runProgram('env', [...environment, qemuProgram(), ...probeArguments(work)], {
       ...{ cwd: plugin, timeoutMs, signal: stopQemu.signal },

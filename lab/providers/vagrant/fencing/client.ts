@@ -11,13 +11,13 @@ import { waitFor } from '../../../util/wait.ts';
 import { fencingFiles, readFenceEvents, type FenceConfig } from './files.ts';
 import { spawnDetached } from '../../../machines/detached.ts';
 
-/** Returns false if the cluster uses fencing, but its fence server is not running. */
+/** Returns false if the cluster uses fencing, but its fencing process is not running. */
 export async function hasFenceServerIfNeeded(directory: string): Promise<boolean> {
   const { folder, lock } = fencingFiles(directory);
   return !existsSync(folder) || (await lockPurpose(lock)) !== undefined;
 }
 
-/** Starts the fence server of a cluster, unless it is already running with this configuration or the cluster needs none. */
+/** Starts the fencing process of a cluster, unless it is already running with this configuration or the cluster needs none. */
 export async function startFencing(directory: string, config: FenceConfig): Promise<void> {
   const files = fencingFiles(directory);
   const previous = readOrEmpty(files.config);
@@ -36,7 +36,7 @@ export async function startFencing(directory: string, config: FenceConfig): Prom
   await waitForFenceServer(directory, 'start', () => hasFenceServerIfNeeded(directory));
 }
 
-/** Stops the cluster's fence server, if any, by deleting its configuration file, and waits for it to exit. */
+/** Stops the cluster's fencing process, if any, by deleting its configuration file, and waits for it to exit. */
 export async function stopFencing(directory: string): Promise<void> {
   const { config, lock } = fencingFiles(directory);
   await rm(config, { force: true });
@@ -44,7 +44,7 @@ export async function stopFencing(directory: string): Promise<void> {
 }
 
 /**
- * Waits until a node can reach the fence server on the host. Tests this with the fence agent or, if the agent is not installed,
+ * Waits until a node can reach the fencing process on the host. Tests this with the fence agent or, if the agent is not installed,
  * by checking that the fence device exists.
  */
 export async function untilFencingWorks(
@@ -66,7 +66,7 @@ async function waitForFenceServer(
   signal?: AbortSignal,
 ): Promise<void> {
   await waitFor(
-    `the fence server to ${verb}`,
+    `the fencing process to ${verb}`,
     async () => ((await isDone()) ? { done: true, value: true } : { done: false, state: 'still waiting' }),
     { timeoutMs: 120_000, everyMs: 200, signal },
   ).catch((error: unknown) => {
@@ -88,7 +88,7 @@ export async function isFencedOff(directory: string, node: string): Promise<bool
   return last !== undefined && last.result?.state !== 'on';
 }
 
-/** Polls the fence server's event file, and reports each new fence request and outcome. */
+/** Polls the fencing process's event file, and reports each new fence request and outcome. */
 export async function watchFencing(
   directory: string,
   report: (networkEvent: NetworkEvent) => void,

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { fencingSchema } from '../../../machines/fabric/fencing.ts';
 import { networkEventSchema } from '../../../machines/fabric/network-event.ts';
 
-/** Returns the files through which `lab` and the fence server of a cluster talk. The folder exists only if the cluster uses fencing. */
+/** Returns the files through which `lab` and the fencing process of a cluster talk. The folder exists only if the cluster uses fencing. */
 export function fencingFiles(directory: string) {
   const folder = join(directory, 'fencing');
   return {
@@ -16,7 +16,7 @@ export function fencingFiles(directory: string) {
   };
 }
 
-/** The configuration of the fence server. The server exits when this file is removed. */
+/** The configuration of the fencing process. It exits when this file is removed. */
 export const FenceConfig = z.strictObject({
   provider: z.enum(['virtualbox', 'libvirt']),
   /** The ids of all machines of the cluster. */
@@ -38,7 +38,7 @@ export type FenceConfig = z.infer<typeof FenceConfig>;
 const FenceEvent = z.strictObject({ sighting: networkEventSchema, result: fencingSchema.optional() });
 export type FenceEvent = z.infer<typeof FenceEvent>;
 
-/** Returns the events since the fence server started, ignoring an incomplete last line. */
+/** Returns the events since the fencing process started, ignoring an incomplete last line. */
 export async function readFenceEvents(directory: string): Promise<FenceEvent[]> {
   const text = await readFile(fencingFiles(directory).events, 'utf8').catch(() => '');
   return text

@@ -7,7 +7,7 @@ import { removeScratchMachine } from '../scratch-machine.ts';
 const [folder] = process.argv.slice(2);
 if (folder === undefined) throw new Error('the sweeper needs a folder');
 await text(process.stdin);
-// If another `lab` process holds the lock by now, that process has removed the machine, and this one can give up.
+// If another `lab` holds the lock for over 10 s, this throws, and the sweeper gives up. That `lab` removes the leftover machine itself.
 await using _lock = await holdLock(`${folder}.lock`, 'removing the machine of a killed lab', {
   waitMs: 10_000,
 });

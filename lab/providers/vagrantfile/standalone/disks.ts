@@ -55,8 +55,8 @@ export function withDiskPlaceholders(script: string, disks: readonly LoopDisk[])
 const smallestDiskMib = 8;
 
 /**
- * Gives the servers a disk for each loop device of the plan, and changes the plan to use it. udev names the disks by their size,
- * because device names differ between hypervisors.
+ * Gives the servers a disk for each loop device of the plan, and changes the plan to use it. Device names differ between
+ * hypervisors, so a udev rule recognises each disk by its size and gives it a fixed name.
  * @throws UsageError if the plan has no such loop devices
  */
 export function withRealDisks(plan: Plan, topology: Topology): { plan: Plan; topology: Topology } {

@@ -1,4 +1,4 @@
-import { serversThat } from '../cluster-state.ts';
+import { runningServers } from '../cluster-state.ts';
 import {
   after,
   before,
@@ -32,7 +32,7 @@ const releaseCauses: Pattern[] = [
 /** Reports that a server releases the service address, and whether this is an automatic failback. */
 const addressRemoved: Describer = (event, run) => {
   const { node, subject, atMs } = event;
-  const holders = serversThat(stateAt(run, atMs), ({ addresses }) => addresses.includes(subject));
+  const holders = runningServers(stateAt(run, atMs), ({ addresses }) => addresses.includes(subject));
   if (!holders.includes(node)) return [];
   // The other server may take the address a moment before this one drops it, so the searches here allow a second of overlap.
   const newHolder = after(run, atMs - 1000, { kind: 'address-added', subject })?.node ?? node;

@@ -2,7 +2,7 @@ import type { TimelineEvent } from '../../timeline.ts';
 import { reasonOf, type Quote } from '../../log-lines.ts';
 import { listed } from '../../../util/counted.ts';
 import { unlessThrows } from '../../../util/errors.ts';
-import { isActive, serversThat } from '../cluster-state.ts';
+import { isActive, runningServers } from '../cluster-state.ts';
 import {
   quotesOf,
   before,
@@ -81,10 +81,10 @@ function reportStop(all: readonly TimelineEvent[], run: Run): StoryLine[] {
   const { atMs, shows } = first;
   // Ignore a decision that only concerns a standby, or that repeats the decision that stopped the service.
   const isRelevant = isServed(run, atMs)
-    ? nextMs(run, atMs, { kind: 'resource-stopping', node: serversThat(stateAt(run, atMs), isActive) }) <
+    ? nextMs(run, atMs, { kind: 'resource-stopping', node: runningServers(stateAt(run, atMs), isActive) }) <
       nextMs(run, atMs, { kind: 'resource-stopping' }) + 1000
     : before(run, atMs - sameMs, { shows, action: 'stop' }, { kind: 'peer-dead' })?.shows !== shows;
-  const standbys = isServed(run, atMs) ? serversThat(stateAt(run, atMs), (each) => !isActive(each)) : [];
+  const standbys = isServed(run, atMs) ? runningServers(stateAt(run, atMs), (each) => !isActive(each)) : [];
   if (!isRelevant || stops.every(({ server = '' }) => standbys.includes(server))) return [];
   const toMs = Math.min(...resourcesIn(stops).map((each) => restartedMs(each, atMs, run)));
   // The wait begins when the last stop has ended. Ignore stops that follow a later fault or operator command.

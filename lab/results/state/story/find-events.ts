@@ -1,6 +1,12 @@
 import { reasonsIn, type Quote } from '../../log-lines.ts';
 import type { TimelineEvent } from '../../timeline.ts';
-import { isActive, isPrimary, serversThat, type ClusterState, type ServerState } from '../cluster-state.ts';
+import {
+  isActive,
+  isPrimary,
+  runningServers,
+  type ClusterState,
+  type ServerState,
+} from '../cluster-state.ts';
 import { longWaitMs, type Run } from './story-line.ts';
 
 /** The values that the fields of an event must have. If a list is given, any of its values matches. */
@@ -55,10 +61,10 @@ export const serverAt = (run: Run, node: string, atMs: number): ServerState | un
 
 /** Returns true if a server was active 1 s before `atMs`. The margin is needed because it may stop serving before it logs why. */
 export const hadService = (run: Run, node: string, atMs: number): boolean =>
-  serversThat(stateAt(run, atMs - 1000), isActive).includes(node);
+  runningServers(stateAt(run, atMs - 1000), isActive).includes(node);
 
 export const isServed = (run: Run, atMs: number): boolean =>
-  serversThat(stateAt(run, atMs), isActive).length > 0;
+  runningServers(stateAt(run, atMs), isActive).length > 0;
 
 /** Returns true if a client had a write acknowledged in the half second before `atMs`. */
 export const clientsStillWrite = ({ clients }: Run, atMs: number): boolean =>
@@ -73,7 +79,7 @@ export function isForeignVolume(run: Run, client: string | null, volume: string 
   const startMs = nextMs(run, 0, faultOrCommand);
   // `service-holder` only reports the main service. If each server is primary for some volume, assume that the other one runs the second service.
   const holder = before(run, startMs, { kind: 'service-holder' })?.node;
-  if (holder === undefined || serversThat(stateAt(run, startMs), isPrimary).length < 2) return false;
+  if (holder === undefined || runningServers(stateAt(run, startMs), isPrimary).length < 2) return false;
   const isOnMainServer = serverAt(run, holder, startMs)?.replicas[volume]?.primary === true;
   const usesMain = run.clients.find(({ name }) => name === client)?.service === main;
   return usesMain ? !isOnMainServer : isOnMainServer && others.length === 1;

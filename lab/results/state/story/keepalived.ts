@@ -1,5 +1,5 @@
 import { inSeconds } from '../../figures.ts';
-import { hasAddress, isPrimary, serversThat } from '../cluster-state.ts';
+import { hasAddress, isPrimary, runningServers } from '../cluster-state.ts';
 import {
   after,
   before,
@@ -37,7 +37,7 @@ const becameMaster: Describer = ({ node, atMs }, run) => {
   const setting = timer && inFilesOf(run, node, timer);
   const later = stateAt(run, Math.min(toMs, atMs + longWaitMs));
   const own = later.servers[node]?.addresses ?? [];
-  const otherMaster = serversThat(later, ({ addresses }) =>
+  const otherMaster = runningServers(later, ({ addresses }) =>
     addresses.some((each) => own.includes(each)),
   ).find((name) => name !== node);
   if (otherMaster !== undefined && toMs - atMs > 1000) {
@@ -55,7 +55,7 @@ const becameMaster: Describer = ({ node, atMs }, run) => {
     nextMs(run, atMs, { kind: 'connection-refused', node }) < toMs ||
     (run.twin?.noDisk !== true && later.servers[node]?.mounted === false);
   if (toMs - atMs < longWaitMs || !isUnready) return [master];
-  const holder = serversThat(later, isPrimary).find((name) => name !== node);
+  const holder = runningServers(later, isPrimary).find((name) => name !== node);
   const text =
     holder === undefined
       ? `${node} serves no client ${toMs === Infinity ? 'although it is' : `for ${inSeconds(toMs - atMs)} after it becomes`} master`
@@ -124,7 +124,7 @@ const faultState: Describer = ({ node, atMs }, run) => {
   const peerDropsAddress: Pattern = (each) => each.kind === 'address-removed' && each.node !== node;
   const releasedMs = nextMs(run, atMs + 1000, peerDropsAddress);
   const noTakeover =
-    [1000, longWaitMs].every((ms) => serversThat(stateAt(run, atMs + ms), hasAddress).length === 0) &&
+    [1000, longWaitMs].every((ms) => runningServers(stateAt(run, atMs + ms), hasAddress).length === 0) &&
     !hadService(run, node, atMs) &&
     (after(run, atMs, { kind: 'became-master' })?.node ?? node) === node &&
     nextMs(run, atMs, { shows: 'fault-state' }) > atMs + longWaitMs; // No other server enters FAULT soon afterwards.

@@ -2,7 +2,7 @@ import { inSeconds } from '../../figures.ts';
 import { isAboutResource, reasonOf } from '../../log-lines.ts';
 import type { TimelineEvent } from '../../timeline.ts';
 import { busyMs } from '../history.ts';
-import { isPrimary, serversThat } from '../cluster-state.ts';
+import { isPrimary, runningServers } from '../cluster-state.ts';
 import {
   after,
   before,
@@ -107,7 +107,7 @@ function primaryPeer(run: Run, node: string, timesMs: readonly number[]): string
       ([name, { connection, primary }]) =>
         connection === 'Connected' &&
         !primary &&
-        serversThat(stateAt(run, ms), ({ replicas }) => replicas[name]?.primary === true).length > 0,
+        runningServers(stateAt(run, ms), ({ replicas }) => replicas[name]?.primary === true).length > 0,
     ),
   );
   return isBlocked.length > 0 && isBlocked.every(Boolean) ? 'DRBD is still primary on the peer' : undefined;

@@ -1,6 +1,6 @@
 import { withoutSecrets } from '../../../util/secrets.ts';
 import { inSeconds } from '../../figures.ts';
-import { hasFault, isActive, serversThat } from '../cluster-state.ts';
+import { hasFault, isActive, runningServers } from '../cluster-state.ts';
 import {
   after,
   before,
@@ -145,7 +145,7 @@ const fenced: Describer = ({ node, subject, atMs }, run) => {
   const isHealthy =
     victim?.power === 'up' &&
     !victim.failed &&
-    serversThat(state, hasFault).length === 0 &&
+    runningServers(state, hasFault).length === 0 &&
     !before(run, atMs, { kind: 'order' });
   const decided = before(run, atMs, { shows: 'to-be-fenced', server: subject });
   const fromMs = decided?.atMs ?? atMs;

@@ -1,6 +1,6 @@
 import { inSeconds } from '../../figures.ts';
 import type { Period } from '../../timeline.ts';
-import { hasAddress, isActive, isInSync, isPrimary, serversThat } from '../cluster-state.ts';
+import { hasAddress, isActive, isInSync, isPrimary, runningServers } from '../cluster-state.ts';
 import { busyMs } from '../history.ts';
 import {
   before,
@@ -204,7 +204,7 @@ export function silentWait(run: Run, outage: Outage, time: Period, unexplainedMs
     return { ...explained(`Pacemaker takes ${length} to ${actions}`), category: 'step', quotes: [] };
 
   const state = stateAt(run, endMs - 1000);
-  const [server, other] = serversThat(
+  const [server, other] = runningServers(
     state,
     (each) => isActive(each) || (isPrimary(each) && hasAddress(each)),
   );
@@ -235,9 +235,9 @@ export function silentWait(run: Run, outage: Outage, time: Period, unexplainedMs
   if (isAfterCommand && quotes.length === 0 && nextMs(run, quoteRange[0], managerActivity) > endMs)
     unknown.quotes = quotesOf(run, undefined, quoteRange, { resource: 'any' });
   const unnoticed = (text: string, toMs = endMs) => ({ ...explained(text, toMs), isUnnoticed: true });
-  const [primary] = serversThat(state, isPrimary);
-  const [holder, ...further] = serversThat(state, hasAddress);
-  const lacksData = holder && further.length === 0 && !serversThat(state, isPrimary).includes(holder);
+  const [primary] = runningServers(state, isPrimary);
+  const [holder, ...further] = runningServers(state, hasAddress);
+  const lacksData = holder && further.length === 0 && !runningServers(state, isPrimary).includes(holder);
   const hasIdlePrimary = primary !== undefined && nextMs(run, startMs + 1000, managerActivity) > endMs - 1000;
   if (lacksData && hasIdlePrimary) {
     const apart = unnoticed(`${holder} has the service address, but ${primary} has the data`);

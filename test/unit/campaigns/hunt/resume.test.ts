@@ -32,7 +32,7 @@ const stored = (changes: Partial<Hunt>): Hunt => ({
 const rig = {
   jobs: 1,
   cluster: {},
-  advise: () => Promise.resolve(undefined),
+  remedyFor: () => Promise.resolve(undefined),
   signal: AbortSignal.abort(new Error('stop')),
 } as unknown as HuntContext;
 

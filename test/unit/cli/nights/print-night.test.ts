@@ -200,12 +200,12 @@ describe('the end of a night', () => {
         await keepNightText(out, 'night-x', JSON.stringify({ ...night.night, id: '../x' }));
         const { exitCode, report } = await finish(out, 'night-1');
         expect(exitCode).to.equal(0);
-        expect(report.setAside.map(({ run }) => run)).to.deep.equal([
+        expect(report.unreadable.map(({ run }) => run)).to.deep.equal([
           'broken-run',
           'nights/night-0',
           'nights/night-x',
         ]);
-        expect(report.setAside[0]?.problem).to.contain('not a record');
+        expect(report.unreadable[0]?.problem).to.contain('not a record');
       }));
 
     it('names a run of the night that is broken or gone, and judges the others', () =>
@@ -215,8 +215,8 @@ describe('the end of a night', () => {
         rmSync(join(out, '1-a-hard-halt-2'), { recursive: true });
         rmSync(join(out, 'index.jsonl'));
         const { report } = await finish(out, 'night-1');
-        expect(report.setAside.map(({ run }) => run)).to.deep.equal(['1-a-hard-halt-1', '1-a-hard-halt-2']);
-        expect(report.setAside[1]?.problem).to.contain('record');
+        expect(report.unreadable.map(({ run }) => run)).to.deep.equal(['1-a-hard-halt-1', '1-a-hard-halt-2']);
+        expect(report.unreadable[1]?.problem).to.contain('record');
         expect(report.runs.map(({ id }) => id)).to.deep.equal(['1-a-link-cut-1', '1-a-link-cut-2']);
       }));
 
@@ -227,7 +227,7 @@ describe('the end of a night', () => {
         const { exitCode, stderr, report } = await finish(out, 'night-1');
         expect(exitCode).to.equal(2);
         expect(stderr).to.contain('baseline.json cannot be read: ');
-        expect(report.setAside.map(({ run }) => run)).to.deep.equal(['baseline.json']);
+        expect(report.unreadable.map(({ run }) => run)).to.deep.equal(['baseline.json']);
         expect(readFileSync(join(out, 'baseline.json'), 'utf8')).to.equal('{"cut');
       }));
 

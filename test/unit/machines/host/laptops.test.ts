@@ -127,7 +127,7 @@ describe('on a laptop, with scripts in place of its programs', () => {
         new AbortController().signal,
       );
     expect(await choose({ name: 'my/box' })).to.deep.equal({ name: 'my/box' });
-    expect(notes.join()).to.match(/using my\/box as it is.*no route/s);
+    expect(notes.join()).to.match(/could not prepare my\/box, so it is used as it is.*no route/s);
     expect(await failureOf(choose())).to.be.instanceOf(HostError);
   });
 });

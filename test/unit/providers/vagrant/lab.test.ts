@@ -252,7 +252,7 @@ describe('a lab on machines that Vagrant made', () => {
     expect((await failureOf(mute.broken)).message).to.equal('libvirt does not answer: the daemon is gone');
   });
 
-  it('is not broken by a server that fencing has switched off, but by the end of the fence server', async () => {
+  it('is not broken by a server that fencing has switched off, but by the end of the fencing process', async () => {
     const files = fencingFiles(directory);
     await mkdir(files.folder);
     const asked = {
@@ -270,7 +270,7 @@ describe('a lab on machines that Vagrant made', () => {
     const lab = open(fake, { checkEveryMs: 10 });
     await eventually('several looks', () => (fake.looks.get('id-nfs02') ?? 0) > 3);
     await lock.release();
-    expect((await failureOf(lab.broken)).message).to.equal('the fence server has ended');
+    expect((await failureOf(lab.broken)).message).to.equal('the fencing process has ended');
   });
 
   it('reaches nothing after it is closed', async () => {

@@ -6,7 +6,7 @@ import type { EventKind } from '../../../../lab/results/event-kinds.ts';
 import { parseRecord, type RunRecord, type HoldingPeriod } from '../../../../lab/results/record.ts';
 import type { KeptFinding } from '../../../../lab/results/twin-facts.ts';
 import { evidence } from '../../../../reports/run/finding-evidence.ts';
-import { confirmedFindings, findingLines, preventionSentence } from '../../../../reports/run/findings.ts';
+import { confirmedFindings, findingLines, splitBrainAdvice } from '../../../../reports/run/findings.ts';
 
 const real = (name: string): RunRecord =>
   parseRecord(
@@ -390,24 +390,22 @@ describe('a finding of the audit', () => {
 
 describe('the advice against lost writes', () => {
   it('names another stack only for a built-in one', () => {
-    expect(preventionSentence(split)).to.contain('--stack pacemaker-nfs');
-    expect(preventionSentence({ ...split, twin })).to.contain('stonith_host');
-    expect(preventionSentence({ ...split, twin, settings: {} })).to.contain('keepalived cannot fence');
-    expect(preventionSentence({ ...stale, twin, settings: { token: 3000 } })).to.contain(
-      '--set drbd.fencing',
-    );
+    expect(splitBrainAdvice(split)).to.contain('--stack pacemaker-nfs');
+    expect(splitBrainAdvice({ ...split, twin })).to.contain('stonith_host');
+    expect(splitBrainAdvice({ ...split, twin, settings: {} })).to.contain('keepalived cannot fence');
+    expect(splitBrainAdvice({ ...stale, twin, settings: { token: 3000 } })).to.contain('--set drbd.fencing');
   });
 
   it('names no fencing policy that would not have helped', () => {
-    expect(preventionSentence({ ...alone, twin })).to.equal('');
+    expect(splitBrainAdvice({ ...alone, twin })).to.equal('');
   });
 
   it('does not suggest what the cluster has already', () => {
-    expect(preventionSentence({ ...split, stack: 'pacemaker-nfs' })).to.equal('');
-    expect(preventionSentence({ ...stale, settings: { 'drbd.fencing': 'resource-only' } })).to.equal('');
+    expect(splitBrainAdvice({ ...split, stack: 'pacemaker-nfs' })).to.equal('');
+    expect(splitBrainAdvice({ ...stale, settings: { 'drbd.fencing': 'resource-only' } })).to.equal('');
   });
 
   it('is left to a confirmed finding', () => {
-    expect(preventionSentence(audited(split, { id: 'no-fencing' }))).to.equal('');
+    expect(splitBrainAdvice(audited(split, { id: 'no-fencing' }))).to.equal('');
   });
 });

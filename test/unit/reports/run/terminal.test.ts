@@ -41,6 +41,17 @@ describe('the result of a run in a terminal', () => {
     expect(plain({ ...record, windows })).not.to.include('Where the');
   });
 
+  it('does not offer advice on another window as the way to shorten the longest stall', () => {
+    const record = exampleRecord();
+    const [longest] = record.windows;
+    if (longest?.phases[0] === undefined) throw new Error('the example has no phase');
+    const shorten = [{ change: 'a quicker fence device', risk: 'none', source: '' }];
+    const fence = { ...longest.phases[0], name: 'fence', seconds: 20, shorten };
+    const other = { ...longest, name: 'return', stallSeconds: 20, phases: [fence] };
+    expect(plain({ ...record, windows: [other] })).to.include('To shorten it: a quicker fence device');
+    expect(plain({ ...record, windows: [longest, other] })).not.to.include('a quicker fence device');
+  });
+
   it('contains no control character that a guest wrote', () => {
     const checks = [{ name: 'x', verdict: 'fail' as const, message: 'found \u001b]0;title\u0007' }];
     expect(plain(exampleRecord({ checks, title: '\u001b[2J' }))).not.to.match(/[^\P{Cc}\n]/u);

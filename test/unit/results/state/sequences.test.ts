@@ -17,7 +17,7 @@ import { phase } from '../../../../lab/stack/phase-marker.ts';
 import { historyOf } from '../../../../lab/results/state/history.ts';
 import { isTrouble } from '../../../../lab/results/state/story/story-line.ts';
 import { storyLinesOf } from '../../../../lab/results/state/story/story-lines.ts';
-import { preventionSentence } from '../../../../reports/run/findings.ts';
+import { splitBrainAdvice } from '../../../../reports/run/findings.ts';
 import { unavoidableStallSentence, verdictSentence } from '../../../../reports/run/verdict.ts';
 import { changesOf } from '../../../../reports/run/changes.ts';
 import { explain, lateHeartbeats } from '../../../../reports/run/explain.ts';
@@ -157,8 +157,8 @@ describe('a stall with several faults', () => {
   it('names a takeover with old data as the cause of a loss', () => {
     const record = recordOf('stale-standby');
     expect(verdictSentence(record)).to.contain('nfs01 took over with old data');
-    expect(preventionSentence(record)).to.match(/^A fencing policy/);
-    expect(preventionSentence({ ...recordOf('crash-in-takeover'), clients: record.clients })).to.equal('');
+    expect(splitBrainAdvice(record)).to.match(/^A fencing policy/);
+    expect(splitBrainAdvice({ ...recordOf('crash-in-takeover'), clients: record.clients })).to.equal('');
   });
 
   it('has a verdict that names the cause', () => {

@@ -54,13 +54,13 @@ describe('merging results folders', () => {
     writeFileSync(join(shards[0] ?? '', '20261122T010000Z-a-hard-halt-1', 'report.html'), 'a page');
     const merged = await mergeFolders(into, shards);
     expect(merged.copied).to.have.length(6);
-    expect(merged).to.deep.include({ present: [], setAside: [] });
+    expect(merged).to.deep.include({ present: [], unreadable: [] });
     expect(merged.joined.map(({ id }) => id)).to.deep.equal(['night-20261122T010000Z']);
     expect(await nights()).to.deep.equal(['night-20261122T010000Z']);
-    const { runs: there, setAside } = await openStore(into).read();
+    const { runs: there, unreadable } = await openStore(into).read();
     expect(there.map(({ id }) => id)).to.deep.equal(merged.joined[0]?.attempts.map(({ run }) => run));
     expect(new Set(there.map(({ night }) => night))).to.deep.equal(new Set(['night-20261122T010000Z']));
-    expect(setAside).to.deep.equal([]);
+    expect(unreadable).to.deep.equal([]);
     for (const { id } of there) {
       const from = shards.find((shard) => existsSync(join(shard, id))) ?? '';
       for (const file of ['record.json', 'samples.json.gz'])
@@ -183,11 +183,11 @@ describe('merging results folders', () => {
     await keepAsBefore(shard, '20261122T010000Z-b-broken', '{');
     await keepNightText(shard, 'night-20261122T010000Z-2of3', '{"schema": 1');
     const merged = await mergeFolders(into, shards);
-    expect(merged.setAside.map(({ folder, run }) => [folder, run])).to.deep.equal([
+    expect(merged.unreadable.map(({ folder, run }) => [folder, run])).to.deep.equal([
       [shard, '20261122T010000Z-b-broken'],
       [shard, 'nights/night-20261122T010000Z-2of3'],
     ]);
-    expect((await openStore(into).read()).setAside.map(({ run }) => run)).to.deep.equal([
+    expect((await openStore(into).read()).unreadable.map(({ run }) => run)).to.deep.equal([
       '20261122T010000Z-b-broken',
     ]);
     expect(merged.joined[0]?.leftOut.map(({ cell }) => cell)).to.deep.equal(['shard 2 of 3']);
@@ -210,7 +210,7 @@ describe('merging results folders', () => {
     ]) {
       await keepNightText(third, 'night-x', JSON.stringify({ ...hostile, ...changes }));
       const merged = await mergeFolders(join(base, 'clean'), [third]);
-      expect(merged.setAside.map(({ run }) => run)).to.deep.equal(['nights/night-x']);
+      expect(merged.unreadable.map(({ run }) => run)).to.deep.equal(['nights/night-x']);
       rmSync(join(base, 'clean'), { recursive: true });
     }
     symlinkSync(second, join(third, 'elsewhere'));

@@ -40,8 +40,8 @@ describe('a results folder', () => {
   });
 
   it('that is not there has no runs, and is not made by looking', async () => {
-    expect(await store.read()).to.deep.equal({ runs: [], setAside: [], notes: [] });
-    expect(await store.rebuild()).to.deep.equal({ runs: [], setAside: [], notes: [] });
+    expect(await store.read()).to.deep.equal({ runs: [], unreadable: [], notes: [] });
+    expect(await store.rebuild()).to.deep.equal({ runs: [], unreadable: [], notes: [] });
     expect(existsSync(folder)).to.equal(false);
   });
 
@@ -157,10 +157,10 @@ describe('a results folder', () => {
     await keepAsBefore(folder, 'broken-2', JSON.stringify({ schema: 2 }));
     await keepAsBefore(folder, 'renamed', JSON.stringify(smallRecord({ id: 'other-name' })));
     mkdirSync(join(folder, 'no-run'));
-    for (const { runs, setAside } of [await store.read(), await store.rebuild()]) {
+    for (const { runs, unreadable } of [await store.read(), await store.rebuild()]) {
       expect(runs.map(({ id }) => id)).to.deep.equal(['run-1']);
-      expect(setAside.map(({ run }) => run)).to.deep.equal(['broken-1', 'broken-2', 'renamed']);
-      expect(setAside[2]?.problem).to.contain('other-name');
+      expect(unreadable.map(({ run }) => run)).to.deep.equal(['broken-1', 'broken-2', 'renamed']);
+      expect(unreadable[2]?.problem).to.contain('other-name');
     }
     expect(readFileSync(join(folder, 'broken-1', 'record.json'), 'utf8')).to.equal('{');
     await kept('run-2');
@@ -171,9 +171,9 @@ describe('a results folder', () => {
     await kept('run-1');
     await kept('run-2');
     truncateSync(join(folder, 'run-1', 'record.json'), 50);
-    const { runs, setAside } = await store.rebuild();
+    const { runs, unreadable } = await store.rebuild();
     expect(runs.map(({ id }) => id)).to.deep.equal(['run-2']);
-    expect(setAside.map(({ run }) => run)).to.deep.equal(['run-1']);
+    expect(unreadable.map(({ run }) => run)).to.deep.equal(['run-1']);
   });
 
   it('does not believe a summary of another run', async () => {
@@ -285,9 +285,9 @@ describe('a results folder', () => {
     await kept('run-1');
     for (const name of ['.keeping-run-2', '.removing-run-3', 'sweep-1', 'nights'])
       cpSync(join(folder, 'run-1'), join(folder, name), { recursive: true });
-    expect(await store.read()).to.deep.include({ setAside: [], notes: [] });
+    expect(await store.read()).to.deep.include({ unreadable: [], notes: [] });
     expect(await ids()).to.deep.equal(['run-1']);
     renameSync(join(folder, 'sweep-1'), join(folder, 'swept'));
-    expect((await store.read()).setAside.map(({ run }) => run)).to.deep.equal(['swept']);
+    expect((await store.read()).unreadable.map(({ run }) => run)).to.deep.equal(['swept']);
   });
 });

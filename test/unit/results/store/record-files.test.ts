@@ -75,7 +75,7 @@ describe('a record on disk', () => {
       () => {
         writeFileSync(samples, gzipSync('{"run": 7}'));
       },
-      /samples\.json\.gz: /,
+      /samples\.json\.gz: run: \w/,
     ],
     [
       'has samples of another run',

@@ -83,8 +83,8 @@ describe('a results folder in rough times', function () {
     child.kill('SIGKILL');
     await over;
     const store = openStore(folder);
-    const { runs, setAside } = await store.read();
-    expect(setAside).to.deep.equal([]);
+    const { runs, unreadable } = await store.read();
+    expect(unreadable).to.deep.equal([]);
     expect(runs.map(({ id }) => id)).to.deep.equal(runs.map((_, i) => `a-${i}`));
     for (const { id } of runs) expect((await store.readRecord(id)).id).to.equal(id);
     await store.keep(smallRecord({ id: 'after' }));
@@ -135,8 +135,8 @@ describe('a results folder in rough times', function () {
         expect(kept).to.be.within(3, 30);
         expect(said.at(-1)).to.match(/^HostError: .* a-39 .*: ENOSPC: no space left/);
         execaSync('tar', ['-C', copy, '-xf', join(copy, 'disk.tar')]);
-        const { runs, setAside } = await openStore(copy).read();
-        expect(setAside).to.deep.equal([]);
+        const { runs, unreadable } = await openStore(copy).read();
+        expect(unreadable).to.deep.equal([]);
         expect(runs.map(({ id }) => id)).to.deep.equal(
           readdirSync(copy)
             .filter((name) => name.startsWith('a-'))

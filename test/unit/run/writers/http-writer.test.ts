@@ -180,9 +180,9 @@ describe('the HTTP writer program', () => {
     await writer.stop();
     const [first] = writer.samples;
     if (first === undefined) throw new Error('no samples');
-    const zeroMs = first.dueMs - first.sequence * 20;
+    const runStartMs = first.dueMs - first.sequence * 20;
     for (const { sequence, dueMs, startMs, endMs, error } of writer.samples) {
-      expect(dueMs - zeroMs).to.be.closeTo(sequence * 20, 0.01);
+      expect(dueMs - runStartMs).to.be.closeTo(sequence * 20, 0.01);
       // One after the other, those without an answer alone would make the last one 8 s late.
       expect(startMs - dueMs).to.be.within(0, 3000);
       if (error === 'ETIMEDOUT') expect(endMs - startMs).to.be.at.least(399);

@@ -16,7 +16,7 @@ function say(fake: FakeLab, node: string, what: string, result: string): void {
 }
 
 async function begun(fake: FakeLab, result = '-'): Promise<LockWatch> {
-  const starting = startLockWatch(fake.lab, workload, { zeroMs: hostClock.nowMs(), signal: never });
+  const starting = startLockWatch(fake.lab, workload, { runStartMs: hostClock.nowMs(), signal: never });
   await eventually('the holder runs', () => fake.machine('sv01').streams.length === 1);
   fake.machine('sv01').say('perl', 'M rw,vers=3,local_lock=none');
   say(fake, 'sv01', 'H', result);
@@ -134,7 +134,7 @@ describe('a lock that is watched', () => {
   it('is none where the clients mount no NFS', async () => {
     const fake = fakeLab();
     const block = { kind: 'block-append' as const, directory: '/mnt', intervalMs: 100 };
-    const watch = await startLockWatch(fake.lab, block, { zeroMs: 0, signal: never });
+    const watch = await startLockWatch(fake.lab, block, { runStartMs: 0, signal: never });
     await watch.conclude({ timeoutMs: 20, signal: never });
     expect((await watch.stop()).outcome).to.equal('none');
     expect(fake.machine('sv01').streams).to.deep.equal([]);
@@ -143,7 +143,7 @@ describe('a lock that is watched', () => {
   it('leaves nothing running when the run is interrupted before it is held', async () => {
     const fake = fakeLab();
     const over = new AbortController();
-    const starting = startLockWatch(fake.lab, workload, { zeroMs: 0, signal: over.signal });
+    const starting = startLockWatch(fake.lab, workload, { runStartMs: 0, signal: over.signal });
     await eventually('the holder runs', () => fake.machine('sv01').streams.length === 1);
     over.abort();
     expect(await failureOf(starting)).to.be.instanceOf(InterruptedError);

@@ -19,7 +19,7 @@ function sourcesOf(
     runs: nights.flatMap(({ night, records }) => records.map((record) => summaryOf(record, night.id))),
     nights: nights.map(({ night }) => night),
     baseline: { schema: 1, cells: {} },
-    setAside: [],
+    unreadable: [],
     earlierVerdicts: new Map(),
     runsWithReport: new Set(),
     ...changes,
@@ -125,8 +125,8 @@ describe('what the reports of a night are drawn from', () => {
   it('names a shard that was not merged beside what was set aside', () => {
     const why = 'its results folder was not among those that were merged';
     const night = nightOf([once(1)], { id: 'night-1', leftOut: [{ cell: 'shard 2 of 3', repeats: 1, why }] });
-    const { setAside } = gatherNight('night-1', sourcesOf([night]), rules);
-    expect(setAside).to.deep.equal([{ run: 'shard 2 of 3', problem: why }]);
+    const { unreadable } = gatherNight('night-1', sourcesOf([night]), rules);
+    expect(unreadable).to.deep.equal([{ run: 'shard 2 of 3', problem: why }]);
   });
 
   it('has its own verdicts as the last points of the trend', () => {

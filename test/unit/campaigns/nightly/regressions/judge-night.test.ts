@@ -214,6 +214,15 @@ describe('verdicts, errors and losses', () => {
     });
   });
 
+  it('regress if the loss is much larger than the one that an older version let pass', () => {
+    const lossy = oneWith({ ...failed('no-acknowledged-write-lost'), lost: 5 });
+    const history = new Map([[key, runsOf('before', usualStalls, { lost: 2 })]]);
+    expect(finding(nightWith(lossy, { history }), 'lost-write')).to.include({
+      weight: 'regression',
+      message: '5 acknowledged writes lost in 1 run',
+    });
+  });
+
   it('let a scenario lose what it always loses by design', () => {
     const lossy = runsOf('tonight', asBefore, { lost: 40 });
     const always = new Map([[key, runsOf('before', usualStalls, { lost: 55 })]]);

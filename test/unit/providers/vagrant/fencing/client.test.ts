@@ -63,7 +63,7 @@ const withFencing = (
     }
   });
 
-describe('the fence server for Vagrant', function () {
+describe('the fencing process for Vagrant', function () {
   this.timeout(60_000);
 
   it('reports the moment of a power cut, and ends with the machines', () =>

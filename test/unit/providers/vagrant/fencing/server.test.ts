@@ -8,7 +8,7 @@ import { fakeHypervisor, type FakeHypervisor } from '../fake-hypervisor.ts';
 const ssh = { host: '', port: 22, user: '', privateKey: '', hostKey: '' };
 const machines = ['sv01', 'nfs01', 'nfs02'];
 
-describe('the fence server of Vagrant', () => {
+describe('the fencing process of Vagrant', () => {
   let fake: FakeHypervisor;
   let terminals: Map<string, Duplex>;
   let answers: string[];
