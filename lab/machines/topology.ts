@@ -18,9 +18,9 @@ export const Network = strictShape({
 export type Network = z.infer<typeof Network>;
 
 export const Nic = strictShape({
-  /** Name inside the guest: eth1, eth2 ... (eth0 belongs to the provider). */
+  /** The name that the NIC has at first, and by which providers know it: eth1, eth2 ... (eth0 belongs to the provider). */
   name: z.string().regex(/^eth[1-9]$/, 'eth1 to eth9; eth0 belongs to the provider'),
-  /** The new name of the NIC, if the provisioning plan renames it. */
+  /** Its later name in the guest, if the provisioning plan renames it. */
   guestName: z
     .string()
     .regex(/^\w[\w.-]{0,14}$/, 'a name of up to 15 characters')

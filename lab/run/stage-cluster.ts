@@ -47,8 +47,8 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
   // The stack's default timeouts for the waits below.
   const { takeoverMs, redundancyMs, failbackMs } = stack.patience(settings);
   /**
-   * Asks repeatedly which servers are active, until `accept` returns a result. It asks at least every 30 s, and at the time `dueMs`.
-   * It also asks when the events indicate a list of active servers for which `isWorthPolling` returns true.
+   * Asks repeatedly which servers are active, until `accept` returns a result. Events give an early guess at the answer. If
+   * `isWorthPolling` accepts that guess, it asks at once; otherwise at least every 30 s, and at the deadline that `dueMs` returns.
    */
   const untilActive = <T>(
     what: string,

@@ -43,11 +43,15 @@ export function nightView(report: NightReport) {
       scenarios.map((name) => cells.find((each) => each.row === row && each.cell.scenario === name)),
     cells,
     regressed: cells.filter(({ judged }) => judged.verdict === 'regressed'),
-    /** Cells that did not regress, but have an improvement or a notice. Notices about missing results are in `gaps` instead. */
+    /** Cells that did not regress, but have an improvement or a notice. Runs that are missing or broke are in `gaps` instead. */
     noticed: cells.filter(
-      ({ judged, findings }) =>
+      ({ judged, findings, measured }) =>
         judged.verdict !== 'regressed' &&
-        findings.some(({ kind }) => kind !== 'infrastructure' && kind !== 'not-run'),
+        findings.some(({ kind, runs }) =>
+          kind === 'infrastructure'
+            ? measured.some(({ summary }) => runs.includes(summary?.id ?? ''))
+            : kind !== 'not-run',
+        ),
     ),
     gaps: gapsOf(cells, report),
     /** Settings, packages and providers that differ from the accepted history; the change that affects the most cells comes first. */
@@ -162,7 +166,7 @@ export const findingWords: Readonly<Record<NightFinding['kind'], string>> = {
   faster: 'faster',
   moved: 'changed',
   'outside-prediction': 'outside prediction',
-  infrastructure: 'infrastructure failure',
+  infrastructure: 'not judged',
   'not-run': 'not run',
 };
 

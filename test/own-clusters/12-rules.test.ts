@@ -84,6 +84,14 @@ const cases: Record<string, [Files, ...string[]]> = {
   'a database without a monitor': [crm(' op monitor interval=20', ''), 'unwatched crm.txt:6'],
   'no monitor of the promoted role': [crm('op monitor interval=29s role=Master', ''), 'unwatched crm.txt:1'],
   'one device for the wrong server': [crm('list=DB_2', 'list=DB_1'), 'no-fencing! crm.txt:11'],
+  'the same delay for each server, given by name': [
+    crm(
+      'list=DB_2.example.com',
+      '$& pcmk_delay_base=DB_2.example.com:5s',
+      crm('delay=4', 'pcmk_delay_base=DB_1.example.com:5s'),
+    ),
+    'fence-race crm.txt:14',
+  ],
   'a delay as long as the timeout': [longDelay, 'fence-delay-eats-timeout! crm.txt:18'],
   'that delay in Pacemaker 2.1.6': [{ ...longDelay, 'packages.txt': 'pacemaker-2.1.6-1.el9' }],
   auto_tie_breaker: [corosync('two_node', 'auto_tie_breaker'), 'votes! corosync.conf:25'],

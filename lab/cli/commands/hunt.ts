@@ -43,8 +43,8 @@ import { jobsOf, withRunner, type Runner } from '../workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
 
 /**
- * When a hunt chooses a try, it ignores the results of the latest tries, which may still be running. `Hunt.lag` sets that
- * distance. It is at least 4 even with fewer jobs, so that 1 to 4 jobs give the same hunt.
+ * A hunt chooses each try without the results of the previous `lag - 1` tries, which may still be running. `lag` is at least 4
+ * even with fewer jobs, so that 1 to 4 jobs give the same hunt.
  */
 const minimumLag = 4;
 

@@ -1,4 +1,4 @@
-import type { Configuration } from '../cluster.ts';
+import type { Configuration, Resource } from '../cluster.ts';
 import {
   delaySecondsFor,
   devicesThatCanFence,
@@ -145,7 +145,7 @@ export const sameController: Rule = (configuration) => {
         return finding('no-fencing', 'warning', address.at, {
           message: `${owner} and ${node} are both fenced through the controller at ${address.value}.`,
           consequence:
-            'Unless the address was anonymised, it belongs to only one of them. When the other one fails, the wrong server is switched off.',
+            'When one of them fails, the wrong server is switched off. Ignore this if you replaced the real addresses in these files.',
           remedy: 'Give each device the address of its own server.',
           isNotReproducedByTwin: true,
         });
@@ -178,13 +178,11 @@ export const fenceRace: Rule = (configuration) => {
   const real = devices.filter(({ type }) => !isUnreliableFenceAgent(type) && !/scsi|mpath/.test(type));
   // A race takes two devices, or a single one that can fence both servers.
   const nodes = clusterMembersOf(configuration).map(({ name }) => name);
-  const deviceToDelay =
-    real[1] ??
-    real.find((device) =>
-      nodes.every(
-        (node) => hasPlaceholder(node) || devicesThatCanFence(configuration, node, nodes).includes(device),
-      ),
+  const targetsOf = (device: Resource): string[] =>
+    nodes.filter(
+      (node) => hasPlaceholder(node) || devicesThatCanFence(configuration, node, nodes).includes(device),
     );
+  const deviceToDelay = real[1] ?? real.find((device) => targetsOf(device).length === nodes.length);
   const canBothFence =
     (isOn(valueOf(configuration.corosync?.options, 'quorum.two_node')) && !quorumDeviceOf(configuration)) ||
     (nodes.length === 2 && valueOf(configuration.cib?.properties, 'no-quorum-policy') === 'ignore');
@@ -193,11 +191,11 @@ export const fenceRace: Rule = (configuration) => {
     devices.some(({ params }) => params.some(({ name, value }) => pattern.test(name) && /[1-9]/.test(value)));
   if (hasAny(/^pcmk_delay_max$/) || /[1-9]/.test(priorityDelayOf(configuration)?.value ?? '')) return [];
   // Fixed delays decide the race only if they differ between the servers.
-  const fixedDelays = real.flatMap(({ params }) =>
-    (nodes.length > 0 ? nodes : ['']).map(
+  const fixedDelays = real.flatMap((device) =>
+    (nodes.length > 0 ? targetsOf(device) : ['']).map(
       (node) =>
-        delaySecondsFor(node, valueOf(params, 'delay')) +
-        delaySecondsFor(node, valueOf(params, 'pcmk_delay_base')),
+        delaySecondsFor(node, valueOf(device.params, 'delay')) +
+        delaySecondsFor(node, valueOf(device.params, 'pcmk_delay_base')),
     ),
   );
   const [seconds = 0] = fixedDelays;

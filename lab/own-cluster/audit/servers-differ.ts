@@ -45,7 +45,8 @@ export function serversDiffer({ configurations: [first, ...otherServers] }: OwnC
         finding('servers-differ', 'warning', at, {
           message: `${other.file} does not have '${text}'${one.kind === 'drbd' ? ' in this section' : ''}.`,
           consequence: 'The cluster behaves differently after a failover.',
-          remedy: 'Use the same file on both servers.',
+          remedy:
+            'Make the files the same, except for lines that name a server. Only the first difference is shown.',
         }),
       );
   };

@@ -32,8 +32,8 @@ export function parseMessage(line: string): VagrantMessage | undefined {
 }
 
 /**
- * In a Windows path, `\n` may begin a name (`C:\nodes`) or be an escaped newline that ends the path. It is taken as a newline if the
- * text after the backslash matches this: CR LF, or LF followed by another newline, white space, a capital letter, "hint: " or the end.
+ * In a Windows path, `\n` may begin a name (`C:\nodes`) or be an escaped newline that ends the path. `\r\n` always ends it. `\n` does
+ * only if it is followed by `\n`, `\r`, white space, a capital letter, "hint: " or the end of the text.
  */
 const newlineAfterBackslash = String.raw`r\\n|n(?:\\[nr]|[\sA-Z]|hint: |$)`;
 const drive = String.raw`[A-Za-z]:(?=\\)`;

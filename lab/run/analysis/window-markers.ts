@@ -53,7 +53,7 @@ export function markersOf(
   // either after a power loss (`service-started`) or after a repair (`service-restarted`).
   const isRestart =
     (outageEnds === 'service-started' || outageEnds === 'service-restarted') && seen?.to === window.from;
-  // If the scenario expects a start after a reboot, and the cluster's state is unknown, assume that it was on the same server.
+  // If the cluster's state is unknown after such a power loss, assume that the service started on the same server.
   return seen === undefined || isRestart || (outageEnds === 'service-started' && state === undefined)
     ? markersWithoutTakeover(window, episode, events)
     : phasesOf(seen);
@@ -114,7 +114,7 @@ function markersWithoutTakeover(
   const [phases = []] = [
     wasUnblocked ? expectedPhases : [], // The event that the scenario expected has occurred.
     replicationOutage(events, episode), // DRBD gave up on its peer.
-    isOnlySlow ? [] : expectedPhases, // That event is missing. Blame the fault anyway, unless it is only a slow disk.
+    isOnlySlow ? [] : expectedPhases, // The expected event did not occur. Blame the fault anyway, unless it is a slow disk.
     hasFaultEnded ? untilFaultEnds() : [], // A fault ended during the stall, so blame the time until then on it.
     resyncPhases(events, episode),
   ].filter((each) => each.length > 0);

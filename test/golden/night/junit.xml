@@ -100,7 +100,7 @@ run 2 (20261122T010010Z-heartbeat-etch-apache-hard-haltserial-1): pass, stall 12
 run 1: the fabric ended while the scenario ran
 run 1, attempt 2: its record is missing</error>
       <system-out>verdict: unknown; no stall measured
-notice, infrastructure failure: no run could be measured
+notice, not judged: no run could be measured
 run 1 (20261122T011000Z-heartbeat-etch-apache-link-cut-broken-0): unknown, not measured: the fabric ended while the scenario ran
 run 1, attempt 2 (20261122T011010Z-heartbeat-etch-apache-link-cut-broken-1): unknown, not measured: its record is missing</system-out>
     </testcase>

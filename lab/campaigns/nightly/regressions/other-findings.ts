@@ -162,8 +162,8 @@ export function outsidePrediction({ runs }: CellFigures): NightFinding[] {
 }
 
 /**
- * Returns the checks that are unknown in all of tonight's runs, and in no accepted run. They need their own test, because a run
- * in which another check fails has the verdict `fail`, and so looks unchanged. (A summary's `failed` includes the unknown checks.)
+ * Returns the checks that are unknown in all of tonight's runs, and in no accepted run. Comparing verdicts would miss them in a
+ * cell that always fails, because its verdict stays `fail`. (A summary's `failed` includes the unknown checks.)
  */
 export function newlyUnknownChecks({ runs, history }: CellFigures): string[] {
   const unknownIn = ({ failed }: RunSummary): string[] =>

@@ -23,6 +23,23 @@ function readCsv(text: string): string[][] {
   return rows;
 }
 
+describe('the summary of a night', () => {
+  it('names a check that has become unknown in runs that were measured', () => {
+    const report = exampleNight();
+    const run = report.runs.find(({ broken }) => broken === null);
+    const key = report.night.attempts.find((attempt) => attempt.run === run?.id)?.cell;
+    const message = 'locks-kept is now unknown';
+    const findings = [
+      { kind: 'infrastructure' as const, weight: 'notice' as const, message, runs: [run?.id ?? ''] },
+    ];
+    const cells = report.judgement.cells.map((each) =>
+      each.cell === key ? { ...each, verdict: 'unknown' as const, findings } : each,
+    );
+    const changed = { ...report, judgement: { ...report.judgement, cells } };
+    expect(renderNightMarkdown(changed)).to.include('not judged: locks-kept is now unknown');
+  });
+});
+
 describe('CSV of a night', () => {
   it('is a row for each run and one for a cell without any, under documented columns', () => {
     const [head = [], ...rows] = readCsv(renderNightCsv(exampleNight()));
