@@ -22,7 +22,7 @@ const interceptedCalls = ['ppoll', 'pthread_cond_wait', 'pthread_cond_timedwait'
 
 /**
  * Runs a tiny guest in virtual time, and checks that the plugin controls the guest's clock, QEMU's threads and disk flushes.
- * The plugin is called the gate, because it stops the guest at a given time until it is told to let it continue.
+ * The plugin is called the gate, because it holds the guest at a given time until lab releases it.
  * @param folder the folder that contains the plugin; only tests override it
  */
 export async function testClockPlugin(folder?: string): Promise<{ version: number } | { why: string }> {
