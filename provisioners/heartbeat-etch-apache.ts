@@ -7,7 +7,7 @@ import { periodPlan } from './heartbeat-etch-apache/period.ts';
 import { settings, validate } from './heartbeat-etch-apache/settings.ts';
 import type { ClusterModel, HealthCheck } from './model/cluster-model.ts';
 import { addressPart, mountPart, partCheckedBy } from './model/parts.ts';
-import { filesOn } from './model/replicas.ts';
+import { replicaFileReader } from './model/replicas.ts';
 import { stackOf } from './model/stack-of.ts';
 import { commonService, volumeOf } from './parts/cluster/machines.ts';
 import { checkThat } from './parts/guest/conditions.ts';
@@ -67,9 +67,13 @@ function cluster(values: Settings): ClusterModel {
         ],
         packages: ['apache2'],
         daemons: [{ process: 'apache2', service: 'apache2' }],
-        starts: (on) => [phase('address', { on }), ...storagePhases(on, 'apache2'), phase('serve', { on })],
+        starts: (on) => [
+          phase('address', { on }),
+          ...storagePhases(on, { nextResource: 'apache2' }),
+          phase('serve', { on }),
+        ],
         clients: webClients(web, values),
-        stored: filesOn(layout, (path) => `${layout.documentRoot}${path}`),
+        readRecordsOnServers: replicaFileReader(layout, (path) => `${layout.documentRoot}${path}`),
       },
     ],
     health: async (lab, options) => (options.thorough ? await alertArrived(lab, options) : []),

@@ -86,13 +86,13 @@ function cluster(values: Settings): ClusterModel {
         // The NFS server starts before the iSCSI target, so its start adds to the clients' wait.
         starts: (on) => [
           phase('address', { on }),
-          ...storagePhases(on, 'nfs-kernel-server'),
+          ...storagePhases(on, { nextResource: 'nfs-kernel-server' }),
           ...(ha
             ? [phase('nfs', { on }), phase('serve', { on, ends: [['serving', 'iscsi-target']] })]
             : [phase('serve', { on })]),
         ],
         clients: lunClients(values),
-        stored: storedInLuns(ha),
+        readRecordsOnServers: storedInLuns(ha),
       },
     ],
     health: (lab, { signal }) => serverHealth(lab, values, signal),

@@ -126,7 +126,7 @@ function vmService(values: Settings): ServiceModel {
     daemons: [],
     // The phases of a start on the server `on`. The resource script announces the address before it boots the virtual machine.
     starts: (on) => [
-      ...storagePhases(on, 'vm'), // Promotion and mount. They are over when heartbeat starts the next script, which is called vm.
+      ...storagePhases(on, { nextResource: 'vm' }),
       // An event of either of these two kinds ends the phase.
       phase('address', { on, ends: [['address-announced'], ['address-holder']] }),
       phase('boot', { on, governedBy: 'the kernel of the virtual machine' }),
@@ -136,7 +136,7 @@ function vmService(values: Settings): ServiceModel {
     terms: (takeover) => vmTerms(takeover, values),
     clients: webClients(web, values),
     // How to read the writers' records back from each replica, without the virtual machine.
-    stored: replicaReader(layout, (writers) =>
+    readRecordsOnServers: replicaReader(layout, (writers) =>
       printFromDisk(
         diskImage,
         writers.map(({ path }) => `${guestWebRoot}${path}`),

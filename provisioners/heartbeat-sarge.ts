@@ -56,7 +56,7 @@ function cluster(values: Settings): ClusterModel {
         whileActive: nfs4Times && allowsReclaim(layout.mountPoint, nfs4Times),
         starts: (on) => [
           phase('address', { on }),
-          ...storagePhases(on, 'nfs-kernel-server'),
+          ...storagePhases(on, { nextResource: 'nfs-kernel-server' }),
           phase('serve', { on }),
         ],
       },

@@ -62,10 +62,10 @@ function cluster(values: Settings): ClusterModel {
     intervalMs: numberSetting(values, 'probe.intervalMs'),
     attach: () => clientMountCommand(values),
   });
-  // Unless nfsserver=agent, nfsd is cloned. `shared` lets the health check accept it on the standby too.
+  // With `--set nfsserver=agent`, nfsd runs only on the active server. Otherwise it runs on both.
   const parts = nfs.parts.map((part) => ({
     ...part,
-    shared: part === nfsdPart && values['nfsserver'] !== 'agent',
+    allowedOnStandby: part === nfsdPart && values['nfsserver'] !== 'agent',
   }));
   return {
     manager: pacemaker(values, {

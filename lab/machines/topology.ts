@@ -148,7 +148,7 @@ export function prefixOf(value: string): number {
   return Number(value.split('/')[1] ?? 32);
 }
 
-/** Finds a node or its machine by name. @throws UsageError that suggests similar names */
+/** Returns the node with this name. @throws UsageError that suggests similar names */
 export function nodeNamed<T extends { name: string }>(nodes: readonly T[], name: string): T {
   const found = nodes.find((node) => node.name === name);
   if (found !== undefined) return found;

@@ -84,8 +84,16 @@ export function isUnreliableFenceAgent(type: string): boolean {
 export function fencingLevelsOf({ cib }: Configuration, node: string): string[][] {
   const isNode = (name: string) => name.toLowerCase() === node.toLowerCase();
   const matches = (pattern: string) => pattern !== '' && unlessThrows(() => new RegExp(pattern).test(node));
+  const nodeAttributes = descendantsOf(cib?.configuration, 'node')
+    .filter((each) => isNode(attribute(each, 'uname')))
+    .flatMap((each) => descendantsOf(each, 'nvpair'))
+    .map((pair) => `${attribute(pair, 'name')}=${attribute(pair, 'value')}`);
+  const isForNode = (level: Element) =>
+    isNode(attribute(level, 'target')) ||
+    matches(attribute(level, 'target-pattern')) ||
+    nodeAttributes.includes(`${attribute(level, 'target-attribute')}=${attribute(level, 'target-value')}`);
   return descendantsOf(cib?.configuration, 'fencing-level')
-    .filter((each) => isNode(attribute(each, 'target')) || matches(attribute(each, 'target-pattern')))
+    .filter(isForNode)
     .toSorted((a, b) => Number(attribute(a, 'index')) - Number(attribute(b, 'index')))
     .map((each) => attribute(each, 'devices').split(','));
 }
@@ -100,6 +108,10 @@ export function delaySecondsFor(node: string, value = '0'): number {
 export function devicesThatCanFence(configuration: Configuration, node: string, nodes: string[]): Resource[] {
   const others = nodes.filter((each) => each !== node);
   const locations = locationsOf(configuration);
+  // In an opt-in cluster, a device needs a location constraint. One with a pattern or a set may cover it.
+  const isOptIn =
+    !isOn(valueOf(configuration.cib?.properties, 'symmetric-cluster') ?? 'true') &&
+    locations.every((each) => attribute(each, 'rsc') !== '');
   const able = resourcesOf(configuration, 'fence').filter((device) => {
     const { type, params } = device;
     const ids = [device, ...device.parents].map(({ id }) => id);
@@ -114,8 +126,9 @@ export function devicesThatCanFence(configuration: Configuration, node: string, 
     const isListed =
       (valueOf(params, 'pcmk_host_check') ?? 'static-list') !== 'static-list' ||
       (named?.some((each) => each === node.toLowerCase() || hasPlaceholder(each)) ?? true);
+    const own = locations.filter((each) => ids.includes(attribute(each, 'rsc')));
     const isBanned = (other: string): boolean =>
-      locations.some((each) => ids.includes(attribute(each, 'rsc')) && bans(each, other));
+      (isOptIn && own.length === 0) || own.some((each) => bans(each, other));
     return (
       isListed &&
       !isUnreliableFenceAgent(type) &&
@@ -130,7 +143,7 @@ export function devicesThatCanFence(configuration: Configuration, node: string, 
 }
 
 /** Returns true if a location constraint always bans its resource from a node. Of rules, only comparisons of node names count. */
-function bans(location: Element, node: string): boolean {
+export function bans(location: Element, node: string): boolean {
   const matches = ({ tag, attributes, children }: Element): boolean => {
     if (tag === 'rule')
       return attributes['boolean-op'] === 'or'

@@ -47,7 +47,7 @@ const detectionReason = 'no server took over until the lost server was declared 
 /** Returns the shorter detection times that the settings allow, least risky first; empty if detection is already fast. */
 export function shorterDetections(settings: Settings): Detection[] {
   const { deadtime, token } = settings;
-  // A twin's settings show that it has a fence device, but not whether fencing works. So its `risk` allows for either case.
+  // A twin's settings show that it has a fence device, but not whether fencing works. So the warning for a twin names both outcomes.
   const mayFence = Object.keys(settings).some((name) => /^(?:fence|sbd)\./.test(name));
   const consequence =
     settings['fencing'] === 'host'
@@ -80,7 +80,7 @@ export function shorterDetections(settings: Settings): Detection[] {
       }));
   }
   if (typeof token !== 'number') return [];
-  return [Math.round(token / 2), minTokenMs]
+  return [...new Set([Math.round(token / 2), minTokenMs])]
     .filter((to) => to >= minTokenMs && to < token)
     .map((to) => ({
       ...change('token', token, to, 'consensus' in settings ? [`consensus=${consensusMs(to)}`] : []),
@@ -177,7 +177,7 @@ export function timeoTuning(
 
 /**
  * Returns after how many seconds a client retransmits a request, up to `untilSeconds`. Each pause is one timeo longer than the
- * last, until (retrans + 1) × timeo has passed. Then a hard mount starts over and a soft mount gives up (net/sunrpc/xprt.c).
+ * last, until the major timeout after (retrans + 1) × timeo. Then a hard mount starts over and a soft mount gives up (net/sunrpc/xprt.c).
  */
 function retransmissionTimes(
   options: readonly string[],
@@ -187,12 +187,12 @@ function retransmissionTimes(
   const retrans = Number(options.findLast((option) => option.startsWith('retrans='))?.split('=')[1] ?? 2);
   const isSoft = options.findLast((option) => /^(?:hard|soft|softerr)$/.test(option))?.startsWith('soft');
   const times: number[] = [];
-  // `at`, `pause` and `roundStart` are in units of timeo.
-  for (let at = 1, pause = 1, roundStart = 0; at * timeoSeconds <= untilSeconds; at += pause) {
-    const isMajorTimeout = at - roundStart > retrans;
-    if (isMajorTimeout && isSoft === true) break;
+  // `at` and `pause` are in units of timeo.
+  for (let at = 1, pause = 1; at * timeoSeconds <= untilSeconds; at += pause) {
+    const sinceMajorTimeout = at % (retrans + 1);
+    if (sinceMajorTimeout === 0 && isSoft === true) break;
     times.push(at * timeoSeconds);
-    [pause, roundStart] = isMajorTimeout ? [1, at] : [pause + 1, roundStart];
+    pause = sinceMajorTimeout === 0 ? 1 : Math.min(pause + 1, retrans + 1 - sinceMajorTimeout);
   }
   return times;
 }

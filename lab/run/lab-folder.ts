@@ -20,7 +20,7 @@ export const LabDescription = z.strictObject({
   name: folderName,
   stack: z.string(),
   ownStack: OwnStack.optional(),
-  /** For a user's stack: a hash of its plan and machines with these settings. Absent in older labs. */
+  /** A hash of the stack's plan and machines with these settings. Absent in older labs. */
   builtFrom: z.string().optional(),
   edition: z.enum(['period', 'current']),
   provider: z.enum(['qemu', 'virtualbox', 'libvirt']),

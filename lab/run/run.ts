@@ -44,14 +44,14 @@ export async function up(
  * Attaches to a running lab, even if it is not healthy or some of its machines are off.
  * @throws UsageError if there is no such lab, InfrastructureError if it is not running
  */
-export async function attach(spec: LabSpec, signal: AbortSignal): Promise<Lab> {
+export async function attach(spec: LabSpec, signal: AbortSignal): Promise<Lab & Disposable> {
   const nameOption = spec.name === spec.stack.name ? '' : ` --name ${spec.name}`;
   const hint = `start it with: lab up ${shellQuote(spec.ownStack?.file ?? spec.stack.name)}${nameOption}`;
   const stored = await readLabJson(directoryOf(spec));
   if (stored === undefined) throw new UsageError(`there is no lab '${spec.name}'`, hint);
   const lab = await spec.provider.attach(labRequestOf(spec), signal, { evenBroken: true });
   if (lab === undefined) throw new InfrastructureError(`lab '${spec.name}' is not running`, hint);
-  return lab;
+  return Object.assign(lab, { [Symbol.dispose]: lab.close.bind(lab) });
 }
 
 /** Injects a fault by hand into a running lab. The next command that needs a healthy lab restores it. */
@@ -78,12 +78,8 @@ export async function onRunningLab<T>(
   work: (lab: Lab) => Promise<T>,
 ): Promise<T> {
   return await withLock(directoryOf(spec), purpose, async () => {
-    const lab = await attach(spec, signal);
-    try {
-      return await work(lab);
-    } finally {
-      lab.close();
-    }
+    using lab = await attach(spec, signal);
+    return await work(lab);
   });
 }
 

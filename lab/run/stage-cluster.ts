@@ -47,8 +47,9 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
   // The stack's default timeouts for the waits below.
   const { takeoverMs, redundancyMs, failbackMs } = stack.patience(settings);
   /**
-   * Asks repeatedly which servers are active, until `accept` returns a result. Events give an early guess at the answer. If
-   * `isWorthPolling` accepts that guess, it asks at once; otherwise at least every 30 s, and at the deadline that `dueMs` returns.
+   * Polls the servers for the list of active ones, until `accept` returns a result. A poll happens at least every 30 s.
+   * @param options.isWorthPolling gets the servers that are active according to the events so far; true triggers a poll at once
+   * @param options.dueMs returns the time of an additional poll
    */
   const untilActive = <T>(
     what: string,

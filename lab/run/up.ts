@@ -159,7 +159,8 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
       schema: 1,
       name: spec.name,
       stack: spec.stack.name,
-      ...(spec.ownStack === undefined ? {} : { ownStack: spec.ownStack, builtFrom: buildHash(spec) }),
+      ...(spec.ownStack === undefined ? {} : { ownStack: spec.ownStack }),
+      builtFrom: buildHash(spec),
       edition: spec.edition,
       provider: spec.provider.name,
       settings: buildSettingsOf(spec.settings),
@@ -235,14 +236,13 @@ async function untilHealthy(
   return await progress.step('wait until it is healthy', () => unlessBroken(lab.broken, signal, wait));
 }
 
-/** Notices an edit of a user's stack that only matters with the current settings, such as `recommended=on`. */
+/** Returns a hash that changes if an update of `lab`, or an edit of the user's stack, would build a different cluster. */
 function buildHash(spec: LabSpec): string {
   const { topology, platform } = labRequestOf(spec);
   const secrets = Object.fromEntries(spec.stack.secretNames.map((name) => [name, name]));
-  return shortHash(
-    JSON.stringify([spec.stack.plan(spec.edition, spec.settings, secrets), topology, platform]),
-    64,
-  );
+  const { sections } = spec.stack.plan(spec.edition, buildSettingsOf(spec.settings), secrets);
+  const steps = sections.flatMap(({ steps }) => steps.map((step) => ({ ...step, title: '', why: '' })));
+  return shortHash(JSON.stringify([steps, topology, platform]), 64);
 }
 
 function sameLab(stored: LabDescription, spec: LabSpec): boolean {

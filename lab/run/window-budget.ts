@@ -7,7 +7,7 @@ import { timingOf } from './predict-window.ts';
 import type { LabSpec } from './spec.ts';
 import type { OpenedWindow } from './stage.ts';
 
-/** Returns the longest stall that passes. In virtual time, the measured `phases` are used to calculate a second, lower limit. */
+/** Returns the longest stall that passes. In virtual time, the measured `phases` give a second limit, and the lower one applies. */
 export function budgetOf(
   window: OpenedWindow,
   { stack, settings, maxStallSeconds = stack.maxStallSeconds }: LabSpec,

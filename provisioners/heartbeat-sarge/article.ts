@@ -19,7 +19,7 @@ const machines = Topology.parse({
 export const article: Article = {
   title: 'Einen hoch-verfügbaren NFS Server aufsetzen (Setting Up A Highly Available NFS Server)',
   author: 'Falko Timme',
-  date: '03/07/2006',
+  date: '2006',
   language: 'de',
   platform: debianSarge,
   topology: (settings) => withSerialLine(machines, settings),

@@ -156,7 +156,7 @@ export interface ServiceModel {
   /** The machines that use the service (default: all clients). */
   clientNames?: readonly string[];
   /** Reads the writers' records on the servers; absent if they write none. */
-  stored?: ReplicaReader | undefined;
+  readRecordsOnServers?: ReplicaReader | undefined;
 }
 
 export type ReplicaReader = (
@@ -200,8 +200,7 @@ export interface Reading<T> {
  * (`found`), or undefined if the server's configuration does not use the part.
  */
 export interface Part extends Reading<{ here: boolean; found: string } | undefined> {
-  /** Set if a standby may have this part too. */
-  shared?: boolean;
+  allowedOnStandby?: boolean;
 }
 
 /** `thorough` adds slow checks, such as test writes. A health check does not throw if a node fails to respond. */

@@ -39,14 +39,14 @@ export function mountPart(directory: string, device?: string): Part {
   );
 }
 
-/** Returns a command that succeeds if a program listens on a TCP port. In /proc/net/tcp, the state LISTEN is `0A`. */
+/** Returns a grep command that matches if a program listens on a TCP port. In /proc/net/tcp, the state LISTEN is `0A`. */
 export function listensCommand(port: number, grepFlags = '-s'): string {
   const pattern = `:${port.toString(16).toUpperCase().padStart(4, '0')} 0*:0000 0A `;
   return `grep ${grepFlags} ${shellQuote(pattern)} /proc/net/tcp /proc/net/tcp6`;
 }
 
-/** Returns a part that is present while a TCP port is open. It is `shared`, because the daemon may run on all servers. */
+/** Returns a part that is present while a TCP port is open. The daemon may run on all servers. */
 export function portPart(port: number): Part {
   const messages = [`port ${port} open`, `port ${port} closed`] as const;
-  return { ...partCheckedBy(`port${port}`, listensCommand(port), / 0A /, messages), shared: true };
+  return { ...partCheckedBy(`port${port}`, listensCommand(port), / 0A /, messages), allowedOnStandby: true };
 }

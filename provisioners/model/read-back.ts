@@ -73,7 +73,7 @@ async function readService(
     const readErrors = byClients.filter((each) => typeof each === 'string');
     // With two active servers, report the replicas as unread: the clients may have read the side that will be discarded.
     if (more.length > 0) return withoutReplicas('several servers are active', contents, readErrors);
-    const readFromReplicas = service.stored;
+    const readFromReplicas = service.readRecordsOnServers;
     const fromReplicas = await readFromReplicas?.(lab, server, writers, signal);
     return {
       ...fromReplicas,

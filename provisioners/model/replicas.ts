@@ -58,7 +58,7 @@ export function relativeToMount(path: string, { mountPoint }: { mountPoint: stri
  * Returns a function that reads the writers' files from a replicated file system.
  * @param onServer converts a path on a client to the path on the server
  */
-export function filesOn(
+export function replicaFileReader(
   replica: Replica & { mountPoint: string },
   onServer: (path: string) => string,
 ): ReplicaReader {

@@ -60,19 +60,19 @@ function sectionOf(text: string, name: string): string {
   return section?.slice(header.length).trim() ?? '';
 }
 
-/** A server is `active` with all parts, and `idle` with only `shared` ones. It may be idle and Primary, as DRBD can allow two primaries. */
+/** A server is `active` with all parts, and `idle` with only those allowed on a standby. An idle server may be Primary, as DRBD can allow two primaries. */
 function serviceStateOf(
   { parts, minors }: ServiceModel,
   output: Output,
 ): { active: boolean; idle: boolean; found: string } {
   const seen = parts.flatMap((part) => {
     const state = part.read(output);
-    return state === undefined ? [] : [{ ...state, shared: part.shared === true }];
+    return state === undefined ? [] : [{ ...state, allowedOnStandby: part.allowedOnStandby === true }];
   });
   const roles = minors.map((minor) => parseProcDrbd(output('drbd'), minor)?.role ?? 'unconfigured');
   return {
     active: seen.every(({ here }) => here) && roles.every((role) => role === 'Primary'),
-    idle: seen.every(({ here, shared }) => shared || !here),
+    idle: seen.every(({ here, allowedOnStandby }) => allowedOnStandby || !here),
     found: [...seen.map(({ found }) => found), ...roles.map((role) => `DRBD ${role}`)].join(', '),
   };
 }

@@ -122,7 +122,7 @@ function serviceOf(
     ],
     starts: (on) => startsOf(layout, manager, on),
     clients: clientSetup.model(settings),
-    stored: clientSetup.records && storedRecords(layout, clientSetup.records),
+    readRecordsOnServers: clientSetup.records && storedRecords(layout, clientSetup.records),
   };
 }
 

@@ -92,7 +92,7 @@ function milliseconds(name: string, description: string, fallback: number, optio
 
 function seconds(name: string, description: string, fallback: number, option?: Option): Tunable {
   const setting = { name, description, unit: 's', schema: wholeSecondsBetween(Math.min(1, fallback), 3600) };
-  return tunable(withDefault(setting, Number(option?.value ?? fallback)), option);
+  return tunable(withDefault(setting, secondsOf(option?.value ?? String(fallback))), option);
 }
 
 /** Returns the options of corosync.conf whose names match, with the section prefix removed. */

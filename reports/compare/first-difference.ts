@@ -14,11 +14,8 @@ export interface FirstDifference {
  * Compares what happened in two runs of the same experiment, to the microsecond.
  * @returns `identical`, or the first difference; null if the stacks or scenarios differ, or a run was not in virtual time
  */
-export function firstDifferenceOf(
-  a: RunRecord | null,
-  b: RunRecord | null,
-): 'identical' | FirstDifference | null {
-  if (a?.accelerator !== 'virtual' || b?.accelerator !== 'virtual') return null;
+export function firstDifferenceOf(a: RunRecord, b: RunRecord): 'identical' | FirstDifference | null {
+  if (a.accelerator !== 'virtual' || b.accelerator !== 'virtual') return null;
   // All runs of a hunt share the scenario name `tryName`, so such a run is compared with any scenario.
   const mayBeSame = a.scenario === b.scenario || [a.scenario, b.scenario].includes(tryName);
   if (a.stack !== b.stack || !mayBeSame) return null;

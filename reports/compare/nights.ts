@@ -8,6 +8,7 @@ import {
   flatVersions,
   hostWarning,
   pairOf,
+  wasReadBack,
   type Difference,
   type RunComparison,
   type SecondsPair,
@@ -151,9 +152,6 @@ function countsOf(key: string, { night, runs }: ComparedNight, measured: RunSumm
 
 /** The times of a run without a verdict are unreliable, e.g. because the host was too busy. */
 const isJudged = ({ verdict }: RunSummary): boolean => verdict !== 'unknown';
-
-const wasReadBack = ({ lost, failed }: RunSummary): boolean =>
-  lost !== null && failed.find(({ name }) => name === 'no-acknowledged-write-lost')?.verdict !== 'unknown';
 
 /** Returns the median stall of a window, by default the first. */
 function medianOf(runs: readonly RunSummary[], window?: string) {

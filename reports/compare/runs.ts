@@ -99,7 +99,9 @@ export function hostWarning(a: string, b: string): string[] {
 
 function sideOf(summary: RunSummary) {
   const { id: run, stack, edition, scenario, startedAt, hostClass, provider } = summary;
-  const { broken, lost, damaged, lock } = summary;
+  const { broken, lock } = summary;
+  const unlessUnchecked = (count: number | null) => (count === 0 && !wasReadBack(summary) ? null : count);
+  const [lost, damaged] = [unlessUnchecked(summary.lost), unlessUnchecked(summary.damaged)];
   const result = { verdict: shownVerdict(summary), broken, lost, damaged, lock };
   return { run, stack, edition, scenario, startedAt, hostClass, provider, ...result };
 }
@@ -156,3 +158,6 @@ export function flatVersions(versions: RunRecord['versions']): Record<string, st
     ),
   );
 }
+
+export const wasReadBack = ({ lost, failed }: RunSummary): boolean =>
+  lost !== null && failed.find(({ name }) => name === 'no-acknowledged-write-lost')?.verdict !== 'unknown';

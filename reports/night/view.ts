@@ -43,15 +43,9 @@ export function nightView(report: NightReport) {
       scenarios.map((name) => cells.find((each) => each.row === row && each.cell.scenario === name)),
     cells,
     regressed: cells.filter(({ judged }) => judged.verdict === 'regressed'),
-    /** Cells that did not regress, but have an improvement or a notice. Runs that are missing or broke are in `gaps` instead. */
+    /** Cells that did not regress, but have an improvement, or a notice that `gaps` does not already show. */
     noticed: cells.filter(
-      ({ judged, findings, measured }) =>
-        judged.verdict !== 'regressed' &&
-        findings.some(({ kind, runs }) =>
-          kind === 'infrastructure'
-            ? measured.some(({ summary }) => runs.includes(summary?.id ?? ''))
-            : kind !== 'not-run',
-        ),
+      (cell) => cell.judged.verdict !== 'regressed' && cell.findings.some((each) => !isAboutGap(each, cell)),
     ),
     gaps: gapsOf(cells, report),
     /** Settings, packages and providers that differ from the accepted history; the change that affects the most cells comes first. */
@@ -59,6 +53,12 @@ export function nightView(report: NightReport) {
       .map((change) => ({ change, cells: cells.filter(({ judged }) => judged.suspects.includes(change)) }))
       .sort((a, b) => b.cells.length - a.cells.length),
   };
+}
+
+/** Returns true if a finding only concerns runs that were skipped, broke, or have no record. */
+function isAboutGap({ kind, runs }: NightFinding, { measured }: { measured: RunView[] }): boolean {
+  const concernsMeasuredRun = measured.some(({ summary }) => runs.includes(summary?.id ?? ''));
+  return kind === 'not-run' || (kind === 'infrastructure' && !concernsMeasuredRun);
 }
 
 function gapsOf(cells: readonly CellView[], { unreadable: unusableRecords }: NightReport): Gap[] {
@@ -79,7 +79,8 @@ function gap(kind: Gap['kind'], name: string, runs: string, why: string): Gap {
 
 function cellView(cell: NightCell, id: string, report: NightReport) {
   const { night, judgement } = report;
-  const judged = judgement.cells.find((each) => each.cell === cell.key) ?? notJudged(cell.key);
+  const judged = judgement.cells.find((each) => each.cell === cell.key);
+  if (judged === undefined) throw new TypeError(`${cell.key} has no judgement`);
   const runs = night.attempts
     .filter((attempt) => attempt.cell === cell.key)
     .map((attempt) => runView(attempt, report));
@@ -128,20 +129,6 @@ function runView(attempt: Attempt, report: NightReport) {
 function relativeOnly(address: string | undefined): string | null {
   if (address === undefined || address === '') return null;
   return /^(?:[a-z][a-z0-9+.-]*:|[/\\]|[\s\p{Cc}])/iu.test(address) ? null : address;
-}
-
-/** Returns a placeholder for a missing judgement. Its verdict is `unknown`, so that the cell cannot pass as unchanged. */
-function notJudged(cell: string): CellJudgement {
-  return {
-    cell,
-    verdict: 'unknown',
-    findings: [],
-    now: [],
-    before: [],
-    shift: null,
-    phase: null,
-    suspects: [],
-  };
 }
 
 /** A verdict as a word, and as a symbol that can be read without colour. */

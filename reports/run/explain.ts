@@ -148,11 +148,12 @@ function explainWindow(window: Window, record: RunRecord): ExplainedWindow {
 
 function longestStallSentence(window: Window, stall: Window['stalls'][number] | undefined): string {
   if (window.stallSeconds === null || stall === undefined) return 'No write was acknowledged in this window.';
-  if (window.stallSeconds === 0) return 'No write stalled.';
+  const scope = window.stalls.some(({ seconds }) => seconds > stall.seconds) ? ' on the main service' : '';
+  if (window.stallSeconds === 0) return `No write stalled${scope}.`;
   const length = exactSeconds(window.stallSeconds);
   return isStallUnfinished(window)
-    ? `${stall.client} stalled longest: at least ${length}, from ${moment(stall.startMs)} to the end of the window.`
-    : `${stall.client} stalled longest: ${length}, from ${moment(stall.startMs)} to ${moment(stall.endMs)}.`;
+    ? `${stall.client} stalled longest${scope}: at least ${length}, from ${moment(stall.startMs)} to the end of the window.`
+    : `${stall.client} stalled longest${scope}: ${length}, from ${moment(stall.startMs)} to ${moment(stall.endMs)}.`;
 }
 
 /** Describes the hardware that was modelled, for a run in virtual time. */

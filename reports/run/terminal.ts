@@ -79,7 +79,7 @@ function storyAndExcerpts(
 /** The verdict, what happened, and every check that did not pass. */
 function headLines(record: RunRecord, { width, paint }: Screen): string[] {
   const verdict = shownVerdict(record);
-  // Checks that the summary explains are listed by name only. After an infrastructure failure, they are not listed at all.
+  // If the summary already explains a check, list only its name. After an infrastructure failure, leave out the name too.
   const checks = checksNotPassed(record);
   const summarised = record.broken === null ? checks.filter(({ isInSummary }) => isInSummary) : [];
   const [first = '', ...rest] = verdictSentences(record);

@@ -207,14 +207,14 @@ function harmSentences(record: RunRecord): string[] {
   ].map(sentence);
 }
 
-const skipsFlushes = /(?:fsync|synchronous.commit|flush[\w-]*)=(?:off|no|[02])\b|nobarrier/;
+const unsafeSetting = /protocol=A|(?:fsync|synchronous.commit|flush[\w-]*)=(?:off|no|[02])\b|nobarrier/;
 
 /** Says where to look for a loss that no event explains. */
 function lossHint(record: RunRecord): string {
   const protocol = record.settings['drbd.protocol'];
-  if (protocol === 'A')
+  if (protocol === 'A' && lostByCrash(factsOf(record)))
     return `${settingOf(record, ['drbd.protocol']) ?? ''} acknowledges writes before the peer has them`;
-  const [unsafe] = Object.entries(record.settings).find((each) => skipsFlushes.test(each.join('='))) ?? [];
+  const [unsafe] = Object.entries(record.settings).find((each) => unsafeSetting.test(each.join('='))) ?? [];
   if (unsafe !== undefined) return `the events do not show why. See ${settingOf(record, [unsafe]) ?? ''}`;
   const isNfs = 'nfs.mountOptions' in record.settings;
   const suspect = isNfs ? 'a cache, such as an async export' : 'a cache, or a script that replaces data';
@@ -233,11 +233,8 @@ const wasFailbackHarmful = (record: RunRecord): boolean =>
   );
 
 /** Says for how long during a stall no server could have served safely, which is not the cluster's fault; empty if under a second. */
-export function unavoidableStallSentence(
-  window: Window | undefined,
-  record: Pick<RunRecord, 'events'>,
-): string {
-  const stall = window?.stalls.find(({ client }) => client === window.worst);
+export function unavoidableStallSentence(window: Window, record: Pick<RunRecord, 'events'>): string {
+  const stall = window.stalls.find(({ client }) => client === window.worst);
   const seconds = stall === undefined ? 0 : secondsWithoutSafeServer(historyOf(record), stall);
   return seconds < 1 ? '' : `For ${shortSeconds(seconds)} of it, no server could have served safely.`;
 }

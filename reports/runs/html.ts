@@ -85,10 +85,13 @@ function distributionSection(summary: RepeatSummary, i: number): Html {
     found === null
       ? ['0', '–', '–', '–', '–']
       : [found.count, ...[found.median, found.worst, found.spread, found.least].map(shortSeconds)];
-  const tables = windows.map(({ name, stallSeconds, phases }) => {
+  const tables = windows.map(({ name, stallSeconds, open, phases }) => {
     const head = [capitalised(name), 'Runs', 'Median', 'Worst', 'Spread (IQR)', 'Best'];
     const phaseRows = phases.map((phase) => [phaseLabel(phase.name), ...figures(phase.seconds)]);
-    const rows = [['stall', ...figures(stallSeconds)], ...phaseRows];
+    const rows = [
+      [open === 0 ? 'stall' : `stall (${open} unfinished)`, ...figures(stallSeconds)],
+      ...phaseRows,
+    ];
     return table(`Stalls in ${name}`, head, rows, { numeric: [1, 2, 3, 4, 5] });
   });
   return h`<section aria-labelledby="repeats-${i}"><h2 id="repeats-${i}">${scenario} on ${stack}, ${counted(runs.length, 'run')}</h2>${tables}</section>`;

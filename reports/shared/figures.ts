@@ -58,11 +58,6 @@ export function signedSeconds(seconds: number): string {
   return `${seconds > 0 ? '+' : '-'}${text}`;
 }
 
-/** The value below which the given share of sorted values lies (nearest rank). */
-export function quantile(sorted: readonly number[], share: number): number | undefined {
-  return sorted[Math.min(sorted.length - 1, Math.max(0, Math.ceil(share * sorted.length) - 1))];
-}
-
 export function capitalised(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }

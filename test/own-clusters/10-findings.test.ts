@@ -74,6 +74,7 @@ const good: Record<string, Files> = {
       .map((name) => [`examples/${name}`, filesOf(name)]),
   ),
   'a watchdog that waits for the quorum device': withVote(35),
+  'that watchdog timeout with a unit': { ...withVote(35), 'etc/default/sbd': 'SBD_WATCHDOG_TIMEOUT=35s\n' },
   heartbeat,
   pacemaker,
   nfs,

@@ -92,7 +92,15 @@ const cases: Record<string, [Files, ...string[]]> = {
     ),
     'fence-race crm.txt:14',
   ],
-  'a delay as long as the timeout': [longDelay, 'fence-delay-eats-timeout! crm.txt:18'],
+  'a delay as long as the timeout': [longDelay, 'fence-delay-eats-timeout crm.txt:18'],
+  'that delay in Pacemaker 2.1.5': [
+    { ...longDelay, 'packages.txt': 'pacemaker-2.1.5-1.el9' },
+    'fence-delay-eats-timeout! crm.txt:18',
+  ],
+  'a delay only on a device that cannot switch a server off': [
+    crm(/$/, 'primitive dump stonith:fence_kdump params pcmk_delay_max=5\n', crm('delay=4', 'delay=0')),
+    'fence-race crm.txt:14',
+  ],
   'that delay in Pacemaker 2.1.6': [{ ...longDelay, 'packages.txt': 'pacemaker-2.1.6-1.el9' }],
   auto_tie_breaker: [corosync('two_node', 'auto_tie_breaker'), 'votes! corosync.conf:25'],
   'quorum that is ignored': [plus('property no-quorum-policy=ignore'), 'ignores-quorum crm.txt:18'],
@@ -417,6 +425,25 @@ describe('the rules of the audit', () => {
       /$/,
       `pcs stonith create kd fence_kdump\n${levels.map((each) => `pcs stonith level add ${each}\n`).join('')}`,
     );
+  const levelForRack = (rack: number) =>
+    plus(
+      `node 1: DB_1.example.com attributes rack=1\nnode 2: DB_2.example.com\nprimitive dump stonith:fence_kdump\nfencing_topology attr:rack=${rack} dump`,
+    );
+  const withFallback = (fallbackDelay: string, firstDelay: string) =>
+    plus(
+      `primitive pdu stonith:fence_apc params ip=192.0.2.8 username=a pcmk_host_list=DB_1.example.com ${fallbackDelay}\nfencing_topology DB_1.example.com: ipmi1 pdu`,
+      crm('delay=4', ` ${firstDelay}`),
+    );
+  const optIn = plus('property symmetric-cluster=false');
+  const keepalived = filesOf('keepalived');
+  const withRouterIds = (...ids: number[]): Files =>
+    Object.assign(
+      {},
+      ...ids.map((id, n) =>
+        below(`web${n + 1}`, edited(keepalived, 'keepalived.conf', '_id 51', `_id ${id}`)),
+      ),
+    ) as Files;
+  const promoting = (command: string) => edited(keepalived, 'start.sh', /^until[^]*done/m, command);
   const notes: [string, Files, Files][] = [
     ['one-link', edited(heartbeat, 'ha.cf', 'eth0 eth1', 'eth0'), heartbeat],
     ['clients-unwatched', heartbeat, withIpfail],
@@ -429,6 +456,16 @@ describe('the rules of the audit', () => {
     ['no-fencing', crm(/primitive ipmi2.*\n.*/, '', withoutHostLists), withoutHostLists],
     ['no-fencing', withLevels('kdump,power-nfs1'), withLevels('kdump power-nfs1')],
     ['no-fencing', withLevels('kdump'), withLevels('power-nfs1')],
+    ['fence-race', withFallback('pcmk_delay_base=5s', 'delay=0'), withFallback('', 'delay=4')],
+    ['no-fencing', levelForRack(1), levelForRack(2)],
+    [
+      'no-fencing',
+      optIn,
+      plus('location a ipmi1 0: DB_2.example.com\nlocation b ipmi2 0: DB_1.example.com', optIn),
+    ],
+    ['servers-differ', withRouterIds(52, 53), withRouterIds(52, 52)],
+    ['never-promoted', promoting('true'), promoting('for r in web; do drbdadm primary "$r"; done')],
+    ['forced-promotion', promoting('drbdadm primary --force $1'), promoting('drbdadm primary $1')],
     ['no-fencing', watchdogFor('nfs1'), watchdogFor('"nfs1 nfs2"')],
     ['fence-delay-eats-timeout', crm('delay=4', 'delay=70 pcmk_off_timeout=200'), shortOff],
     ['fence-delay-eats-timeout', plus('property stonith-action=off', shortOff), shortOff],
@@ -523,6 +560,10 @@ describe('the rules of the audit', () => {
     expect(await remedies('')).to.deep.equal(['The likely cause is that b is in standby or maintenance.']);
     expect(await remedies('node 3: c\nlocation left address -inf: c')).to.deep.equal([
       'The likely cause is the constraint left.',
+    ]);
+    const threeBans = ['a', 'c', 'd'].map((node) => `location not-${node} address -inf: ${node}`).join('\n');
+    expect(await remedies(`node 3: c\nnode 4: d\nnode 5: e\n${threeBans}`)).to.deep.equal([
+      'The likely cause is the constraint not-a or not-c or not-d.',
     ]);
   });
 

@@ -64,7 +64,13 @@ const cases: Record<string, [Files, ...string[]]> = {
     },
   ],
   'a variable with a comment after its value': [
-    withScript(`P=C # synchronous\n${writesRes(res.replace('net {', () => 'net { protocol $P;'))}`),
+    withScript(
+      `P=C # synchronous\n# settings for P\n${writesRes(res.replace('net {', () => 'net { protocol $P;'))}`,
+    ),
+  ],
+  'a variable that a condition may change': [
+    withScript(`P=C\n[ -z "$FAST" ] || P=A\n${writesRes(res.replace('net {', () => 'net { protocol $P;'))}`),
+    'placeholder setup.sh:9',
   ],
   'a script that writes a file twice': [
     withScript(writesRes(twoPrimaries) + writesRes()),
@@ -74,6 +80,16 @@ const cases: Record<string, [Files, ...string[]]> = {
     [
       "sed -i 's/protocol C/protocol A/' /etc/drbd.d/a.res",
       "sudo sed -E -i.bak -e 's/4000/100/' /etc/corosync/corosync.conf",
+      "perl -pi -e 's/protocol C/protocol A/' /etc/drbd.d/a.res",
+      "cd /etc/corosync && sed -e 's/4000/100/; s/a/b/' -i corosync.conf 2>/dev/null",
+      'sed -i s/sync/async/ /etc/exports /etc/hosts',
+      'sed -i s/sync/async/ "$1"',
+      `ssh db2 "sed -i s/sync/async/ /etc/exports"`,
+      'sudo crudini --set /etc/nfs.conf nfsd vers4 n',
+      'patch /etc/drbd.d/a.res <fast.diff',
+      'cp -p /root/fast.txt /etc/drbd.d/a.res',
+      'curl -s -o /etc/exports http://192.0.2.1/exports',
+      "echo '/srv *(rw,async)' >>$ROOT/etc/exports",
       "echo '/srv *(rw,async)' >>/etc/exports",
       "echo '/srv *(rw,async)' | sudo tee -a /etc/exports",
     ].map((command) => [
@@ -85,6 +101,16 @@ const cases: Record<string, [Files, ...string[]]> = {
     withScript(
       `${writesRes()}sed -n p /etc/exports >/tmp/copy; cat /etc/exports\necho a >>/etc/hosts\n# echo >>/etc/exports\n`,
     ),
+  ],
+  'a script that copies the configuration, and edits other files': [
+    withScript(
+      `${writesRes()}cp /etc/exports /etc/exports.bak\nscp /etc/drbd.d/a.res db2:/etc/drbd.d/a.res\n` +
+        'sed -i "1i $ADDRESS sbd $NAME" /etc/hosts\ndrbdadm dump >drbd.conf\n',
+    ),
+  ],
+  'a script with an edit that continues on the next line': [
+    withScript(`${writesRes()}sed -i \\\n  s/sync/async/ /etc/exports\n`),
+    `not-checked setup.sh:${linesOfRes + 2}`,
   ],
   'a here-document whose delimiter has hyphens': [
     {

@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import { execSync } from 'node:child_process';
 import { expect } from 'chai';
+import { runLab } from '../unit/cli/run-lab.ts';
 import { collect } from '../../lab/own-cluster/input/collect.ts';
 import { readCluster } from '../../lab/own-cluster/read-cluster.ts';
 import type { Plan } from '../../lab/stack/plans/plan.ts';
@@ -425,6 +426,16 @@ describe('the plan of a twin', () => {
 
   it('has the targets of tgt without their passwords', async () => {
     expect((await planOf(heartbeatWithTgt()))('south', 'home.conf')).to.include('backing-store /dev/drbd1');
+  });
+
+  it('takes the settings of a lab.yaml that names its folder without ./', async () => {
+    const config = 'stack: Prod_NFS.target\nsettings: { warntime: 3 }\n';
+    const cwd = folderWith({ ...below('Prod_NFS.target', nfs), 'lab.yaml': config });
+    const { stdout, stderr } = await runLab(cwd, ['plan', '--json'], process.env);
+    expect(JSON.parse(stdout), stderr).to.nested.include({
+      stack: 'prod-nfs-target',
+      'settings.warntime': 3,
+    });
   });
 
   it('takes a missing address and export from lab.yaml', async () => {

@@ -32,7 +32,7 @@ export async function expectUnchanged(record: RunRecord): Promise<void> {
   const usual = recordsIn((await undisturbedRuns()).stdout).find(
     ({ blow }) => blow?.run === record.blow?.run,
   );
-  const parting = firstDifferenceOf(usual ?? null, record);
+  const parting = firstDifferenceOf(usual ?? expect.fail('there is no run to compare with'), record);
   expect(parting, JSON.stringify(parting)).to.equal('identical');
 }
 

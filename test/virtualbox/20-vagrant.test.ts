@@ -5,7 +5,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { silent } from '../../lab/util/progress.ts';
 import type { Lab, Provider } from '../../lab/provider.ts';
 import { knownVagrantLabs } from '../../lab/providers/vagrant/all-labs.ts';
-import { VagrantFailure } from '../../lab/providers/vagrant/command.ts';
 import { machineId } from '../../lab/providers/vagrant/state.ts';
 import { installedHypervisor, virtualboxProvider } from '../../lab/providers/virtualbox.ts';
 import { VBoxManageRefusal } from '../../lab/providers/virtualbox/refusal.ts';
@@ -90,9 +89,10 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
       killVagrantUp();
     });
     const failure = await failureOf(provider.up(room.request, killer, signal));
-    expect(failure, failure.message)
-      .to.be.instanceOf(VagrantFailure)
-      .and.include({ what: 'other', exitCode: 69 });
+    expect(failure, failure.message).to.include({
+      hint: 'run lab doctor, then lab up to continue',
+      exitCode: 69,
+    });
     expect(killed).to.equal(true);
     expect(await provider.attach(room.request, signal)).to.equal(undefined);
     expect(await provider.restore(room.request, 'healthy', silent, signal)).to.equal(undefined);
@@ -310,30 +310,31 @@ describe('what a real vagrant up refuses on VirtualBox becomes an error of the h
     );
   });
 
-  const expectRefusal = async (box: VagrantRoom['box'], what: VagrantFailure['what']): Promise<void> => {
+  const expectRefusal = async (box: VagrantRoom['box'], hint: string): Promise<void> => {
     const provider = virtualboxProvider({ home: room.home, boxFor: () => ({ ...box, prepare: false }) });
     const failure = await failureOf(provider.up({ ...room.request, name: 'refused' }, silent, signal));
-    expect(failure, failure.message).to.be.instanceOf(VagrantFailure).and.include({ what, exitCode: 69 });
+    expect(failure, failure.message).to.include({ exitCode: 69 });
+    expect(failure, failure.message).to.have.property('hint').that.includes(hint);
   };
 
   it('VirtualBox is not there', async () => {
     const path = (process.env['PATH'] ?? '').split(':');
     process.env['PATH'] = path.filter((folder) => !existsSync(join(folder, 'VBoxManage'))).join(':');
-    await expectRefusal(room.box, 'no provider');
+    await expectRefusal(room.box, 'to see what is missing');
   });
 
   it('VirtualBox is newer than Vagrant knows', async () => {
     process.env['LAB_TEST_VIRTUALBOX_VERSION'] = '';
-    await expectRefusal(room.box, 'virtualbox too new');
+    await expectRefusal(room.box, 'update Vagrant');
   });
 
   it('the box is nowhere', async () => {
-    await expectRefusal({ name: 'test/nowhere' }, 'no box');
-    await expectRefusal({ name: 'test/nowhere', url: '/nowhere/none.box' }, 'no box');
+    await expectRefusal({ name: 'test/nowhere' }, 'run vagrant box add');
+    await expectRefusal({ name: 'test/nowhere', url: '/nowhere/none.box' }, 'run vagrant box add');
   });
 
   it('the box is another file than was meant', async () => {
     const checksum = { type: 'sha256' as const, value: '0'.repeat(64) };
-    await expectRefusal({ ...room.box, name: 'test/other', checksum }, 'wrong checksum');
+    await expectRefusal({ ...room.box, name: 'test/other', checksum }, 'correct the checksum');
   });
 });

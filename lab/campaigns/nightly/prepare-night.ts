@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import type { Provider } from '../../provider.ts';
 import { isVirtual } from '../../results/host-class.ts';
-import { inOrderOfHistory, isRunOf, type Night, type NightCell } from '../../results/night.ts';
+import { isRunOf, type Night, type NightCell } from '../../results/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 import { resolveSettings } from '../../stack/settings.ts';
 import { nightNamed, readNights } from '../../results/store/night-files.ts';
@@ -94,8 +94,9 @@ export async function planRerunOfFailed(
   openProvider: (night: Night) => Promise<Provider>,
 ): Promise<{ of: string; prepared: PreparedNight | undefined }> {
   const runs = await openStore(host.out).summaries();
-  const { nights } = await readNights(host.out);
-  const last = inOrderOfHistory(nights, runs).findLast(({ attempts }) => attempts.length > 0);
+  const last = (await nightsInOrder(host.out, runs, host.note)).findLast(
+    ({ attempts }) => attempts.length > 0,
+  );
   if (last === undefined)
     throw new UsageError(`there is no night in ${host.out}`, "start one with 'lab nightly'");
   const cells = failedCells(last, runs);
@@ -106,16 +107,16 @@ export async function planRerunOfFailed(
   return { of: last.id, prepared: { night, plan, provider, without: [] } };
 }
 
-/** Returns the cells in which a measured run did not pass, or no run could be measured. Cells that never ran do not count. */
+/** Returns the cells in which a measured run did not pass or has no record, or no run could be measured. Cells that never ran do not count. */
 export function failedCells(
   { cells, attempts }: Pick<Night, 'cells' | 'attempts'>,
   runs: readonly Pick<RunSummary, 'id' | 'verdict'>[],
 ): NightCell[] {
-  const failed = new Set(runs.filter(({ verdict }) => verdict !== 'pass').map(({ id }) => id));
+  const passed = new Set(runs.filter(({ verdict }) => verdict === 'pass').map(({ id }) => id));
   return cells.filter(({ key }) => {
     const cellAttempts = attempts.filter(({ cell }) => cell === key);
     const measured = cellAttempts.filter(({ outcome }) => outcome === 'measured');
-    return cellAttempts.length > 0 && (measured.length === 0 || measured.some(({ run }) => failed.has(run)));
+    return cellAttempts.length > 0 && (measured.length === 0 || measured.some(({ run }) => !passed.has(run)));
   });
 }
 

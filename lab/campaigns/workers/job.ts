@@ -12,7 +12,8 @@ export interface Job {
   /** The facts about a twin, including its audit findings. They are passed on so that workers need not repeat the audit. */
   twin?: TwinFacts | undefined;
   provider: NonNullable<Provider['copyOptions']>;
-  scenario: ScenarioSource;
+  /** `file` is set only for a user's own scenario file. */
+  scenario: { name: string; file: { path: string; changedMs: number } | undefined };
   options: Omit<RunOptions, 'progress' | 'signal' | 'onRestored'>;
   /** The folder that contains the files of all workers of this command. */
   pool: string;
@@ -20,12 +21,6 @@ export interface Job {
   shared: string;
   /** True for the first run on a cluster, which restores or provisions it, and copies its snapshot to `shared`. */
   isFirst: boolean;
-}
-
-export interface ScenarioSource {
-  name: string;
-  /** Set only for a user's own scenario file. */
-  file?: { path: string; changedMs: number };
 }
 
 /** A message from a worker to the command. Steps are numbered from 1. `inside` is the enclosing step, or 0 at the top level. */

@@ -5,10 +5,10 @@ import type { FinishedRun, runOnce } from '../../run/run-once.ts';
 import { down } from '../../run/run.ts';
 import { saveRecord } from '../../run/scenario-run.ts';
 import type { LabSpec } from '../../run/spec.ts';
-import type { Scenario } from '../../scenario.ts';
+import { scenarioFiles } from '../../scenario.ts';
 import { HostError } from '../../util/errors.ts';
 import { openPoolFolder, removeHome } from './copies.ts';
-import type { Job, ScenarioSource } from './job.ts';
+import type { Job } from './job.ts';
 import { runInWorker, type WorkerOptions } from './start-worker.ts';
 
 /** Runs scenarios side by side. The caller decides how many at a time. */
@@ -22,7 +22,6 @@ export interface Pool {
 
 export interface PoolOptions extends Pick<WorkerOptions, 'program'> {
   home: string;
-  nameAndFileOf: (scenario: Scenario) => ScenarioSource;
   /** If true, the first run on a cluster uses the cluster's usual folder, so that its snapshot remains for later commands. */
   keepsClusters: boolean;
 }
@@ -35,7 +34,7 @@ interface PooledCluster {
   building?: Promise<void> | undefined;
 }
 
-export async function openPool({ home, program, nameAndFileOf, keepsClusters }: PoolOptions): Promise<Pool> {
+export async function openPool({ home, program, keepsClusters }: PoolOptions): Promise<Pool> {
   const { folder, close } = await openPoolFolder(home);
   const clusters = new Map<string, PooledCluster>();
   const running = new Set<Promise<unknown>>();
@@ -55,7 +54,7 @@ export async function openPool({ home, program, nameAndFileOf, keepsClusters }: 
       spec: { ...rest, ...ownFolder, stack: stack.name },
       twin: stack.twin?.(spec.settings),
       provider: provider.copyOptions ?? {},
-      scenario: nameAndFileOf(scenario),
+      scenario: { name: scenario.name, file: scenarioFiles.get(scenario) },
       options,
       pool: folder,
       shared: cluster.shared,

@@ -48,10 +48,11 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         const remedy = `run 'lab down' in its new folder, or remove the machines ${basename(directory)}-* in ${provider}`;
         printNote(context, `hint: ${remedy}; then delete ${entryFile(directory)}`);
       }
-      const none = lost.length === 0 ? 'no lab was running' : 'no lab was stopped';
+      const noneOfAll = lost.length === 0 ? 'no lab was running' : 'no lab was stopped';
+      const none = options.all === true ? noneOfAll : 'the lab was not running';
       const lines = [ended.length === 0 ? none : `stopped: ${ended.join(', ')}`];
       if (deleted.length > 0) lines.push(`deleted: ${deleted.join(', ')}`);
-      printResult(context, options, { ended, purged: purge }, lines.join('\n'));
+      printResult(context, options, { ended, deleted, purged: purge }, lines.join('\n'));
     });
 }
 
@@ -68,9 +69,7 @@ async function takeAllDown(context: CliContext, purge: boolean): Promise<Outcome
   for (const directory of new Set([...here, ...vagrantLabs])) {
     const [itsHome, name] = [dirname(directory), basename(directory)];
     try {
-      const provider = (await providerOfLab(itsHome, name)) ?? 'qemu';
-      // A lab whose state is unknown may be running.
-      if (!(await isRunning(itsHome, { name, provider }).catch(() => true))) continue;
+      if (!(await mayBeRunning(itsHome, name))) continue;
       await takeDown(itsHome, name, false);
       ended.push(directory);
     } catch (error) {
@@ -78,10 +77,12 @@ async function takeAllDown(context: CliContext, purge: boolean): Promise<Outcome
       failures.push(error);
     }
   }
-  const deleted = purge ? await purgeHere(home, vagrantLabs) : [];
+  // A lab that never became healthy is deleted even without --purge.
+  const deleted = ended.filter((directory) => !existsSync(directory)).map((directory) => basename(directory));
+  if (purge) deleted.push(...(await purgeHere(home, vagrantLabs)));
   // Throw only now, so that one failure does not keep the other labs from being stopped.
   if (failures.length > 0) throw failures[0];
-  return { ended, deleted };
+  return { ended, deleted: [...new Set(deleted)] };
 }
 
 /** Deletes the labs of the working folder, and returns their names. Labs in other folders may still be needed. */
@@ -110,9 +111,14 @@ async function takeOneDown(context: CliContext, options: GlobalOptions, purge: b
     named !== undefined &&
     (existsSync(labDirectory(home, named)) || (purge && existsSync(failedLogsDirectory(home, named))));
   const name = hasFiles ? named : (await existingLab(context, options)).description.name;
+  const ended = (await mayBeRunning(home, name)) ? [name] : [];
   await takeDown(home, name, purge);
-  // A lab that never became healthy is deleted even without --purge.
-  return { ended: [name], deleted: existsSync(labDirectory(home, name)) ? [] : [name] };
+  return { ended, deleted: existsSync(labDirectory(home, name)) ? [] : [name] };
+}
+
+async function mayBeRunning(home: string, name: string): Promise<boolean> {
+  const provider = (await providerOfLab(home, name)) ?? 'qemu';
+  return await isRunning(home, { name, provider }).catch(() => true);
 }
 
 async function takeDown(home: string, name: string, purge: boolean): Promise<void> {

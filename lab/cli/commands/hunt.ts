@@ -43,8 +43,8 @@ import { jobsOf, withRunner, type Runner } from '../workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
 
 /**
- * A hunt chooses each try without the results of the previous `lag - 1` tries, which may still be running. `lag` is at least 4
- * even with fewer jobs, so that 1 to 4 jobs give the same hunt.
+ * Tries run in parallel, so a hunt chooses the next one before the latest results are in. `lag` says how far behind it is: with a
+ * lag of 4, try 10 is chosen from the results of tries 1 to 6. The minimum makes the hunt the same with 1, 2, 3 or 4 jobs.
  */
 const minimumLag = 4;
 
@@ -112,12 +112,12 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           : options.resume && resolve(context.cwd, options.resume);
       const stored = resumedFolder === undefined ? undefined : await readHunt(resumedFolder);
       const asked = {
-        stack: oneStack(stackArg, options.stack) ?? stored?.stack,
+        stack: oneStack(stackArg, options.stack) ?? stored?.stack ?? context.env['LAB_STACK'],
         set: options.set ?? stored?.set ?? [],
         maxStall: options.maxStall ?? stored?.maxStall,
         name: options.name ?? stored?.name,
       };
-      const specOf = async (set: string[], name = asked.name): Promise<LabSpec> => {
+      const requestLab = (set: string[], name = asked.name) => {
         const labOptions = {
           ...options,
           provider: 'qemu',
@@ -125,9 +125,9 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           maxStall: asked.maxStall,
           ...(name !== undefined && { name }),
         };
-        return (await labRequest(context, labOptions, { stack: asked.stack, set })).spec;
+        return labRequest(context, labOptions, { stack: asked.stack, set });
       };
-      const spec = await specOf(asked.set);
+      const { spec, inherited: settingsOfRunningLab } = await requestLab(asked.set);
       const maxJobs = stored?.lag ?? limit.tries ?? Infinity; // More parallel tries would change the choices of a resumed hunt.
       const jobs = await jobsOf(context, options, spec, maxJobs);
       const hunt: Hunt = {
@@ -145,7 +145,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         ...stored,
         stack: spec.ownStack?.file ?? spec.stack.name,
         name: spec.name,
-        set: asked.set,
+        set: [...asked.set, ...settingsOfRunningLab],
         cluster: clusterHash(spec),
         maxStall: asked.maxStall,
         ...(options.seed !== undefined && { seed: countOf('--seed', options.seed, 0) }),
@@ -155,10 +155,10 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         ...(Object.keys(limit).length > 0 && { limit }),
       };
       if (stored !== undefined) ensureSameHunt(stored, hunt);
-      const remedySpec = (set: string[]): Promise<LabSpec> => {
+      const remedySpec = async (set: string[]): Promise<LabSpec> => {
         const nameOf = (each: string): string => each.replace(/=.*/, '');
         const others = hunt.set.filter((each) => !set.map(nameOf).includes(nameOf(each)));
-        return specOf([...others, ...set], `${spec.name.slice(0, 23)}-remedy`);
+        return (await requestLab([...others, ...set], `${spec.name.slice(0, 23)}-remedy`)).spec;
       };
       const { remedy } = options;
       // Check the settings of --remedy before the search begins.
@@ -183,6 +183,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           ? undefined
           : { spec: await remedySpec(set), runner, setting: set.join(' and ') };
       };
+      // Keep the snapshot of the cluster for later commands, but not the snapshots that are made to test remedies.
       const place = { home: spec.home, inWorkers: true };
       try {
         await withRunner(context, { ...place, keepsClusters: true }, (runner) =>

@@ -233,15 +233,10 @@ function cell(value: unknown): string {
   return typeof value === 'string' || typeof value === 'number' ? String(value) : '';
 }
 
-type RunOfStack = Pick<
-  RunSummary,
-  'id' | 'stack' | 'edition' | 'scenario' | 'provider' | 'verdict' | 'startedAt'
->;
-
 export type StackRuns = ReturnType<typeof stackRuns>;
 
 /** Returns the latest passed and the latest failed run of each edition. `runs` must be sorted oldest first. */
-export function stackRuns(stack: Stack, runs: readonly RunOfStack[]) {
+export function stackRuns(stack: Stack, runs: readonly RunSummary[]) {
   const { name, title, article = null } = stack;
   const editions = stack.editions.map((edition) => {
     const editionRuns = runs.filter((run) => run.stack === name && run.edition === edition);
@@ -252,7 +247,7 @@ export function stackRuns(stack: Stack, runs: readonly RunOfStack[]) {
   return { name, title, article, editions };
 }
 
-function newest(runs: readonly RunOfStack[], verdict: RunSummary['verdict']) {
+function newest(runs: readonly RunSummary[], verdict: RunSummary['verdict']) {
   const latest = runs.findLast((run) => run.verdict === verdict);
   if (latest === undefined) return null;
   const { id, scenario, provider, startedAt } = latest;

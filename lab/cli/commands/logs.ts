@@ -30,19 +30,15 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const lines = countOf('--lines', options.lines, 1, 100_000);
       const spec = await specOf(await existingLab(context, options), context);
       if (node !== undefined) ensureNodeExists(spec, node);
-      const lab = await attach(spec, context.signal);
-      try {
-        const nodes = node === undefined ? lab.topology.nodes.map((each) => each.name) : [node];
-        const files = options.console === true ? [] : spec.stack.logFiles;
-        const reading = nodes.map((each) => readLogs(lab, each, files, lines, context.signal));
-        const parts = (await Promise.all(reading)).flat();
-        if (options.json === true) printJson(context, parts);
-        else
-          for (const part of parts)
-            print(context, `==> ${part.node}: ${part.source} <==\n${part.text.trimEnd()}\n`);
-      } finally {
-        lab.close();
-      }
+      using lab = await attach(spec, context.signal);
+      const nodes = node === undefined ? lab.topology.nodes.map((each) => each.name) : [node];
+      const files = options.console === true ? [] : spec.stack.logFiles;
+      const reading = nodes.map((each) => readLogs(lab, each, files, lines, context.signal));
+      const parts = (await Promise.all(reading)).flat();
+      if (options.json === true) printJson(context, parts);
+      else
+        for (const part of parts)
+          print(context, `==> ${part.node}: ${part.source} <==\n${part.text.trimEnd()}\n`);
     });
 }
 

@@ -134,7 +134,10 @@ async function prepareNight(
   };
   if (options.failed === true) {
     const { of: nightId, prepared } = await planRerunOfFailed(host, openProvider);
-    const why = prepared === undefined ? `all runs of ${nightId} passed` : `${nightId} ran on it`;
+    const why =
+      prepared === undefined
+        ? `all runs of ${nightId} passed; cells that it did not run are not repeated`
+        : `${nightId} ran on it`;
     return { prepared, why };
   }
   if (resume === undefined) {

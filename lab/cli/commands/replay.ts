@@ -174,7 +174,7 @@ async function replayAll(context: CliContext, options: ReplayOptions, replay: Re
     runBatch(context, batchOptions, batch, records, progress),
   );
   const [record = null] = records;
-  const parting = firstDifferenceOf(recorded, record); // Where the two runs first diverge, if they do.
+  const parting = record && firstDifferenceOf(recorded, record); // Where the two runs first diverge, if they do.
   const width = context.stdout.columns ?? 100;
   const lines = firstDifferenceLines(parting, width, { a: 'recorded', b: 'replayed' });
   printResult(context, options, { recorded: recorded.id, parting, record }, `\n${lines.join('\n')}`);

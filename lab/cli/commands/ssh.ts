@@ -36,27 +36,23 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const timeoutMs = parseSecondsToMs('--timeout', options.timeout);
       const spec = await specOf(await existingLab(context, options), context);
       ensureNodeExists(spec, node);
-      const lab = await attach(spec, context.signal);
-      try {
-        if (words.length === 0) {
-          if (lab.shellAccess === undefined)
-            throw new HostError(
-              `provider ${spec.provider.name} has no interactive shell`,
-              `run single commands with 'lab ssh ${node} -- <command>'`,
-            );
-          context.exitWith(await atHostPace(openShell(await lab.shellAccess(node), context)));
-          return;
-        }
-        const result = await runOnNode(lab.machine(node), commandLine(words), context, {
-          timeoutMs,
-          input: options.input && context.stdin.isTTY !== true ? context.stdin : undefined,
-          keepOutput: options.json === true,
-        });
-        if (options.json === true) printJson(context, { node, ...result });
-        context.exitWith(result.status ?? exitCode.unknown);
-      } finally {
-        lab.close();
+      using lab = await attach(spec, context.signal);
+      if (words.length === 0) {
+        if (lab.shellAccess === undefined)
+          throw new HostError(
+            `provider ${spec.provider.name} has no interactive shell`,
+            `run single commands with 'lab ssh ${node} -- <command>'`,
+          );
+        context.exitWith(await atHostPace(openShell(await lab.shellAccess(node), context)));
+        return;
       }
+      const result = await runOnNode(lab.machine(node), commandLine(words), context, {
+        timeoutMs,
+        input: options.input && context.stdin.isTTY !== true ? context.stdin : undefined,
+        keepOutput: options.json === true,
+      });
+      if (options.json === true) printJson(context, { node, ...result });
+      context.exitWith(result.status ?? exitCode.unknown);
     });
 }
 

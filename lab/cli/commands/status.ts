@@ -55,15 +55,11 @@ async function healthOf(lab: KnownLab, context: CliContext): Promise<Health> {
   const { signal } = context;
   try {
     const spec = await specOf(lab, context);
-    const attached = await attach(spec, signal);
-    try {
-      const health = await spec.stack.health(attached, spec.settings, { thorough: false, signal });
-      // A cluster that has worked around a fault passes all health checks, so unhealed faults are checked separately.
-      const faults = await activeFaults(attached, signal);
-      return [...health, ...faults.map((each) => ({ what: 'no fault is left', ok: false, ...each }))];
-    } finally {
-      attached.close();
-    }
+    using attached = await attach(spec, signal);
+    const health = await spec.stack.health(attached, spec.settings, { thorough: false, signal });
+    // A cluster that has worked around a fault passes all health checks, so unhealed faults are checked separately.
+    const faults = await activeFaults(attached, signal);
+    return [...health, ...faults.map((each) => ({ what: 'no fault is left', ok: false, ...each }))];
   } catch (error) {
     if (signal.aborted) throw error;
     const found = messageOf(error);

@@ -1,4 +1,4 @@
-import { join, resolve as resolvePath } from 'node:path';
+import { basename, join, resolve as resolvePath } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { bestProvider, type ProviderChoice } from '../../machines/host/candidates.ts';
 import { vagrantCandidates } from './candidates.ts';
@@ -60,12 +60,15 @@ export async function planRequest(context: CliContext, asked: ClusterOptions): P
   return resolveRequest(chosen, asked, config);
 }
 
-/** Returns the lab that `lab up` or `lab scenario` should use. A running lab keeps its settings unless the user gives others. */
+/**
+ * Returns the lab that `lab up` or `lab scenario` should use. A running lab keeps its settings unless the user gives others.
+ * `inherited` lists the settings that it keeps, as arguments for --set.
+ */
 export async function labRequest(
   context: CliContext,
   options: GlobalOptions & { maxStall?: string | undefined },
   asked: ClusterOptions,
-): Promise<RequestedLab & Given> {
+): Promise<RequestedLab & Given & { inherited: string[] }> {
   const config = await readConfig(context.cwd);
   ensureFilesTrusted(join(context.cwd, configFile), config.settings);
   const maxStallSeconds = maxStallOf(options.maxStall) ?? config.maxStall;
@@ -97,6 +100,9 @@ export async function labRequest(
     spec: { home, name, provider, maxStallSeconds, ...chosen, edition, settings },
     provider: choice,
     givenSettings: resolved.givenSettings,
+    inherited: Object.entries(settings).flatMap(([name, value]) =>
+      value === resolved.settings[name] ? [] : `${name}=${value}`,
+    ),
   };
 }
 
@@ -184,7 +190,7 @@ function requestsNoChange(asked: ClusterOptions, config: LabConfig, chosen: Chos
 
 /** The settings and edition in lab.yaml apply only to the stack that it names. If it names no stack, they apply to every stack. */
 function appliesTo(config: LabConfig, { stack, ownStack }: ChosenStack): boolean {
-  return config.stack === undefined || config.stack === stack.name || config.stack === ownStack?.file;
+  return [undefined, stack.name, ownStack?.file, ownStack && basename(ownStack.file)].includes(config.stack);
 }
 
 function resolveRequest(chosen: ChosenStack, asked: ClusterOptions, config: LabConfig): PlanRequest & Given {

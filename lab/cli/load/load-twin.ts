@@ -62,7 +62,7 @@ export async function twinFrom(
 function nameOf(path: string): string {
   const words = basename(path)
     .toLowerCase()
-    .replace(/\.(?:tar.*|t[gbx]z2?)$/, '')
+    .replace(/\.(?:tar(?:\.\w+)?|t[gbx]z2?)$/, '')
     .match(/[a-z0-9]+/g) ?? ['twin'];
   const name = words.join('-').slice(0, 31);
   return stacks.some((stack) => stack.name === name) ? `${name}-twin` : name;

@@ -5,7 +5,6 @@ import { nearest } from '../../util/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { capabilities } from '../../provider.ts';
 import { scenarioFiles, type Scenario } from '../../scenario.ts';
-import type { ScenarioSource } from '../../campaigns/workers/job.ts';
 import { checkedExport, isPath, ownExports, type OwnExports } from './own-file.ts';
 import { oneOf, strictShape } from '../../util/strict-schema.ts';
 import { scenarioNamed, scenarios, stacks } from '../registry.ts';
@@ -84,12 +83,6 @@ export async function loadScenario(file: string, exported?: OwnExports): Promise
   const scenario = checkedExport(file, 'scenario', exported, OwnScenario) as Scenario;
   scenarioFiles.set(scenario, { path: file, changedMs: statSync(file).mtimeMs });
   return scenario;
-}
-
-/** Returns the name and file with which a worker loads the same scenario. */
-export function nameAndFileOf(scenario: Scenario): ScenarioSource {
-  const file = scenarioFiles.get(scenario);
-  return { name: scenario.name, ...(file && { file }) };
 }
 
 type Cluster = Pick<LabSpec, 'stack' | 'edition' | 'settings'>;

@@ -160,7 +160,7 @@ function defaultPlan(stack: Stack, edition: Edition): Plan {
   return stack.plan(edition, resolveSettings({ ...stack, validate: () => [] }, edition, {}), secrets);
 }
 
-/** Returns a hash that changes if the stack would build a different cluster with its default settings. */
+/** Returns a hash that changes with the stack's plans and machines for its default settings. */
 function planHash(stack: Stack): string {
   const clusters = stack.editions.map((edition) => [
     defaultPlan(stack, edition),

@@ -1,7 +1,8 @@
 import { work } from '../../campaigns/workers/worker.ts';
+import { scenarioFiles } from '../../scenario.ts';
 import { HostError } from '../../util/errors.ts';
 import { scenarioNamed } from '../registry.ts';
-import { loadScenario, nameAndFileOf } from '../load/own-scenario.ts';
+import { loadScenario } from '../load/own-scenario.ts';
 import { stackFrom } from '../load/own-stack.ts';
 
 // Entry point of a `--jobs` worker. It reloads the user's stack and scenario, and fails if they changed since the command began.
@@ -12,7 +13,7 @@ await work(async ({ spec, twin: twinFacts, scenario: { name, file } }, signal) =
   const [planHashNow, planHashAtStart] = [ownStack?.plan, spec.ownStack?.plan];
   if (planHashNow !== planHashAtStart) throw changedFileError(ownStack?.file);
   const scenario = file === undefined ? scenarioNamed(name) : await loadScenario(file.path);
-  if (nameAndFileOf(scenario).file?.changedMs !== file?.changedMs) throw changedFileError(file?.path);
+  if (scenarioFiles.get(scenario)?.changedMs !== file?.changedMs) throw changedFileError(file?.path);
   // The command has already audited the files of a twin. `twinFacts` has those findings, so the worker does not audit again.
   return { stack: { ...stack, ...(twinFacts && { twin: () => twinFacts }) }, scenario };
 });

@@ -4,7 +4,6 @@ import type { Pool, PoolOptions } from '../../campaigns/workers/pool.ts';
 import { freeOnHost, jobsThatFit, reducedJobs, type Jobs } from '../../campaigns/workers/room.ts';
 import type { CliContext } from '../program.ts';
 import { printNote } from '../output.ts';
-import { nameAndFileOf } from '../load/own-scenario.ts';
 import { runOnce, type RunHost } from '../../run/run-once.ts';
 import { down } from '../../run/run.ts';
 import type { Progress } from '../../util/progress.ts';
@@ -36,7 +35,7 @@ export async function withRunner<T>(
   try {
     if (inWorkers) {
       const { openPool } = await import('../../campaigns/workers/pool.ts');
-      pool = await openPool({ ...poolOptions, program: new URL('main.ts', import.meta.url), nameAndFileOf });
+      pool = await openPool({ ...poolOptions, program: new URL('main.ts', import.meta.url) });
     }
     return await work({
       ready: (spec, progress) => prepareHost(context, spec, progress),

@@ -13,9 +13,10 @@ export function replaceDmTarget(
 ): Pick<GuestFault, 'id' | 'inject' | 'heal'> {
   const name = shellQuote(disk);
   const table = `${faultFolder}/${id}.table`;
+  // Load the table first, so that the disk is not left suspended if the kernel rejects it.
   // --noudevsync avoids waiting for udev, which would first read the disk. That takes minutes on a slow disk.
   const load = (newTable: string): string =>
-    `dmsetup suspend --noflush --nolockfs ${name} && dmsetup load ${name} ${newTable} && dmsetup resume --noudevsync ${name}`;
+    `dmsetup load ${name} ${newTable} && dmsetup suspend --noflush --nolockfs ${name} && dmsetup resume --noudevsync ${name}`;
   return {
     id,
     inject: [

@@ -29,8 +29,13 @@ export function combinedHostError(obstacles: readonly Warning[], prefix = ''): H
   return new HostError(prefix + obstacles.map(({ why }) => why).join('\n'), [...hints].join('\nhint: '));
 }
 
-export const kvmHint =
-  "KVM is using the CPU's virtualisation extensions: run sudo modprobe -r kvm_intel kvm_amd, or use --provider qemu";
+export const [kvmHint, moduleHint] =
+  process.platform === 'linux'
+    ? [
+        "KVM is using the CPU's virtualisation extensions: run sudo modprobe -r kvm_intel kvm_amd, or use --provider qemu",
+        'run sudo modprobe vboxdrv; if the module does not exist, run sudo /sbin/vboxconfig',
+      ]
+    : ['stop the other hypervisor on this host', 'install VirtualBox again, and restart the host'];
 
 export interface ProviderChoice {
   name: string;

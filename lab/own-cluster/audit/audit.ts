@@ -2,7 +2,7 @@ import type { OwnCluster } from '../cluster.ts';
 import { sharedName } from '../formats/drbd-includes.ts';
 import type { Answers } from './ask/answers.ts';
 import { missingParts, skippedFiles, unparsedParts } from './coverage.ts';
-import { differentSecrets, missingCopies, serversDiffer } from './servers-differ.ts';
+import { differentRouterIds, differentSecrets, missingCopies, serversDiffer } from './servers-differ.ts';
 import { earlyAcknowledgement, bypassesDrbd, oneReplica, outsideMounts } from './durability.ts';
 import {
   fenceDelayTooLong,
@@ -73,6 +73,7 @@ export function audit(cluster: OwnCluster, answers: readonly Answers[] = []): Au
     ...serversDiffer(cluster),
     ...missingCopies(cluster),
     ...differentSecrets(cluster),
+    ...differentRouterIds(cluster),
     ...skippedFiles(cluster),
   ]
     .filter(isNew)

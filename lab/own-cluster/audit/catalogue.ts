@@ -42,7 +42,6 @@ const entries = {
   },
   'watchdog-before-vote': {
     finds: 'the SBD watchdog can fire before the quorum device has voted',
-    scenario: 'power-cut',
     source: 'ClusterLabs/sbd, pull request 76',
   },
   'sbd-needs-disk': {
@@ -55,7 +54,8 @@ const entries = {
     source: 'ha.cf(5), node; drbd.conf(5), on',
   },
   'ignored-file': {
-    finds: 'a file has no effect: haresources in a Pacemaker cluster, or one that drbd.conf does not include',
+    finds:
+      'an unused file: haresources in a Pacemaker cluster, or a DRBD file that drbd.conf does not include',
     source: 'ha.cf(5), crm; drbd.conf(5), include',
   },
   votes: {

@@ -108,7 +108,7 @@ export const noFencing: Rule = (configuration, { simulations }) => {
       message: noDeviceMessage,
       consequence:
         'If such a server fails, the others keep waiting for it to be fenced, and nothing takes over.',
-      remedy: `${realDeviceRemedy} No location constraint may ban the device from the server that has to use it.${fencingLevelsOf(configuration, unfenceableNodes[0] ?? '').length > 0 ? ' The device must also be in a fencing level whose devices all work.' : ''}`,
+      remedy: `${realDeviceRemedy} Location constraints must allow the device on the server that has to use it.${fencingLevelsOf(configuration, unfenceableNodes[0] ?? '').length > 0 ? ' The device must also be in a fencing level whose devices all work.' : ''}`,
       about: unfenceableNodes,
     });
   const takeoverWithoutFencing = simulations?.byNode.find(
@@ -173,25 +173,35 @@ export const skipsFencing: Rule = (configuration) =>
     );
 
 export const fenceRace: Rule = (configuration) => {
-  const devices = resourcesOf(configuration, 'fence');
-  // Devices that use disk reservations are left out: only one server can win, so there is no race.
-  const real = devices.filter(({ type }) => !isUnreliableFenceAgent(type) && !/scsi|mpath/.test(type));
-  // A race takes two devices, or a single one that can fence both servers.
   const nodes = clusterMembersOf(configuration).map(({ name }) => name);
+  // Devices that use disk reservations are left out: only one server can win, so there is no race.
+  const switches = resourcesOf(configuration, 'fence').filter(
+    ({ type }) => !isUnreliableFenceAgent(type) && !/scsi|mpath/.test(type),
+  );
+  // The race is decided in the first fencing level that can switch a server off, so the devices of later levels are left out too.
+  const hasSwitch = (level: string[]): boolean => switches.some(({ id }) => level.includes(id));
+  const fallbacks = nodes.flatMap((node) =>
+    fencingLevelsOf(configuration, node).filter(hasSwitch).slice(1).flat(),
+  );
+  const racingDevices = switches.filter(({ id }) => !fallbacks.includes(id));
+  // A race takes two devices, or a single one that can fence both servers.
   const targetsOf = (device: Resource): string[] =>
     nodes.filter(
       (node) => hasPlaceholder(node) || devicesThatCanFence(configuration, node, nodes).includes(device),
     );
-  const deviceToDelay = real[1] ?? real.find((device) => targetsOf(device).length === nodes.length);
+  const deviceToDelay =
+    racingDevices[1] ?? racingDevices.find((device) => targetsOf(device).length === nodes.length);
   const canBothFence =
     (isOn(valueOf(configuration.corosync?.options, 'quorum.two_node')) && !quorumDeviceOf(configuration)) ||
     (nodes.length === 2 && valueOf(configuration.cib?.properties, 'no-quorum-policy') === 'ignore');
   if (deviceToDelay === undefined || !canBothFence || !usesFencing(configuration)) return [];
   const hasAny = (pattern: RegExp): boolean =>
-    devices.some(({ params }) => params.some(({ name, value }) => pattern.test(name) && /[1-9]/.test(value)));
+    racingDevices.some(({ params }) =>
+      params.some(({ name, value }) => pattern.test(name) && /[1-9]/.test(value)),
+    );
   if (hasAny(/^pcmk_delay_max$/) || /[1-9]/.test(priorityDelayOf(configuration)?.value ?? '')) return [];
   // Fixed delays decide the race only if they differ between the servers.
-  const fixedDelays = real.flatMap((device) =>
+  const fixedDelays = racingDevices.flatMap((device) =>
     (nodes.length > 0 ? targetsOf(device) : ['']).map(
       (node) =>
         delaySecondsFor(node, valueOf(device.params, 'delay')) +
@@ -200,9 +210,9 @@ export const fenceRace: Rule = (configuration) => {
   );
   const [seconds = 0] = fixedDelays;
   if (fixedDelays.some((each) => each !== seconds)) return [];
-  // A per-node delay (`node1:5s;node2:0`) may name nodes that we do not know. Assume that it works.
+  // If a delay is set but is 0 for every known node, it is for other node names (`node1:5s;node2:0`). Assume that it works.
   if (seconds === 0 && hasAny(/^(?:delay|pcmk_delay_base)$/)) return [];
-  const delay = real.length > 1 ? 'pcmk_delay_base' : 'pcmk_delay_max';
+  const delay = racingDevices.length > 1 ? 'pcmk_delay_base' : 'pcmk_delay_max';
   return finding('fence-race', 'warning', deviceToDelay.at, {
     message: `Each server fences the other ${seconds === 0 ? 'without a delay' : `after the same delay of ${seconds} s`}.`,
     consequence: 'When they lose contact, both can be switched off at once.',
@@ -217,10 +227,11 @@ export const fenceDelayTooLong: Rule = (configuration) => {
   const isVersionKnown = versionOf(configuration, 'Pacemaker') !== undefined;
   // Since 2.1.6, Pacemaker extends the fencing timeout by priority-fencing-delay, so that delay cannot use it up.
   const extendsTimeout = isVersionKnown && !isOlderThan(configuration, 'Pacemaker', '2.1.6');
+  const priorityDelay = extendsTimeout ? undefined : priorityDelayOf(configuration);
   const nodes = clusterMembersOf(configuration).map(({ name }) => name);
   const action = propertyOf(properties, 'fencing-action')?.value.endsWith('off') ? 'off' : 'reboot';
   return resourcesOf(configuration, 'fence').flatMap(({ id, type, params }) => {
-    // A level with several devices switches them all off before it switches them on.
+    // If a fencing level has several devices, Pacemaker performs a reboot as `off` and then `on`, so pcmk_off_timeout applies.
     const sharesLevel = nodes.some((node) =>
       fencingLevelsOf(configuration, node).some((ids) => ids.length > 1 && ids.includes(id)),
     );
@@ -228,22 +239,18 @@ export const fenceDelayTooLong: Rule = (configuration) => {
     const timeout = deviceTimeout ?? propertyOf(properties, 'fencing-timeout');
     const seconds = secondsOf(timeout?.value ?? '60');
     const msgwait = type === 'fence_sbd' ? sbdOf(configuration)?.msgwait : undefined;
-    // Fencing times out if a delay reaches `limit` seconds. `delay` and `msgwait` count against the agent's timeout. priority-fencing-delay
-    // counts against the timeout of the whole operation, which is 20 % longer. `versions` is text for the message.
+    // `delay` and `msgwait` count towards the timeout of the agent. priority-fencing-delay counts towards the timeout of the whole
+    // operation, which is 20 % longer.
     const delays = [
-      { option: optionOf(params, 'delay'), limit: seconds, versions: '' },
-      { option: msgwait, limit: seconds, versions: '' },
-      {
-        option: extendsTimeout ? undefined : priorityDelayOf(configuration),
-        limit: 1.2 * seconds,
-        versions: ' if your Pacemaker is older than 2.1.6',
-      },
+      { option: optionOf(params, 'delay'), limitSeconds: seconds, isCertain: true },
+      { option: msgwait, limitSeconds: seconds, isCertain: true },
+      { option: priorityDelay, limitSeconds: 1.2 * seconds, isCertain: isVersionKnown },
     ];
-    return delays.flatMap(({ option, limit, versions }) =>
-      option !== undefined && secondsOf(option.value) >= limit
-        ? finding('fence-delay-eats-timeout', 'serious', option.at, {
-            message: `${option.name}=${option.value} counts towards the fencing timeout of ${seconds} s${versions}.`,
-            consequence: 'Fencing times out before it is done, and nothing takes over.',
+    return delays.flatMap(({ option, limitSeconds, isCertain }) =>
+      option !== undefined && secondsOf(option.value) >= limitSeconds
+        ? finding('fence-delay-eats-timeout', seriousIf(isCertain), option.at, {
+            message: `${option.name}=${option.value} counts towards the fencing timeout of ${seconds} s.`,
+            consequence: `Fencing times out before it is done, and nothing takes over${isCertain ? '' : ', unless you run Pacemaker 2.1.6 or newer'}.`,
             remedy: `Make ${timeout?.name ?? 'stonith-timeout'} longer than the delay plus the time that the device needs.`,
             about: nodes.filter((node) =>
               devicesThatCanFence(configuration, node, nodes).some((each) => each.id === id),
@@ -292,13 +299,14 @@ export const sbdWithoutMajority: Rule = (configuration) => {
 
 export const watchdogShorterThanQdeviceTimeout: Rule = (configuration) => {
   const [sbd, device] = [sbdOf(configuration), quorumDeviceOf(configuration)];
-  const seconds = Number(sbd?.watchdog?.value ?? defaultWatchdogSeconds);
+  const seconds = secondsOf(sbd?.watchdog?.value ?? String(defaultWatchdogSeconds));
   if (sbd === undefined || device === undefined || 1000 * seconds >= device.syncMs) return [];
   const hasSbdFile = configuration.sbd.length > 0;
   // With a disk, the timeout is in the disk's header. Without one, it is in SBD's configuration file, or else has its default.
   const isTimeoutKnown = sbd.disks.length > 0 ? sbd.watchdog !== undefined : hasSbdFile;
   const at = sbd.watchdog?.at ?? device.at;
   const message = `The quorum device may take ${device.syncMs / 1000} s to vote (sync_timeout), but the SBD watchdog waits only ${seconds} s${isTimeoutKnown ? '' : ' by default'}.`;
+  // With so short a timeout, SBD cannot rely on quorum, so it depends on its disk. Without a disk, the problem is more serious.
   return sbd.disks.length > 0
     ? finding('sbd-needs-disk', 'warning', at, {
         message,

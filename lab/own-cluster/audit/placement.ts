@@ -4,7 +4,7 @@ import { valueOf, placeText } from '../source.ts';
 import { listed } from '../../util/counted.ts';
 import type { Answers } from './ask/answers.ts';
 import { activationsIn, startWithoutPacemaker, type Activation } from './ask/transition.ts';
-import { finding, type AuditFinding, type Rule } from './finding.ts';
+import { finding, seriousIf, type Rule } from './finding.ts';
 import { isUnknownStorage, storageNeedsOf, agentsWithoutData } from './needs.ts';
 import { groupBy } from '../../util/group-by.ts';
 
@@ -17,12 +17,8 @@ export function possibleStarts(configuration: Configuration, { simulations }: An
 }
 
 /** Returns the severity of a missing constraint: `serious`, or `warning` if the CIB is partial or the simulation uncertain. */
-export function missingConstraintSeverity(
-  { cib }: Configuration,
-  { simulations }: Answers,
-): AuditFinding['severity'] {
-  return cib?.isPartial === true || simulations?.whyUnreliable !== undefined ? 'warning' : 'serious';
-}
+export const missingConstraintSeverity = ({ cib }: Configuration, { simulations }: Answers) =>
+  seriousIf(cib?.isPartial !== true && simulations?.whyUnreliable === undefined);
 
 export const notTiedToData: Rule = (configuration, toolResults) => {
   const needs = storageNeedsOf(configuration);

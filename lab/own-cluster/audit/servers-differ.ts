@@ -2,7 +2,15 @@ import { basename } from 'node:path/posix';
 import type { OwnCluster } from '../cluster.ts';
 import { sharedName } from '../formats/drbd-includes.ts';
 import { isWitness } from '../nodes.ts';
-import { placeText, statementsOf, type Line, type Source } from '../source.ts';
+import {
+  optionOf,
+  placeText,
+  statementsOf,
+  valueOf,
+  type Line,
+  type Option,
+  type Source,
+} from '../source.ts';
 import { finding, type AuditFinding } from './finding.ts';
 
 const mustMatch = ({ kind }: Source): boolean =>
@@ -84,6 +92,24 @@ export function missingCopies(cluster: OwnCluster): AuditFinding[] {
           remedy: 'Check that the server has this file, and add it to the folder.',
         }),
       );
+  });
+}
+
+/** Finds an address for which the servers' keepalived.conf files have different values of virtual_router_id. */
+export function differentRouterIds({ configurations }: OwnCluster): AuditFinding[] {
+  const firstIds = new Map<string, Option>();
+  const instances = configurations.flatMap(({ keepalived }) => keepalived?.instances ?? []);
+  return instances.flatMap(({ options, resources }) => {
+    const [id, address] = [optionOf(options, 'virtual_router_id'), valueOf(resources[0]?.params, 'ip')];
+    if (id === undefined || address === undefined) return [];
+    const first = firstIds.get(address) ?? id;
+    firstIds.set(address, first);
+    if (first.value === id.value) return [];
+    return finding('servers-differ', 'serious', id.at, {
+      message: `The virtual_router_id of ${address} is ${id.value} here, but ${first.value} in ${placeText(first.at)}.`,
+      consequence: 'The servers ignore each other, and both hold the address.',
+      remedy: 'Set the same virtual_router_id on all servers.',
+    });
   });
 }
 

@@ -113,14 +113,9 @@ function replicationTexts(configuration: Configuration): string[] {
 /** Returns a line for each set of resources that move together, listed in their start order. */
 function serviceTexts(configuration: Configuration, start: readonly Activation[]): string[] {
   const rank = new Map(start.map(({ resource }, n) => [resource, n]));
-  const clones = resourcesOf(configuration).filter(
-    (each) => isInPlainClone(each) && kindOf(each) !== 'fence',
-  );
-  const groups = new Set(
-    resourcesOf(configuration)
-      .filter((each) => kindOf(each) !== 'fence')
-      .map((each) => (isInPlainClone(each) ? clones : movingWith(configuration, each))),
-  );
+  const all = resourcesOf(configuration).filter((each) => kindOf(each) !== 'fence');
+  const clones = all.filter(isInPlainClone);
+  const groups = new Set(all.map((one) => (isInPlainClone(one) ? clones : movingWith(configuration, one))));
   const name = ({ id, type }: Resource): string => (id.includes(type) ? id : `${id} (${type})`);
   const texts = [...groups].map(
     (group) =>

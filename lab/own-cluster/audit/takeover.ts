@@ -1,4 +1,5 @@
 import type { Configuration, Resource } from '../cluster.ts';
+import { bans } from '../fencing.ts';
 import { wordsOf } from '../formats/heartbeat.ts';
 import { clusterMembersOf } from '../nodes.ts';
 import {
@@ -15,7 +16,7 @@ import {
   serviceKinds,
 } from '../resources.ts';
 import { isOff, isOn, optionOf, valueOf, wordPattern, linesOf, type Line } from '../source.ts';
-import { attribute, descendantsOf } from '../tools/element.ts';
+import { attribute, descendantsOf, type Element } from '../tools/element.ts';
 import { listed } from '../../util/counted.ts';
 import { servicesOf, type Simulation } from './ask/answers.ts';
 import type { Activation } from './ask/transition.ts';
@@ -129,11 +130,9 @@ function causeOf(
   const setting = switches.find(({ value }) => isOn(value)) ?? unmanaged ?? stopped;
   if (setting !== undefined)
     return { text: `${setting.name}=${setting.value}`, at: setting.at, isIntended: setting === stopped };
-  const lineWith = (text: string, ...words: string[]): Line | undefined => {
-    const at =
-      (cib === undefined ? [] : linesOf(cib.source)).find((line) =>
-        words.every((word) => new RegExp(wordPattern(word)).test(line.text)),
-      )?.at ?? down[0]?.at;
+  const lineWith = (text: string, word: string): Line | undefined => {
+    const pattern = new RegExp(wordPattern(word));
+    const at = (cib && linesOf(cib.source).find((line) => pattern.test(line.text)))?.at ?? down[0]?.at;
     return at && { text, at };
   };
   const onStandby = descendantsOf(cib?.configuration, 'node')
@@ -152,17 +151,19 @@ function causeOf(
       `that ${listed(onStandby)} ${onStandby.length > 1 ? 'are' : 'is'} in standby or maintenance`,
       'standby',
     );
-  const bans = locationsOf(configuration).filter(
+  const allBans = locationsOf(configuration).filter(
     (each) =>
       [each, ...each.children].some((part) => attribute(part, 'score') === '-INFINITY') &&
       membersOf(configuration, attribute(each, 'rsc')).some((one) => down.includes(one)),
   );
-  const banByName = bans.find((each) =>
-    descendantsOf(each, 'expression').every((test) => attribute(test, 'attribute') === '#uname'),
-  );
-  const ban = banByName ?? bans[0];
-  const line = ban && lineWith(`the constraint ${attribute(ban, 'id')}`, attribute(ban, 'id'));
-  return line && { ...line, isConditional: banByName === undefined };
+  const isByName = (ban: Element): boolean =>
+    descendantsOf(ban, 'expression').every((test) => attribute(test, 'attribute') === '#uname');
+  const survivors = clusterMembersOf(configuration).filter(({ name }) => name !== failed);
+  const byName = allBans.filter((ban) => isByName(ban) && survivors.some(({ name }) => bans(ban, name)));
+  const suspects = byName.length > 0 ? byName : allBans.filter((ban) => !isByName(ban));
+  const ids = suspects.map((ban) => attribute(ban, 'id'));
+  const line = ids[0] === undefined ? undefined : lineWith(`the constraint ${ids.join(' or ')}`, ids[0]);
+  return line && { ...line, isConditional: byName.length === 0 };
 }
 
 function reversedColocation(

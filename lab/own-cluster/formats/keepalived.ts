@@ -232,7 +232,9 @@ function resourcesIn(commands: readonly Line[], fstab: Source | undefined): Reso
         command,
       )?.[1];
       if (['echo', 'printf', 'logger'].includes(program ?? '') && !/`|\$\(/.test(command)) return [];
-      const operands = /\bdrbdadm\b.* primary ([\w. -]+)/.exec(command.replace(/ \d>.*/, ''))?.[1];
+      // An unknown variable, as in a loop over resources, may name any of them.
+      const resolved = command.replace(/ \d>.*/, '').replace(/(?<= )\$[\w{}@]+/g, 'all');
+      const operands = /\bdrbdadm\b.* primary ([\w. -]+)/.exec(resolved)?.[1];
       // After any other program, further words may be part of a message: die "drbdadm primary r0 failed".
       const promoted =
         operands?.match(/(?<!\S)\w\S*/g)?.slice(0, program === 'drbdadm' ? undefined : 1) ?? [];

@@ -11,11 +11,8 @@ export function variablesOf(texts: ReadonlyMap<string, string | undefined>): Var
   const rank = (file: string): number =>
     ['defaults', 'group_vars', 'vars'].findIndex((folder) => `/${file}`.includes(`/${folder}/`));
   const files = [...texts].filter(([file]) => rank(file) >= 0).sort(([a], [b]) => rank(a) - rank(b));
-  return new Map(files.flatMap(([, text = '']) => flattenScalars(parseOrUndefined(text), '')));
-}
-
-function parseOrUndefined(text: string): unknown {
-  return unlessThrows<unknown>(() => parse(text, { logLevel: 'error' }));
+  const docs = files.map(([, text = '']) => unlessThrows<unknown>(() => parse(text, { logLevel: 'error' })));
+  return new Map(docs.flatMap((each) => flattenScalars(each, '')));
 }
 
 function flattenScalars(value: unknown, name: string): [string, string][] {

@@ -123,14 +123,12 @@ export async function collect(path: string): Promise<Collected> {
 function unevaluatedLines(file: string, text: string): Line[] {
   const tasks = 'These are Ansible tasks. Their conditions, loops and modules were not evaluated';
   if (isTaskFile(file, text)) return [{ text: tasks, at: { file, line: 1 } }];
-  return partsOf(text).otherChanges.flatMap(({ path, line }) =>
-    [...clusterKinds, 'exports', 'nfs.conf', 'sbd'].includes(kindByPath(path) ?? '')
-      ? {
-          text: `This command changes ${path}, so lab cannot tell what that file contains`,
-          at: { file, line },
-        }
-      : [],
-  );
+  const auditedKinds = [...clusterKinds, 'exports', 'nfs.conf', 'sbd'];
+  return partsOf(text).otherChanges.flatMap(({ path, line }) => {
+    const mayBeAudited = auditedKinds.includes(kindByPath(path) ?? '') || /^\$\{?\w+\}?$/.test(path);
+    const message = `This command changes ${path}, so lab cannot tell what that file contains`;
+    return mayBeAudited ? { text: message, at: { file, line } } : [];
+  });
 }
 
 /**

@@ -1,3 +1,5 @@
+import { basename } from 'node:path/posix';
+
 /** The variables that a script has set so far. Unknown variables stay in the text, and count as placeholders. */
 type Variables = ReadonlyMap<string, string>;
 
@@ -16,9 +18,14 @@ export function expandInCommand(command: string, variables: Variables): string {
   );
 }
 
+/** Captures a variable that is set by a loop, by `read`, or on a condition. */
+const assignmentAtRunTime =
+  /(?:\bfor(?= \w+ in )|(?:^|while|[;|]) *read(?: -r)?|(?:&&|\|\||\bthen|\belse)(?= \w+=)) (\w+)/g;
+
 /** Updates `variables` if a command is an assignment. If only a shell could work out the value, the variable becomes unknown. */
 export function applyAssignment(command: string, variables: Map<string, string>): void {
-  const [, name, written = ''] = /^\s*(?:export )?(\w+)=(.*)/.exec(command) ?? [];
+  for (const [, changed = ''] of command.matchAll(assignmentAtRunTime)) variables.delete(changed);
+  const [, name, written = ''] = /^\s*(?:(?:export|local|readonly) )?(\w+)=(.*)/.exec(command) ?? [];
   if (name === undefined) return;
   const value = expandInCommand(written.replace(/\s#.*/, '').trimEnd(), variables).replace(/["']/g, '');
   if (/[$`\s]/.test(value) || value.length > 1000) variables.delete(name);
@@ -34,13 +41,25 @@ export interface Part {
 
 const hereDocumentStart = /(?<!<)<<-?\s*(['"\\]?)([\w.!@%+-]+)/;
 const outputFile = /(?:\bcat\b[^|]*?>(>)?|\btee( +-a| +--append)? )\s*["']?([\w./${}-]+)/;
-/** Captures a file below /etc that a redirection, `tee` or `sed -i` changes. */
-const changedFile =
-  /(?:(?<!-)> ?|\btee (?:-\S+ )*|\bsed (?=(?:-\w+ )*(?:-[a-zA-Z]*i|--in-place)).{0,500} )["']?(\/etc\/[\w./-]+)/g;
+const inPlaceEditor = /\b(?:sed|perl|ruby|g?awk) (?:\S+ ){0,20}(?:-[a-z0E]*i|--in-place)/;
+const otherEditor = /^ ?(?:sudo )?(?:patch|ed|ex|crudini|sponge) /;
+const outputInEtc = /(?:(?<!-)> ?|\btee (?:-\S+ ){0,9}|\bof=| -[oO] ?)["']?([\w${}]*\/etc\/[\w./-]+)/g;
+
+/** Returns the words of a command that may name a file that it changes. */
+function changedFiles(command: string): string[] {
+  const words = command.replace(/\d?> ?\S*/g, '').match(/[^\s"'<;]+/g) ?? [];
+  const [from = '', to = ''] = words.slice(-2);
+  if (inPlaceEditor.test(command) || otherEditor.test(command))
+    return [...new Set([...words.filter((word) => word.includes('/etc/')), to])];
+  // `cp drbd.conf /etc/drbd.conf` is not reported, because the audit finds drbd.conf by its name. `cp new.txt /etc/drbd.conf` is.
+  const isCopy = /\b(?:s?cp|mv|ln|install|rsync) /.test(command) && basename(from) !== basename(to);
+  if (isCopy && to.includes('/etc/')) return [to];
+  return [...command.matchAll(outputInEtc)].map(([, path = '']) => path);
+}
 
 /**
  * Splits a script into its own commands, followed by the files that it writes with here-documents.
- * `otherChanges` lists the lines that change a file below /etc in any other way, or overwrite an earlier here-document.
+ * `otherChanges` lists the lines that may change a file in any other way, or overwrite an earlier here-document.
  */
 export function partsOf(script: string): { parts: Part[]; otherChanges: { path: string; line: number }[] } {
   const lines = script.split('\n');
@@ -48,19 +67,23 @@ export function partsOf(script: string): { parts: Part[]; otherChanges: { path: 
   const files = new Map<string, string[]>();
   let open: { delimiter: string; isQuoted: boolean; lines: string[] } | undefined;
   let otherChanges: { path: string; line: number }[] = [];
+  let unfinished = ''; // Collects the lines of a command that a backslash continues.
   const rest = lines.map((line, n) => {
     if (open !== undefined) {
       if (line.trim().replace(/["']$/, '') === open.delimiter) open = undefined;
       else open.lines[n] = open.isQuoted ? line : expandInText(line, variables).replace(/\\([$`\\])/g, '$1');
       return '';
     }
+    if (/^\s*#/.test(line)) return line;
     applyAssignment(line, variables);
     const [whole = '', quote, delimiter] = hereDocumentStart.exec(line) ?? [];
     const [, catAppends, teeAppends, target] = outputFile.exec(line.replace(whole, ' ')) ?? [];
-    if (/^\s*#/.test(line)) return line;
     if (delimiter === undefined || target === undefined) {
-      for (const [, path = ''] of expandInText(line, variables).replace(/\s+/g, ' ').matchAll(changedFile))
-        otherChanges.push({ path, line: n + 1 });
+      unfinished += ` ${expandInText(line, variables)}`;
+      if (line.endsWith('\\')) return line;
+      for (const command of unfinished.replace(/[\s\\]+/g, ' ').match(/(?:"[^"]*"|'[^']*'|[^;&|])+/g) ?? [])
+        for (const path of changedFiles(command)) otherChanges.push({ path, line: n + 1 });
+      unfinished = '';
       return line;
     }
     const path = expandInText(target, variables);

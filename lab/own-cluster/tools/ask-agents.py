@@ -1,6 +1,4 @@
 # Asks OCF agents which parameters they know, and whether they accept those of a resource.
-import re
-from concurrent.futures import ThreadPoolExecutor
 
 # The agents look for programs, interfaces and DRBD's module before they look at their parameters. Here they find all of them.
 os.mkdir('/tmp/bin')

@@ -1,5 +1,4 @@
 # Lets Corosync judge its file. It stops at the first error. What depends on the server is replaced first, and no line moves.
-import re
 
 names = {}
 text = re.sub(r'(?m)^[ \t]*(logfile|to_logfile|key|keyfile|state_dir|uid|gid)[ \t]*:.*', '', request['text'])

@@ -1,6 +1,5 @@
 # Lets the scheduler of Pacemaker start a cluster, and then either fail a resource, or fail a node and bring it back. The answers are the
 # actions of each transition. Elements whose id begins with lab-first are only there for the start.
-from concurrent.futures import ThreadPoolExecutor
 
 
 def simulate(name, cib, *arguments):

@@ -1,8 +1,10 @@
 # Start of each program in the sandbox. It gets a request on standard input and prints an answer, both as JSON.
 import json
 import os
+import re
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from xml.etree import ElementTree
 
 request = json.load(sys.stdin)

@@ -1,8 +1,6 @@
 # Turns a configuration of Pacemaker (XML of any age, text of crmsh, or commands of pcs) into today's XML. Also asks crm_verify for
 # errors, and the daemons for the options that they know.
 import copy
-import re
-from concurrent.futures import ThreadPoolExecutor
 
 cib = '/tmp/cib.xml'
 os.environ['CIB_file'] = cib

@@ -1,7 +1,7 @@
 import { HostError, InfrastructureError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
 import { runProgram } from '../../util/run-program.ts';
-import { kvmHint } from '../../machines/host/candidates.ts';
+import { kvmHint, moduleHint } from '../../machines/host/candidates.ts';
 
 /** One line of `vagrant --machine-readable`: the machine that it concerns, its type and its fields. */
 export interface VagrantMessage {
@@ -31,18 +31,17 @@ export function parseMessage(line: string): VagrantMessage | undefined {
   return { target, type, data: data.map(unescape) };
 }
 
-/**
- * In a Windows path, `\n` may begin a name (`C:\nodes`) or be an escaped newline that ends the path. `\r\n` always ends it. `\n` does
- * only if it is followed by `\n`, `\r`, white space, a capital letter, "hint: " or the end of the text.
- */
-const newlineAfterBackslash = String.raw`r\\n|n(?:\\[nr]|[\sA-Z]|hint: |$)`;
+// Vagrant escapes a line end as `\n` or `\r\n`, but does not escape backslashes. So the `\n` in `C:\nodes` must not become a line end.
+// In a path, we treat `\n` as a line end only if the text ends there, or if what follows looks like the start of a new line.
+const startOfLine = String.raw`\\[nr]|[\sA-Z]|hint: `;
+const escapedLineEnd = String.raw`\\r\\n|\\n(?:${startOfLine}|$)`;
 const drive = String.raw`[A-Za-z]:(?=\\)`;
 /** One component of a Windows path. It ends before a closing quote, the next path, or a character that Windows forbids. */
 const fileName = String.raw`(?:(?!${drive}|['\x60]\B)[^\\/:*?"<>|])+`;
-const windowsPath = String.raw`(?<=^|\W|\\[nr])(?:${drive}|\\)(?:\\(?!${newlineAfterBackslash})${fileName})+`;
+const windowsPath = String.raw`(?<=^|\W|\\[nr])(?:${drive}|\\)(?:(?!${escapedLineEnd})\\${fileName})+`;
 const pathOrLineEnd = new RegExp(String.raw`${windowsPath}|\\[nr]`, 'g');
 
-/** Restores commas and line ends. Vagrant does not escape backslashes, so Windows paths such as `C:\runs\nodes` must be skipped. */
+/** Restores the commas and line ends that Vagrant has escaped, and leaves Windows paths as they are. */
 function unescape(field: string): string {
   const lineEnds: Record<string, string> = { '\\n': '\n', '\\r': '\r' };
   return field
@@ -106,73 +105,50 @@ function lastNote(messages: readonly VagrantMessage[]): string {
 }
 
 /**
- * Known failures: a name, a pattern and a hint. A pattern matches Vagrant's error class (lib/vagrant/errors.rb and its plugins) or its
+ * Known failures: a pattern and a hint. A pattern matches Vagrant's error class (lib/vagrant/errors.rb and its plugins) or its
  * message, because the class is always BatchMultiError when machines are created in parallel.
  */
 const knownFailures = [
-  // Keep the first two entries ahead of 'no provider': Vagrant may report both as ProviderNotUsable, so only the text differs.
+  // Keep the first two entries ahead of ProviderNotUsable, because Vagrant may report both with that class.
   [
-    'virtualbox too new',
     /VirtualBoxInvalidVersion|version of VirtualBox installed\s+that is not supported/,
     'update Vagrant; lab doctor shows which version supports this VirtualBox',
   ],
+  [/VirtualBoxKernelModuleNotLoaded|complaining that the kernel module\s+is not loaded/, moduleHint],
+  [/VERR_VMX_IN_VMX_ROOT_MODE|VERR_SVM_IN_USE/, kvmHint],
   [
-    'no kernel module',
-    /VirtualBoxKernelModuleNotLoaded|complaining that the kernel module\s+is not loaded/,
-    'run sudo modprobe vboxdrv; if the module does not exist, run sudo /sbin/vboxconfig',
-  ],
-  ['kvm in the way', /VERR_VMX_IN_VMX_ROOT_MODE|VERR_SVM_IN_USE/, kvmHint],
-  [
-    'no provider',
     /ProviderNotUsable|NoDefaultProvider|VBoxManageNotFound|VirtualBoxNotDetected|VirtualBoxInstallIncomplete/,
     'run lab doctor to see what is missing',
   ],
   [
-    'no libvirt',
     /FogLibvirtConnectionError|Error while connecting to Libvirt/,
     'sudo systemctl start libvirtd; your user must be in the group libvirt',
   ],
   [
-    'wrong checksum',
     /BoxChecksumMismatch|checksum of the downloaded box did not match/,
     'the downloaded file is damaged or has changed; correct the checksum in lab.yaml',
   ],
   [
-    'no box',
     /Box\w*(NotFound|NotExist|DownloadError|NoMatching)|DownloaderError|could not be found or\s+could not be accessed|downloading the remote file|doesn't support the provider/,
     'run vagrant box add yourself, or choose another box under boxes: in lab.yaml',
   ],
   [
-    'name taken',
     /(Domain|VM)NameExists|domain about to create is already taken|another VM with that name already exists|machine with the name '.*' already exists|VERR_ALREADY_EXISTS/,
-    'another folder or user has machines with these names; name this lab differently, e.g. --name lab2',
+    'machines with these names, or their files, already exist; name this lab differently, e.g. --name lab2',
   ],
   [
-    'network taken',
     /NetworkAddress|NetworkCollision|InvalidHostSubnet|(Create|Activate|Management)NetworkError|NetworkNotAvailable|NetworkNameAndAddressMismatch|(creating new|activating) network|management network|match with network name|collides with a non-hostonly network/,
     'another network uses this address range; find it with virsh net-list or VBoxManage list hostonlyifs',
   ],
   [
-    'locked',
-    /Machine(Action)?Locked|EnvironmentLocked|another Vagrant process|another process|another instance of Vagrant/,
+    /Machine(Action)?Locked|EnvironmentLocked|another Vagrant process|another process is already|another instance of Vagrant/,
     'wait until the other vagrant command for this cluster has ended',
   ],
   [
-    'no boot',
     /VMBootTimeout|VMBootBadState|SSH|Timed out while waiting/,
     'run lab logs to see the console, and lab up to continue',
   ],
 ] as const;
-
-/** A vagrant command has failed. `what` names the cause, as far as lab knows it. */
-export class VagrantFailure extends HostError {
-  readonly what: (typeof knownFailures)[number][0] | 'other';
-
-  constructor(what: VagrantFailure['what'], message: string, hint: string) {
-    super(message, hint);
-    this.what = what;
-  }
-}
 
 /**
  * Returns the error for a vagrant command that failed, with Vagrant's reason and a hint.
@@ -193,9 +169,9 @@ export function vagrantFailure(
   const [, problem, ownHint] = /^([^]*)\nhint: (.*)$/.exec(reason) ?? [];
   if (problem !== undefined) return new HostError(problem, ownHint);
   const kind = `${exit?.data[0] ?? ''} ${reason}`;
-  const [what, , hint] = knownFailures.find(([, pattern]) => pattern.test(kind)) ?? [];
+  const [, hint] = knownFailures.find(([pattern]) => pattern.test(kind)) ?? [];
   const message = `${command} failed: ${reason === '' ? 'no reason given' : reason}`;
-  return new VagrantFailure(what ?? 'other', message, hint ?? 'run lab doctor, then lab up to continue');
+  return new HostError(message, hint ?? 'run lab doctor, then lab up to continue');
 }
 
 /** Returns the version as `2.3.4`. @throws HostError when Vagrant is missing or does not work */

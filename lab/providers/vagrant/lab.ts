@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { InfrastructureError, messageOf } from '../../util/errors.ts';
+import { InfrastructureError, LabError, messageOf } from '../../util/errors.ts';
 import { consoleBytes, lastConsoleLines } from '../../machines/console-file.ts';
 import { SshMachine, type SshEndpoint } from '../../machines/ssh.ts';
 import { wake } from '../../machines/wake.ts';
@@ -62,6 +62,7 @@ export function openVagrantLab(setup: VagrantSetup, { checkEveryMs }: { checkEve
   const lastLines = (node: string, lines: number, fromByte?: number): Promise<string> =>
     lastConsoleLines(consoleFile(directory, node), lines, fromByte);
   let isChecking = false;
+  let isTakingSnapshot = false;
   const unexpectedStateOf = async ({ node, id }: MachineId): Promise<string | undefined> => {
     if (switchedOffByLab.has(node.name)) return undefined;
     const power = await hypervisor.state(id);
@@ -84,7 +85,9 @@ export function openVagrantLab(setup: VagrantSetup, { checkEveryMs }: { checkEve
     isChecking = true;
     checkMachines()
       .catch((error: unknown) => {
-        reportBroken(`${hypervisor.name} does not answer: ${messageOf(error)}`);
+        if (isTakingSnapshot) return; // The hypervisor may not answer until the snapshot is done.
+        const hint = error instanceof LabError ? error.hint : undefined;
+        reportBroken(`the check of the machines in ${hypervisor.name} failed: ${messageOf(error)}`, hint);
       })
       .finally(() => (isChecking = false));
   };
@@ -139,7 +142,8 @@ export function openVagrantLab(setup: VagrantSetup, { checkEveryMs }: { checkEve
     snapshot: async (name, progress, signal) => {
       await progress.step('take a snapshot of all nodes', async () => {
         for (const each of machines) each.disconnect();
-        await hypervisor.takeSnapshot(machineIds, name);
+        isTakingSnapshot = true;
+        await hypervisor.takeSnapshot(machineIds, name).finally(() => (isTakingSnapshot = false));
         // This file shows that the hypervisor has saved every node.
         const marker = join('snapshots', name, 'complete');
         await writeFiles(directory, new Map([[marker, `${new Date().toISOString()}\n`]]));

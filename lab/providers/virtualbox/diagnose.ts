@@ -1,9 +1,9 @@
-import type { Warning } from '../../machines/host/candidates.ts';
+import { moduleHint, type Warning } from '../../machines/host/candidates.ts';
 import { freeSpaceMib } from '../../machines/host/capacity.ts';
 import type { Findings } from '../../machines/host/findings.ts';
 import { isAtLeast } from '../../machines/host/programs.ts';
 import { LabError, messageOf } from '../../util/errors.ts';
-import { moduleHint, reconnecting } from './refusal.ts';
+import { reconnecting } from './refusal.ts';
 import { versionConflict } from './releases.ts';
 import { findVBoxManage, findVBoxHeadless, installedTools, runVBoxManage, parseVersion } from './tools.ts';
 

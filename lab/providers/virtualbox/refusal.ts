@@ -1,6 +1,6 @@
 import pRetry from 'p-retry';
 import { HostError, InfrastructureError, type LabError } from '../../util/errors.ts';
-import { kvmHint } from '../../machines/host/candidates.ts';
+import { kvmHint, moduleHint } from '../../machines/host/candidates.ts';
 
 /** VBoxManage ended with an error. `what` classifies the error, so that lab can react to it; unknown messages are `other`. */
 export class VBoxManageRefusal extends InfrastructureError {
@@ -104,9 +104,6 @@ export async function reconnecting<T>(command: () => Promise<T>): Promise<T> {
     shouldRetry: ({ error }) => error instanceof VBoxManageRefusal && error.what === 'not connected',
   });
 }
-
-export const moduleHint =
-  'run sudo modprobe vboxdrv; if the module does not exist, run sudo /sbin/vboxconfig';
 
 /** Returns the message of VBoxManage in one line, without progress output and COM details. */
 function messageIn(stderr: string): string {

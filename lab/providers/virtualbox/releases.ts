@@ -1,21 +1,12 @@
 import { isAtLeast } from '../../machines/host/programs.ts';
 import type { Warning } from '../../machines/host/candidates.ts';
 
-/**
- * The first release of Vagrant that accepts each series of VirtualBox; its provider refuses any other series. `checked` says what
- * lab's own tests ran; the rest is from Vagrant's CHANGELOG.md.
- */
+/** The first release of Vagrant that accepts each series of VirtualBox, according to Vagrant's CHANGELOG.md. It refuses any other series. */
 export const acceptedSeries = [
-  { series: '6.1', firstVagrant: '2.2.7', source: 'CHANGELOG of Vagrant, GH-11250', checked: 'not checked' },
-  { series: '7.0', firstVagrant: '2.3.2', source: 'CHANGELOG of Vagrant, GH-12947', checked: 'not checked' },
-  { series: '7.1', firstVagrant: '2.4.2', source: 'CHANGELOG of Vagrant, GH-13513', checked: 'not checked' },
-  {
-    series: '7.2',
-    firstVagrant: '2.4.9',
-    source: 'CHANGELOG of Vagrant, GH-13709',
-    checked:
-      'with VirtualBox 7.2.22 posing as 7.0, Vagrant 2.3.4 made, found and removed machines; it refuses the real version number; Vagrant 2.4.9: not checked',
-  },
+  { series: '6.1', firstVagrant: '2.2.7' }, // GH-11250
+  { series: '7.0', firstVagrant: '2.3.2' }, // GH-12947
+  { series: '7.1', firstVagrant: '2.4.2' }, // GH-13513
+  { series: '7.2', firstVagrant: '2.4.9' }, // GH-13709
 ];
 
 /**

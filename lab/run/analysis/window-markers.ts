@@ -9,9 +9,9 @@ import { takeoverSeen } from './observed-takeover.ts';
 import { outagePhases, replicationOutage, resyncPhases, untilFaultEnds } from './outage.ts';
 
 /**
- * Returns the phases to look for in an episode. Most stalls are a single episode. If something blocks the cluster for a while, such
- * as a lost quorum, the times before and after that are separate episodes. An episode gets the phases of the takeover that was seen
- * in it. If none was seen, it gets the phases of a stall in which the service stays on its server.
+ * Returns the phases to look for in an episode. An episode is a part of a stall in which the cluster is free to act, and is usually
+ * the whole stall. A time in which the cluster may not act, e.g. without quorum, belongs to no episode and splits the stall in two.
+ * If the service moved during the episode, returns the phases of that takeover, and otherwise those of an outage without a takeover.
  */
 export function markersOf(
   window: WindowRequest & { takeover: Takeover },
@@ -19,11 +19,11 @@ export function markersOf(
   events: readonly TimelineEvent[],
   phasesOf: (takeover: Takeover) => PhaseMarker[],
 ): readonly PhaseMarker[] {
-  const { isFirst, state } = episode;
-  const servers = state && Object.keys(state.servers);
+  const { isFirst, state: stateAtEnd } = episode;
+  const servers = stateAtEnd && Object.keys(stateAtEnd.servers);
   if (!isFirst) {
     const seen = takeoverSeen(events, episode, 'none', window.takeover, servers);
-    // If no server was demoted, nothing was released, so the phase `release` is renamed to `decide`.
+    // If no server was demoted, the time did not go into stopping the service (`release`), but into waiting for the manager (`decide`).
     const isReleased = eventsDuring(events, episode).some(({ kind }) => kind === 'demoted');
     if (seen !== undefined)
       return phasesOf(seen).map((marker) =>
@@ -32,9 +32,11 @@ export function markersOf(
           : marker,
       );
     // If there is no DRBD primary, the clients are not just waiting for their next retry, so start with the phase `unexplained`.
-    return state && !hasPrimary(state) ? [phase('unexplained'), phase('reconnect')] : [phase('reconnect')];
+    return stateAtEnd && !hasPrimary(stateAtEnd)
+      ? [phase('unexplained'), phase('reconnect')]
+      : [phase('reconnect')];
   }
-  const running = state && runningServers(state);
+  const running = stateAtEnd && runningServers(stateAtEnd);
   // If the active server is down and writes never resumed, use the phases of a takeover, whatever the scenario expected.
   if (episode.open && running?.[0] !== undefined && !running.includes(window.from)) {
     const cause = window.cause === 'planned' ? 'planned' : 'node-lost';
@@ -49,12 +51,12 @@ export function markersOf(
   if (peerDropped !== undefined)
     return withFirstPhaseEndingAt(peerDropped, replicationOutage(events, episode));
   const outageEnds = window.cause === 'none' ? window.outageEnds : undefined;
-  // `takeoverSeen` also reports a start on the same server. That is no takeover if the scenario expects the service to start again,
-  // either after a power loss (`service-started`) or after a repair (`service-restarted`).
-  const isRestart =
-    (outageEnds === 'service-started' || outageEnds === 'service-restarted') && seen?.to === window.from;
-  // If the cluster's state is unknown after such a power loss, assume that the service started on the same server.
-  return seen === undefined || isRestart || (outageEnds === 'service-started' && state === undefined)
+  const expectsBoot = outageEnds === 'service-started'; // The scenario has powered all servers off.
+  const expectsRestart = outageEnds === 'service-restarted'; // The scenario's repair restarts the service.
+  // If the scenario expects the service to start again, a start on the same server is not a takeover.
+  const startedInPlace = (expectsBoot || expectsRestart) && seen?.to === window.from;
+  // If the state of the cluster is unknown after a boot, assume that the service started on the same server.
+  return seen === undefined || startedInPlace || (expectsBoot && stateAtEnd === undefined)
     ? markersWithoutTakeover(window, episode, events)
     : phasesOf(seen);
 }
@@ -69,28 +71,28 @@ function unblockedByOldServer(
   episode: Episode,
   events: readonly TimelineEvent[],
 ): TimelineEvent | undefined {
-  const { startMs, endMs, client, state, open } = episode;
+  const { startMs, endMs, client, state: stateAtEnd, open } = episode;
   const lastSecond = eventsDuring(events, { startMs: Math.max(startMs, endMs - 1000), endMs });
   const reply = lastSecond.findLast(({ kind, subject }) => kind === 'first-reply' && subject === client);
-  const isSplit = state !== undefined && runningServers(state, isPrimary).length > 1;
+  const isSplit = stateAtEnd !== undefined && runningServers(stateAtEnd, isPrimary).length > 1;
   if (!isSplit || open || reply?.node !== oldServer) return undefined;
   return lastSecond.find(
     ({ kind, node, atMs }) => kind === 'replication-lost' && node === oldServer && atMs <= reply.atMs,
   );
 }
 
-/** Returns true if one of two active servers stepped down. The other has nothing to start; the clients only have to find it. */
+/** Returns true if the new server was active already, in a split brain, so that the takeover only consists of the old one stepping down. */
 function wasActiveAlready(
   { from, to }: Takeover,
-  { state, open, endMs }: Episode,
+  { state: stateAtEnd, open, endMs }: Episode,
   events: readonly TimelineEvent[],
 ): boolean {
   const has = (server: string, ...kinds: TimelineEvent['kind'][]): boolean =>
     events.some(({ node, kind, atMs }) => node === server && kinds.includes(kind) && atMs <= endMs);
   return (
     !open &&
-    state !== undefined &&
-    runningServers(state, isPrimary).includes(to) &&
+    stateAtEnd !== undefined &&
+    runningServers(stateAtEnd, isPrimary).includes(to) &&
     has(from, 'demoted') &&
     !has(to, 'promoted', 'mounted', 'serving', 'resource-stopping')
   );
@@ -105,7 +107,7 @@ function markersWithoutTakeover(
   const hasFaultEnded = during.some(
     ({ kind, atMs }) => kind === 'fault-lifted' && atMs > episode.startMs + 1000,
   );
-  // The phases that the scenario expects, if it names the event that will unblock the clients, such as the repair.
+  // If the scenario expects an outage without a takeover, these are its phases. The first one ends when the clients are unblocked.
   const expectedPhases = window.cause === 'none' ? outagePhases(window) : [];
   const wasUnblocked = during.some((event) => expectedPhases[0]?.matches(event));
   const faults = Object.values(episode.state?.servers ?? {}).flatMap((server) => server.faults);
@@ -124,7 +126,8 @@ function markersWithoutTakeover(
   const gaveUp = during.find(({ kind, node }) => kind === 'replication-lost' && node === window.from);
   const markers = gaveUp && phases[0].matches(gaveUp) ? withFirstPhaseEndingAt(gaveUp, phases) : phases;
   // If the peer was fenced after DRBD lost the connection, add a `fence` phase, because DRBD may suspend writes until then.
-  const fencing = during.some(({ kind }) => kind === 'fenced') ? 'fenced' : 'fence-confirmed'; // SBD only has the latter.
+  // `fenced` means that lab saw the power go off. SBD switches no power, so there we rely on the manager's log (`fence-confirmed`).
+  const fencing = during.some(({ kind }) => kind === 'fenced') ? 'fenced' : 'fence-confirmed';
   const last = during.findLast(({ kind }) => kind === fencing || kind === 'replication-lost');
   return last?.kind === fencing ? markers.toSpliced(1, 0, phase('fence', { ends: [[fencing]] })) : markers;
 }

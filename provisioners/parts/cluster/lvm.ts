@@ -28,7 +28,7 @@ export function volumeSteps(nodes: readonly string[], volume: Volume, sizeMib: n
   const unit = 'lab-volume-group.service';
   return [
     file(nodes, '/etc/lvm/lvm.conf', lvmConf(physicalVolume), {
-      why: 'LVM must ignore the DRBD device, which has the same content, and must not activate volumes itself.',
+      why: 'LVM must scan only its physical volume, so that it never opens a DRBD device, and must not activate volumes itself.',
     }),
     run(
       nodes,

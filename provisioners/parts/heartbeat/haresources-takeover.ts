@@ -60,11 +60,11 @@ function restartPhases(node: string, deadtime: number): PhaseMarker[] {
   ];
 }
 
-/** Returns the phases of the resources drbddisk and Filesystem. @param next the script that follows them */
-export function storagePhases(on: string, next: string): PhaseMarker[] {
+/** Returns the phases of the resources drbddisk and Filesystem. */
+export function storagePhases(on: string, { nextResource }: { nextResource: string }): PhaseMarker[] {
   const ends = [
     ['mounted', 'drbd0'],
-    ['resource-starting', next],
+    ['resource-starting', nextResource],
   ] as const;
   return [phase('promote', { on }), phase('mount', { on, ends })];
 }

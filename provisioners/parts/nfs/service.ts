@@ -4,7 +4,7 @@ import type { Daemon } from '../../../lab/stack/fault-targets.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import type { Clients, Part, Reading, ServiceModel } from '../../model/cluster-model.ts';
 import { addressPart, mountPart, partCheckedBy } from '../../model/parts.ts';
-import { filesOn, printEncoded, type Replica } from '../../model/replicas.ts';
+import { replicaFileReader, printEncoded, type Replica } from '../../model/replicas.ts';
 import { clientKernelLog, clientsReadEachOther, filesIn, onEachClient } from '../cluster/clients.ts';
 import { common, commonService } from '../cluster/machines.ts';
 import { condition } from '../guest/conditions.ts';
@@ -23,12 +23,12 @@ export const nfsdPart: Part = {
   },
 };
 
-/** Checks whether a server exports one of `paths`. `shared` means that a standby may list the export too. */
+/** Checks whether a server exports one of `paths`. */
 export function exportPart(paths: readonly string[]): Part {
   const isListed = (table: string): boolean => paths.some((path) => `\n${table}`.includes(`\n${path}\t`));
   return {
     ...partCheckedBy('etab', 'cat /var/lib/nfs/etab', { test: isListed }, ['exports', 'exports nothing']),
-    shared: true,
+    allowedOnStandby: true,
   };
 }
 
@@ -61,7 +61,10 @@ export function nfsService(layout: NfsLayout, setup: NfsClientSetup): Omit<Servi
     packages: ['nfs-kernel-server', 'nfs-common'],
     daemons: [mountDaemon],
     clients: nfsClients(clientMountPoint, recordsFolder, setup),
-    stored: filesOn(layout, (path) => `${exported}${path.slice(clientMountPoint.length)}`),
+    readRecordsOnServers: replicaFileReader(
+      layout,
+      (path) => `${exported}${path.slice(clientMountPoint.length)}`,
+    ),
   };
 }
 

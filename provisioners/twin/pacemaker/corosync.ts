@@ -87,7 +87,7 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, given:
   }).replace('totem {', `$&${lines(corosyncSections.totem)}`);
 }
 
-/** Adapts the quorum device: turns TLS off, because the twin has no certificates, and adds timeouts that settings changed. */
+/** Adapts the quorum device: turns TLS off, because the twin has no certificates, and adds each timeout that the user has set with --set but not in the file. */
 function withQuorumDevice({ configuration, addCaveat }: Layout, text: string, settings: Settings): string {
   const device = quorumDeviceOf(configuration);
   if (device === undefined) return text;

@@ -70,7 +70,7 @@ export function leasePhases(layout: Layout, { from, to }: Takeover, settings: Se
 export function leaseTerms(layout: Layout, settings: Settings): Budget['terms'] {
   return waitingExports(layout, settings).map((resource) => ({
     name: 'lease',
-    seconds: numberSetting(settings, 'nfs.leaseTime'),
+    seconds: numberSetting(settings, 'nfs.leaseTime') + beyondLeaseSeconds,
     from: settingOf(resource),
     phases: ['unexport', 'unmount', 'fence'],
   }));

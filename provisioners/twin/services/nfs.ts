@@ -46,6 +46,7 @@ export function prepareNfs(
       .flatMap((name) => optionOf(configuration.nfsConf, name) ?? [])
       .map(({ value }) => shellQuote(value)),
   ].map((folder) => `mkdir -p ${folder}`);
+  // If the user's servers have different times, write none here, so that each server keeps its own.
   const times = ['lease', 'grace']
     .filter((name) => !differsBetweenFiles(settings, `nfs.${name}Time`))
     .map((name) => `${name}-time=${numberSetting(settings, `nfs.${name}Time`)}\n`);
@@ -75,15 +76,15 @@ export function prepareNfs(
         ...folders,
         // fsidd would keep a file in /var/lib/nfs open.
         ...(system.release === 12 ? [] : ['systemctl disable fsidd.service']),
-        // If /var/lib/nfs is a link on the user's servers, make the same link here. `initialData` copies the old content to its target.
-        ...stateFolders.map((folder) => `mv /var/lib/nfs /var/lib/nfs.new; ln -s ${folder} /var/lib/nfs`),
+        // If /var/lib/nfs is a link on the user's servers, make the same link here. `initialData` fills the link's target from nfs.orig.
+        ...stateFolders.map((folder) => `mv /var/lib/nfs /var/lib/nfs.orig; ln -s ${folder} /var/lib/nfs`),
         `systemctl enable --no-reload --now rpcbind.socket${isManaged ? '' : ' nfs-server.service'}`,
       ]),
     ],
     initialData: [
       ...folders,
       ...exported.map((folder) => `mkdir -p -m 777 ${folder}/${recordsFolder}`),
-      ...stateFolders.map((folder) => `mkdir -p ${folder}; cp -a /var/lib/nfs.new/. ${folder}`),
+      ...stateFolders.map((folder) => `mkdir -p ${folder}; cp -a /var/lib/nfs.orig/. ${folder}`),
     ],
   };
 }

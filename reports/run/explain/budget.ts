@@ -2,6 +2,7 @@ import { phaseLabel } from '../../../lab/results/phases.ts';
 import type { Window } from '../../../lab/results/record.ts';
 import { sum } from '../../../lab/results/figures.ts';
 import { listed, percent, roundSeconds, shortSeconds } from '../../shared/figures.ts';
+import { isStallUnfinished } from '../verdict.ts';
 
 /** Compares the stall with its budget, and each group of phases with the terms of the budget that cover those phases. */
 export function budgetSentences(window: Window): string[] {
@@ -12,7 +13,7 @@ export function budgetSentences(window: Window): string[] {
     spareSeconds >= 0
       ? `used ${percent(stallSeconds / budget.seconds)} of that`
       : `was ${shortSeconds(-spareSeconds)} longer`;
-  const overall = `The settings allow a stall of up to ${roundSeconds(budget.seconds)}; this one ${used}.`;
+  const overall = `The settings allow a stall of up to ${roundSeconds(budget.seconds)}; this one ${used}${isStallUnfinished(window) ? ', and had not ended' : ''}.`;
   return [overall, ...groupsOf(window).map((group) => groupSentence(group, window))];
 }
 

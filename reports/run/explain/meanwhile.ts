@@ -19,7 +19,7 @@ export function networkSentences(window: Window, { events }: RunRecord): string[
       'connection-attempt': ({ all, last }) =>
         `${client} tried to connect ${times(all.length)}, the last time ${before(last)}.`,
       'connection-refused': ({ all, first }) =>
-        `The server reset connections of ${client} ${times(all.length)}, first at ${moment(first.atMs)}: the address was up, but the old connection was gone.`,
+        `The server reset connections of ${client} ${times(all.length)}, first at ${moment(first.atMs)}: the address was up, but the old connection was gone, or the port was closed.`,
       'connection-reset': ({ all }) => `${client} reset its connection ${times(all.length)}.`,
       'address-asked': ({ all, last }) =>
         `${client} sent an ARP request for the service address ${times(all.length)}, the last time ${before(last)}.`,

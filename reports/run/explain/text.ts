@@ -93,7 +93,7 @@ function windowLines(window: ExplainedWindow, hasStory: boolean, screen: Explain
     paint('bold', printable(`${heading} (${name})`)),
     ...(parts.length > 1 && !isOrdinary
       ? timelineLines([first, ...rowsOf(parts, evidence)], screen)
-      : indented([isOrdinary ? 'No write stalled.' : (parts[0]?.sentence ?? lead)], width)),
+      : indented(isOrdinary ? [] : [parts[0]?.sentence ?? lead], width)),
     ...indented([window.blameless, ...others].filter(Boolean), width),
   ];
 }

@@ -25,8 +25,9 @@ export function delaySentences({ blow: delay }: RunRecord): string[] {
   ];
 }
 
-function holderSentences({ tenures: periods, durationMs }: RunRecord): string[] {
+function holderSentences({ tenures: periods, durationMs, checks }: RunRecord): string[] {
   const overlaps = overlapsOf(periods);
+  const hasGaps = checks.some(({ name, verdict }) => name === 'never-two-active' && verdict === 'unknown');
   const watched = holdingKinds.filter((of) => periods.some((period) => period.of === of));
   if (watched.length === 0) return [];
   // ARP announcements add nothing to the row for the address, so they are shown only if two servers announce it at once.
@@ -38,7 +39,11 @@ function holderSentences({ tenures: periods, durationMs }: RunRecord): string[] 
       return `${holdingWords[of].title}: ${held.map((each) => spanOf(each, durationMs, several)).join(', ')}.`;
     }),
     ...(overlaps.length === 0
-      ? ['The servers were never active at the same time.']
+      ? [
+          hasGaps
+            ? 'It is unknown whether the servers were ever active at the same time.'
+            : 'The servers were never active at the same time.',
+        ]
       : overlaps.map(
           ({ of, holders, fromMs, toMs }) =>
             `${listed(holders)} both ${holdingWords[of].byTwo} for ${shortSeconds((toMs - fromMs) / 1000)}, from ${moment(fromMs)}.`,

@@ -1,5 +1,5 @@
 import type { ClientResult, RunRecord } from '../../../lab/results/record.ts';
-import { latency, moment, quantile, shortSeconds } from '../../shared/figures.ts';
+import { latency, moment, shortSeconds } from '../../shared/figures.ts';
 import { count } from '../../../lab/util/counted.ts';
 import { decadeLabel, logAxis, timeTicks, type LogAxis } from '../../shared/chart-axis.ts';
 import { h, inlineJson, type Html } from '../../shared/html.ts';
@@ -95,5 +95,5 @@ function screenReaderText(client: ClientResult, points: readonly Point[]): strin
     return `${client.name}: none of ${count(points.length)} writes was acknowledged${errors}.`;
   const sorted = good.map((point) => point.latencyMs).sort((a, b) => a - b);
   const slowest = good.reduce((a, b) => (b.latencyMs > a.latencyMs ? b : a));
-  return `${client.name}: ${count(good.length)} writes acknowledged, median ${latency(quantile(sorted, 0.5) ?? 0)}, slowest ${latency(slowest.latencyMs)} (due at ${moment(slowest.dueMs)})${errors}.`;
+  return `${client.name}: ${count(good.length)} writes acknowledged, median ${latency(sorted[Math.ceil(sorted.length / 2) - 1] ?? 0)}, slowest ${latency(slowest.latencyMs)} (due at ${moment(slowest.dueMs)})${errors}.`;
 }

@@ -20,7 +20,7 @@ describe('lab down, of a lab that did not come up', () => {
       expect((await runLab(folder, ['down', 'one'])).code).to.equal(64);
       expect(existsSync(logs)).to.equal(true);
       const { code, stdout } = await runLab(folder, ['down', 'one', '--purge']);
-      expect([code, stdout]).to.deep.equal([0, 'stopped: one\ndeleted: one\n']);
+      expect([code, stdout]).to.deep.equal([0, 'the lab was not running\ndeleted: one\n']);
       expect([existsSync(logs), existsSync(other)]).to.deep.equal([false, true]);
       expect((await runLab(folder, ['down', 'one', '--purge'])).code).to.equal(64);
     }));

@@ -4,12 +4,15 @@ import { expect } from 'chai';
 import { stacks } from '../../../lab/cli/registry.ts';
 import { describeRuns, stackRuns, type StackRuns } from '../../../lab/cli/commands/list.ts';
 import type { RunRecord } from '../../../lab/results/record.ts';
+import { summaryOf } from '../../../lab/results/summarise.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 import { exampleRecord } from '../../fixtures/record.ts';
 import { inFolder, runLab } from './run-lab.ts';
 
 const run = (startedAt: string, changes: Partial<RunRecord> = {}): RunRecord =>
   exampleRecord({ id: startedAt, startedAt: `${startedAt}T20:00:00.000Z`, ...changes });
+
+const summaries = (records: readonly RunRecord[]) => records.map((each) => summaryOf(each, null));
 
 async function keep(folder: string, record: RunRecord): Promise<void> {
   const directory = join(folder, 'lab-results', record.id);
@@ -19,7 +22,7 @@ async function keep(folder: string, record: RunRecord): Promise<void> {
 
 describe('what is known of a stack from records', () => {
   const current = (records: readonly RunRecord[]) => {
-    const [first] = stackRuns(heartbeatSarge, records).editions;
+    const [first] = stackRuns(heartbeatSarge, summaries(records)).editions;
     if (first?.edition !== 'current') throw new Error('the first edition is another one');
     return first;
   };
@@ -53,7 +56,7 @@ describe('what is known of a stack from records', () => {
 
   it('says of a period edition that it is only rendered, until it has run', () => {
     const period = (records: readonly RunRecord[]): string =>
-      stackRuns(heartbeatSarge, records)
+      stackRuns(heartbeatSarge, summaries(records))
         .editions.filter(({ edition }) => edition === 'period')
         .map(describeRuns)
         .join();

@@ -362,7 +362,9 @@ describe('lab nightly --failed', () => {
       expect(listed.seed).to.equal(11);
       await saveNight(results, { ...night, cells: cells.slice(0, 1), attempts: attempts.slice(0, 1) });
       const none = await runLab(folder, ['nightly', '--failed']);
-      expect(none.stdout).to.equal('nothing to repeat: all runs of night-1 passed\n');
+      expect(none.stdout).to.equal(
+        'nothing to repeat: all runs of night-1 passed; cells that it did not run are not repeated\n',
+      );
       expect(none.code).to.equal(0);
     }));
 });

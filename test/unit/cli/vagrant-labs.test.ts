@@ -4,6 +4,8 @@ import { cp, mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect } from 'chai';
+import { labRequest } from '../../../lab/cli/labs/request.ts';
+import type { CliContext, GlobalOptions } from '../../../lab/cli/program.ts';
 import type { LabDescription } from '../../../lab/run/lab-folder.ts';
 import { rememberLab, knownVagrantLabs } from '../../../lab/providers/vagrant/all-labs.ts';
 import { writeState } from '../../../lab/providers/vagrant/state.ts';
@@ -106,6 +108,21 @@ describe('a lab through Vagrant, on the command line', () => {
       expect(await state()).to.equal('unknown');
       await rm(join(cwd, '..', 'path', 'virsh'));
       expect(await state()).to.equal('unknown');
+    }),
+  );
+
+  it(
+    'passes its own settings on to a command that gives none',
+    onRig(async ({ make, cwd }) => {
+      const file = join(await make('one'), 'lab.json');
+      const stored = JSON.parse(await readFile(file, 'utf8')) as LabDescription;
+      const settings = { ...stored.settings, deadtime: 7, autoFailback: false };
+      await writeFile(file, JSON.stringify({ ...stored, settings }));
+      const context = { cwd, env: process.env } as CliContext;
+      const request = (set: string[]) => labRequest(context, {} as GlobalOptions, { set });
+      const { inherited } = await request([]);
+      expect(inherited).to.have.members(['deadtime=7', 'autoFailback=false']);
+      expect(await request(inherited)).to.deep.nested.include({ inherited: [], 'spec.settings': settings });
     }),
   );
 
@@ -322,6 +339,8 @@ describe('a lab through Vagrant, on the command line', () => {
       expect(destroyed).to.have.members([...ids]);
       expect(await vagrant()).to.deep.equal([]);
       expect(existsSync(join(one, 'lab.json'))).to.equal(true);
+      const again = await lab(['down', 'one', '--json']);
+      expect(JSON.parse(again.stdout)).to.deep.equal({ ended: [], deleted: [], purged: false });
 
       expect(await lab(['down', 'one', '--purge', '--json'])).to.deep.include({ code: 0 });
       expect([existsSync(one), await vagrant()]).to.deep.equal([false, ['destroy']]);

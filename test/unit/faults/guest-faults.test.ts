@@ -1,4 +1,4 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -12,6 +12,7 @@ import { diskFull, freeDisksScript } from '../../../lab/faults/disk-full.ts';
 import { diskStall } from '../../../lab/faults/disk-stall.ts';
 import { killDaemon } from '../../../lab/faults/kill-daemon.ts';
 import { memoryPressure } from '../../../lab/faults/memory-pressure.ts';
+import { replaceDmTarget } from '../../../lab/faults/parts/disk-table.ts';
 import { portCut } from '../../../lab/faults/port-cut.ts';
 import { stopService } from '../../../lab/faults/stop-service.ts';
 import { failureOf } from '../../fakes/failure.ts';
@@ -163,6 +164,17 @@ for (const { fault, inject, heal, output, proof, unproven } of cases)
       expect(first).to.equal(second).and.include('if [ -e ');
     });
   });
+
+describe('a fault that replaces the table of a disk', () => {
+  it('does not suspend the disk if the kernel rejects the new table', () =>
+    inFolder(async (folder) => {
+      const dmsetup = `dmsetup() { echo $1 >>${folder}/calls; [ $1 != load ] && echo 0 8 linear 7:0 0; }`;
+      const script = replaceDmTarget('data', 'slow', 'delay').inject.replaceAll('/run/lab-faults', folder);
+      await writeFile(join(folder, 'inject'), `${dmsetup}\n${script}`);
+      expect(spawnSync('sh', [join(folder, 'inject')]).status).to.equal(1);
+      expect(readFileSync(join(folder, 'calls'), 'utf8')).to.equal('table\nload\n');
+    }));
+});
 
 describe('the fault clock-jump', () => {
   /** A node whose wall clock is this far from its monotonic clock, in seconds, each time it is read. */

@@ -116,25 +116,29 @@ describe('bringing a lab up', () => {
     expect((await readLabJson(unfit.directory))?.snapshot).to.equal('healthy');
   });
 
-  it("provisions a user's stack again if its plan for the current settings was edited", async () => {
+  it('provisions it again if a step of the plan changed, but not for new wording or a per-run setting', async () => {
     const { spec, progress, controller } = await rig({
       known: false,
       provider: { attach: () => Promise.resolve(lab()) },
     });
-    const upWith = async (title: string) => {
-      const plan: Stack['plan'] = (...given) => ({ ...spec.stack.plan(...given), title });
-      const own = {
+    const upWith = async (command: string, title: string, settings = {}) => {
+      const step = { kind: 'run' as const, title, nodes: [], commands: [command], timeoutMs: 1000 };
+      const plan: Stack['plan'] = (edition, given, secrets) => ({
+        ...spec.stack.plan(edition, given, secrets),
+        settings: given,
+        sections: [{ title, steps: [step] }],
+      });
+      const changed = {
         ...spec,
         stack: { ...spec.stack, plan },
-        ownStack: { file: '/srv/mine.ts', plan: 'same' },
+        settings: { ...spec.settings, ...settings },
       };
-      return (await bringUp(own, progress, controller.signal)).how;
+      return (await bringUp(changed, progress, controller.signal)).how;
     };
-    expect([await upWith('a'), await upWith('a'), await upWith('b')]).to.deep.equal([
-      'provisioned',
-      'attached',
-      'provisioned',
-    ]);
+    expect(await upWith('true', 'a')).to.equal('provisioned');
+    expect(await upWith('true', 'b')).to.equal('attached');
+    expect(await upWith('true', 'a', { load: 'files' })).to.equal('attached');
+    expect(await upWith('sync', 'a')).to.equal('provisioned');
   });
 
   it('restores it once more when a machine dies meanwhile', async () => {

@@ -1,5 +1,5 @@
 import type { AcceptedRuns, Baseline } from '../../../results/baseline.ts';
-import { Rules, type CellJudgement, type Judgement } from '../../../results/judgement.ts';
+import { Rules, type CellJudgement } from '../../../results/judgement.ts';
 import { measuredRuns, type Night } from '../../../results/night.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import { emptyBaseline, changeBaseline } from '../../../results/store/baseline-file.ts';
@@ -20,7 +20,7 @@ export interface Acceptance {
   baseline: Baseline;
   /** `afresh` is true if the runs replaced the cell's earlier history. */
   accepted: { cell: string; runs: number; afresh: boolean }[];
-  /** The cells that were not accepted. */
+  /** The cells without a measured run. */
   left: { cell: string; why: string }[];
 }
 
@@ -42,11 +42,9 @@ export function acceptNight({ baseline, night, runs, judgement, by }: NightToAcc
   const byId = new Map(runs.map((run) => [run.id, run]));
   for (const judged of judgement.cells) {
     const measured = measuredRuns(night, judged.cell, byId).filter(({ verdict }) => verdict !== 'unknown');
-    const why = whyNotAccepted(judged, measured, judgement, by);
-    if (why !== undefined) {
-      acceptance.left.push({ cell: judged.cell, why });
-      continue;
-    }
+    if (measured.length === 0) acceptance.left.push({ cell: judged.cell, why: 'no run measured' });
+    const needsPerson = judgement.verdict === 'regressed' || !isUnchanged(judged);
+    if (measured.length === 0 || (by !== 'hand' && needsPerson)) continue;
     const afresh = by === 'hand' && !isUnchanged(judged);
     const byHostClass = (acceptance.baseline.cells[judged.cell] ??= {});
     for (const hostClass of new Set(measured.map((run) => run.hostClass))) {
@@ -63,20 +61,6 @@ export function acceptNight({ baseline, night, runs, judgement, by }: NightToAcc
     acceptance.accepted.push({ cell: judged.cell, runs: measured.length, afresh });
   }
   return acceptance;
-}
-
-function whyNotAccepted(
-  judged: CellJudgement,
-  measured: readonly RunSummary[],
-  { verdict }: Judgement,
-  by: AcceptedRuns['last']['by'],
-): string | undefined {
-  if (measured.length === 0) return 'no run measured';
-  if (by === 'hand') return undefined;
-  if (verdict === 'regressed') return judged.verdict === 'regressed' ? 'regressed' : 'the night regressed';
-  if (judged.verdict === 'improved') return "improved; accept it with 'lab baseline accept'";
-  if (!isUnchanged(judged)) return "the stall grows slowly; accept it with 'lab baseline accept'";
-  return undefined;
 }
 
 function isUnchanged({ verdict, findings }: CellJudgement): boolean {

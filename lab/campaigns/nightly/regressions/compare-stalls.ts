@@ -27,17 +27,13 @@ const minBaseSeconds = 0.1;
 /** Two samples "barely overlap" (see `pValueOf`) if the rank test gives at most this p-value, or the lowest that it can give. */
 const rankTestThreshold = 0.01;
 
-/**
- * Compares stalls in seconds. A change counts if it is large enough to matter and unlikely to be chance.
- * @returns null if one side is empty
- */
+/** Compares two non-empty samples of stalls in seconds. A change counts if it is large enough to matter and unlikely to be chance. */
 export function compareStalls(
   now: readonly number[],
   before: readonly number[],
   significance: Significance,
   rules: Rules,
-): Comparison | null {
-  if (now.length === 0 || before.length === 0) return null;
+): Comparison {
   const change = changeOf(now, before, rules);
   const pValue = pValueOf(now, before, change.seconds >= 0, significance, rules);
   return { ...change, pValue, way: pValue > significance.level ? 'same' : change.way };
@@ -93,7 +89,7 @@ export function isSuspicious(
   const lenient = { level: rules.suspicion, spread: significance.spread };
   if (pValueOf(now, before, true, lenient, { ...rules, nightShare: 0 }) > rules.suspicion) return false;
   const compared = compareStalls(now, before, significance, rules);
-  return !(compared?.way === 'slower' && compared.pValue <= significance.level * certaintyFactor);
+  return !(compared.way === 'slower' && compared.pValue <= significance.level * certaintyFactor);
 }
 
 /** A slowdown is certain once its p-value is below this fraction of the level. The margin is needed because the test is repeated. */

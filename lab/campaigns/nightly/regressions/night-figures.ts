@@ -108,11 +108,12 @@ export function isComparable({ now, before }: Series, { leastHistory }: Rules): 
   return now.length > 0 && before.length >= leastHistory;
 }
 
-/** Shares the accepted rate of false alarms among all comparisons of the night (Bonferroni). */
 export function significanceOf(figures: readonly CellFigures[], rules: Rules): Significance {
   const comparable = figures.flatMap(({ series }) => series).filter((each) => isComparable(each, rules));
   return {
+    // All comparisons of the night share the accepted rate of false alarms (Bonferroni).
     level: rules.falseAlarmsPerNight / Math.max(1, comparable.length),
+    // How much stalls vary from run to run, estimated from all cells together.
     spread: pooledSpread(comparable.map(({ now, before }) => spreadWithin([now, before]))),
   };
 }

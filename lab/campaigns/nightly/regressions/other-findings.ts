@@ -3,7 +3,6 @@ import { hasLoss, lossOf } from '../../../results/record.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import type { Night } from '../../../results/night.ts';
 import { counterpart, type CellFigures } from './night-figures.ts';
-import { groupBy } from '../../../util/group-by.ts';
 import { fisherHigher } from './small-samples.ts';
 import { counted, listed } from '../../../util/counted.ts';
 import { secondsText } from './words.ts';
@@ -18,8 +17,8 @@ const overlapCheck = 'never-two-active';
 const stallCheck = 'stall-within-budget';
 
 /**
- * An unintended loss is a regression. An intended loss, in a deliberate split brain, is one only if no accepted run lost writes.
- * If an older `lab` passed an accepted run although it lost N writes, a loss of up to 2 N writes gets only a notice.
+ * Lost writes are a regression. In a deliberate split brain, they are a regression only if no accepted run lost any.
+ * If an accepted run lost N writes and still got the verdict `pass` from an older `lab`, a loss of up to 2 N gets only a notice.
  */
 export function lostWrites({ runs, unknown, broken, history }: CellFigures, rules: Rules): NightFinding[] {
   const all = [...runs, ...unknown, ...broken.flatMap(({ summary }) => summary ?? [])];
@@ -103,11 +102,11 @@ export function failureRateFindings(
   if (history.length < rules.leastHistory || runs.length === 0) return [];
   const failsOf = (run: RunSummary): string[] => comparableFails(run, history, rules);
   const fails = runs.filter((run) => run.verdict === 'fail' && failsOf(run).length > 0);
-  const before = history.map((run) => failedUnderCurrentRules(run, runs[0]?.budgets ?? []));
+  const before = history.map((run) => failedUnderCurrentRules(run, runs, rules));
   const failedBefore = before.filter((names) => names.length > 0).length;
   const knownChecks = new Set(before.flat());
   const newChecks = new Set(fails.flatMap(failsOf).filter((name) => !knownChecks.has(name)));
-  // Lost writes have their own finding.
+  // Do not list the loss check by name, because `lostWrites` already describes the loss.
   newChecks.delete(lossCheck);
   const rates =
     `${fails.length} of ${counted(runs.length, 'run')} failed, ` +
@@ -121,12 +120,14 @@ export function failureRateFindings(
   }
   const now = { failed: fails.length, of: runs.length };
   const accepted = { failed: failedBefore, of: history.length };
-  // In virtual time, compare only runs that have an accepted counterpart. A check regressed if it fails in more of them than before.
+  // In virtual time, compare only runs that have an accepted counterpart.
   const compared = fails.filter((run) => !isVirtual || counterpart(history, run)).flatMap(failsOf);
-  const moreOften = [...groupBy(compared, (name) => name)].flatMap(([name, { length }]) => {
-    const earlier = before.filter((names) => names.includes(name)).length;
-    const pValue = fisherHigher({ ...now, failed: length }, { ...accepted, failed: earlier });
-    return (isVirtual ? length > earlier : pValue <= level / knownChecks.size) ? name : [];
+  const moreOften = [...new Set(compared)].filter((check) => {
+    const timesTonight = compared.filter((name) => name === check).length;
+    const timesBefore = before.filter((names) => names.includes(check)).length;
+    const pValue = fisherHigher({ ...now, failed: timesTonight }, { ...accepted, failed: timesBefore });
+    // In real time, the increase must be significant. Each check gets an equal share of `level` (Bonferroni).
+    return isVirtual ? timesTonight > timesBefore : pValue <= level / knownChecks.size;
   });
   const which = moreOften.length === 0 ? '' : `; failed more often: ${listed(moreOften)}`;
   if (moreOften.length > 0 || fisherHigher(now, accepted) <= level)
@@ -232,12 +233,16 @@ function wasOverlapIgnored({ overlapMs }: RunSummary, history: readonly RunSumma
 /**
  * Returns the checks that an accepted run would fail under the current rules. Older versions of `lab` had larger budgets, and
  * passed runs with lost locks, lost writes or client errors. Without this, an unchanged cluster would seem to have regressed.
- * @param budgets the stall budgets of tonight's runs, one for each window
  */
-function failedUnderCurrentRules(run: RunSummary, budgets: readonly number[]): string[] {
+function failedUnderCurrentRules(run: RunSummary, tonight: readonly RunSummary[], rules: Rules): string[] {
+  // Budgets follow from the settings, so tonight's budgets do not apply to this run if a setting has changed since.
+  const isUnchanged = ({ settings }: RunSummary): boolean =>
+    Object.entries(run.settings).every(([name, value]) => (settings[name] ?? value) === value);
+  const budgets = tonight.find(isUnchanged)?.budgets ?? [];
   const { errors, lock } = run;
   const stalls = [run.stallSeconds, ...run.windows.map(({ stallSeconds }) => stallSeconds)];
-  // A summary does not name the protocol, so recognise SMB by its setting. `harmfulErrors` recognises NFS by the result of the lock test.
+  // Connection errors are harmful on NFS and SMB, but not on HTTP. A summary does not name the kind of client, so infer it: SMB has the
+  // setting smb.mount, and only NFS has a result in `lock`.
   const workload = 'smb.mount' in run.settings ? 'smb-append' : undefined;
   // A summary also does not show whether the scenario filled the disk, so assume that it did, and excuse "disk full" errors.
   const harmful = harmfulErrors(errors, { lock, diskWasFull: true, workload });
@@ -247,7 +252,7 @@ function failedUnderCurrentRules(run: RunSummary, budgets: readonly number[]): s
     ...(Object.keys(harmful).length > 0 ? [errorCheck] : []),
     ...(lock === 'lost' ? [lockCheck] : []),
     ...(stalls.some((seconds, i) => (seconds ?? 0) > (budgets[i] ?? Infinity)) ? [stallCheck] : []),
-  ];
+  ].filter((name) => name !== errorCheck || !hasOnlyIgnoredErrors(run, rules));
 }
 
 /**
@@ -259,12 +264,15 @@ function failedUnderCurrentRules(run: RunSummary, budgets: readonly number[]): s
 function comparableFails(run: RunSummary, history: readonly RunSummary[], rules: Rules): string[] {
   const skipped = [
     ...(history.some(({ lock }) => lock !== null) ? [] : [lockCheck]),
-    ...(Object.keys(run.errors).every((name) => rules.ignoredErrors.includes(name)) ? [errorCheck] : []),
+    ...(hasOnlyIgnoredErrors(run, rules) ? [errorCheck] : []),
     ...(wasUndetectable(run, history) ? [lossCheck] : []),
     ...(wasOverlapIgnored(run, history) ? [overlapCheck] : []),
   ];
   return failedChecks(run).filter((name) => !skipped.includes(name));
 }
+
+const hasOnlyIgnoredErrors = ({ errors }: RunSummary, { ignoredErrors }: Rules): boolean =>
+  Object.keys(errors).every((name) => ignoredErrors.includes(name));
 
 export function failedChecks({ failed }: RunSummary): string[] {
   return failed.flatMap(({ name, verdict }) => (verdict === 'fail' ? [name] : []));

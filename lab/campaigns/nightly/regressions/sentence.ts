@@ -83,11 +83,12 @@ function comparedText(cells: readonly CellJudgement[]): string {
     .flatMap(({ cell, shift }) => (shift === null ? [] : [{ cell, share: shift.share }]))
     .sort((a, b) => Math.abs(b.share) - Math.abs(a.share));
   const isVirtual = compared.some(({ shift }) => shift?.pValue === null); // Runs in virtual time are compared exactly, so they have no p-value.
+  const hasNewRuns = compared.some(({ now, before }) => now.length > before.length);
   const shift =
     moved !== undefined
       ? `; ${moved.cell}: ${moved.message}${suspectsText(moved.suspects)}`
       : isVirtual
-        ? `; ${improved.length > 0 ? 'except in improved cells, ' : ''}every stall and phase is the same to the millisecond`
+        ? `; ${improved.length > 0 ? 'except in improved cells, ' : ''}every stall and phase is the same to the millisecond${hasNewRuns ? ', in the runs that have an accepted counterpart' : ''}`
         : largest === undefined
           ? ''
           : `; largest change: ${changeText(largest.share)} (${largest.cell})`;

@@ -22,7 +22,6 @@ export function stallFindings(figures: CellFigures, significance: Significance, 
   for (const series of figures.series) {
     if (!isComparable(series, rules)) continue;
     const compared = compareStalls(series.now, series.before, significance, rules);
-    if (compared === null) continue;
     const isFirst = series.window === null;
     if (isFirst) found.shift = { seconds: compared.seconds, share: compared.share, pValue: compared.pValue };
     if (compared.way === 'same') continue;
@@ -96,12 +95,13 @@ export function driftFindings(
   const anchored = new Set(anchor.map(({ id }) => id));
   const sameHost = anchor.filter(({ hostClass }) => hostClass === runs[0]?.hostClass);
   const recent = [...history.filter(({ id }) => !anchored.has(id)), ...runs].slice(-recentRuns);
-  const reference = isVirtual ? runs.flatMap((run) => counterpart(anchor, run) ?? []) : sameHost;
+  const paired = runs.filter((run) => counterpart(anchor, run) !== undefined);
+  const reference = isVirtual ? paired.flatMap((run) => counterpart(anchor, run) ?? []) : sameHost;
   return series.flatMap(({ window }): NightFinding[] => {
-    const [now, before] = [stallsOf(isVirtual ? runs : recent, window), stallsOf(reference, window)];
+    const [now, before] = [stallsOf(isVirtual ? paired : recent, window), stallsOf(reference, window)];
     if (!isComparable({ window, now, before }, rules)) return [];
     const change = isVirtual ? changeOf(now, before, rules) : compareStalls(now, before, significance, rules);
-    if (change?.way !== 'slower') return [];
+    if (change.way !== 'slower') return [];
     const message = `the stall${window === null ? '' : ` in ${window}`} has grown slowly over several nights: ${secondsText(change.nowMedian)}, was ${secondsText(change.beforeMedian)} when last accepted by hand or first measured (${changeText(change.share)})`;
     return [{ kind: 'slower', weight: 'notice', message, runs: runs.map(({ id }) => id) }];
   });

@@ -17,7 +17,7 @@ const newestVersion = 9;
 const flushMs = 10;
 const lateMs = flushMs + 2;
 const timeoutMs = 60_000;
-/** The libc functions that the plugin must intercept, in the order of their bits in main-loop.h. */
+/** The libc functions that the plugin must intercept. Its report has a bit mask, `wrappers`, in which it sets bit n once it has intercepted entry n. */
 const interceptedCalls = ['ppoll', 'pthread_cond_wait', 'pthread_cond_timedwait', 'pthread_cond_signal'];
 
 /**

@@ -3,8 +3,6 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { HostError } from '../../../util/errors.ts';
 import { freeSpaceMib, imageSpaceMib } from '../../../machines/host/capacity.ts';
-import { installCommandFor, missingRequirements, thisHost } from '../../../machines/host/programs.ts';
-import { boxRequirements } from '../../../machines/host/requirements.ts';
 import { cachedBuild } from '../../../util/cached-build.ts';
 import type { PackageSource } from '../../../machines/platforms/package-source.ts';
 import type { Platform } from '../../../machines/platforms/platform.ts';
@@ -34,7 +32,7 @@ export type PackedBox = z.infer<typeof BoxJson> & { file: string };
 
 /**
  * Returns the cached Vagrant box of a platform. If there is none, packs the system image, which is built first if needed.
- * @throws HostError when a program or space is missing; InterruptedError, after removing partial files
+ * @throws HostError when space is missing; InterruptedError, after removing partial files
  */
 export async function ensureBox(
   platform: Platform,
@@ -44,7 +42,6 @@ export async function ensureBox(
   packages?: PackageSource,
   freeMibIn = freeSpaceMib,
 ): Promise<PackedBox> {
-  requirePrograms();
   const cache = cacheDirectory();
   if (!(await imageIsBuilt(cache, platform)))
     requireDiskSpace(cache, boxSpaceMib + imageSpaceMib, freeMibIn(cache));
@@ -110,16 +107,6 @@ async function cachedBox(boxes: string, id: string, provider: BoxProvider): Prom
   const box = await readJson(join(boxes, id, 'box.json'), BoxJson);
   const found = await stat(file).catch(() => undefined);
   return box !== undefined && found?.size === box.bytes ? { file, ...box } : undefined;
-}
-
-function requirePrograms(): void {
-  const host = thisHost(process.env);
-  const missing = missingRequirements(host, boxRequirements);
-  if (missing.length === 0) return;
-  throw new HostError(
-    `this host lacks ${missing.map((each) => `${each.name} (${each.why})`).join('; ')}`,
-    installCommandFor(missing, host),
-  );
 }
 
 function requireDiskSpace(folder: string, neededMib: number, freeMib: number): void {

@@ -66,10 +66,12 @@ export function withRealDisks(plan: Plan, topology: Topology): { plan: Plan; top
       `the ${plan.edition} edition of ${plan.stack} has no loop devices that --disk could replace`,
       'leave out --disk',
     );
-  const disks = loopDisksOf(creation).map(({ sizeMib }, i) => ({
-    name: `disk${i}`,
-    sizeMib: Math.max(sizeMib, smallestDiskMib),
-  }));
+  const disks: Disk[] = [];
+  for (const loopDisk of loopDisksOf(creation)) {
+    let sizeMib = Math.max(loopDisk.sizeMib, smallestDiskMib);
+    while (disks.some((other) => other.sizeMib === sizeMib)) sizeMib++; // The udev rule needs a unique size.
+    disks.push({ name: `disk${disks.length}`, sizeMib });
+  }
   const sections = plan.sections.map((section) => ({
     ...section,
     steps: section.steps.flatMap((step) =>

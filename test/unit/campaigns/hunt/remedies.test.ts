@@ -36,7 +36,8 @@ describe('the remedies of a hunt', () => {
 
   it('are refused before the search if the stack lacks them', () =>
     inFolder(async (cwd) => {
-      const { code, stderr } = await runLab(cwd, ['hunt', 'heartbeat-sarge', '--remedy', 'dedtime=5']);
+      const env = { LAB_STACK: 'heartbeat-sarge' };
+      const { code, stderr } = await runLab(cwd, ['hunt', '--remedy', 'dedtime=5'], env);
       expect(stderr).to.match(/dedtime[^]*deadtime/);
       expect(code).to.equal(64);
     }));

@@ -62,6 +62,8 @@ describe('the cells that lab nightly --failed repeats', () => {
       'failed',
       'broken',
     ]);
+    const withoutRecords = failedCells({ cells, attempts }, []).map(({ key }) => key);
+    expect(withoutRecords).to.have.members([...new Set(attempts.map(({ cell }) => cell))]);
   });
 });
 

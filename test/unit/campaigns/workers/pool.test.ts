@@ -26,7 +26,6 @@ const withPool = (act: (rig: Rig) => Promise<void>) =>
     const pool = await openPool({
       home: spec.home,
       program,
-      nameAndFileOf: ({ name }) => ({ name }),
       keepsClusters: true,
     });
     const options = { outDirectory: out, progress: silent, signal: new AbortController().signal };

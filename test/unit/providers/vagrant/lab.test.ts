@@ -249,7 +249,25 @@ describe('a lab on machines that Vagrant made', () => {
     expect(error.message).to.match(/^nfs02 is off; .*Kernel panic/s);
     await eventually('the other one was looked at', () => cut.looks.has('id-nfs01'));
     expect([told, cut.looks.has('id-nfs02')]).to.deep.equal([[], false]);
-    expect((await failureOf(mute.broken)).message).to.equal('libvirt does not answer: the daemon is gone');
+    expect((await failureOf(mute.broken)).message).to.equal(
+      'the check of the machines in libvirt failed: the daemon is gone',
+    );
+  });
+
+  it('is not broken by a hypervisor that does not answer while it takes a snapshot', async () => {
+    let [isBusy, refusals] = [false, 0];
+    const fake = fakeHypervisor({
+      state: () =>
+        isBusy && ++refusals > 0 ? Promise.reject(new HostError('busy')) : Promise.resolve('running'),
+      takeSnapshot: async () => {
+        isBusy = true;
+        await eventually('two checks have failed', () => refusals >= 2);
+        isBusy = false;
+      },
+    });
+    const lab = open(fake, { checkEveryMs: 10 });
+    const taken = lab.snapshot('healthy', silent, never).then(() => 'taken');
+    expect(await Promise.race([lab.broken, taken])).to.equal('taken');
   });
 
   it('is not broken by a server that fencing has switched off, but by the end of the fencing process', async () => {

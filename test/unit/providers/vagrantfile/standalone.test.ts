@@ -2,7 +2,10 @@ import { expect } from 'chai';
 import { execFileSync } from 'node:child_process';
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { stacks } from '../../../../lab/cli/registry.ts';
+import { stackNamed, stacks } from '../../../../lab/cli/registry.ts';
+import { nodeNamed } from '../../../../lab/machines/topology.ts';
+import { withRealDisks } from '../../../../lab/providers/vagrantfile/standalone/disks.ts';
+import { resolveSettings } from '../../../../lab/stack/settings.ts';
 import type { Plan, PlanStep } from '../../../../lab/stack/plans/plan.ts';
 import { scriptsOf } from '../../../../lab/providers/vagrantfile/standalone/scripts.ts';
 import { stagesOf } from '../../../../lab/providers/vagrantfile/standalone/stages.ts';
@@ -154,6 +157,22 @@ describe('the scripts of a standalone cluster', () => {
         .and.not.match(loop);
     });
   }
+});
+
+describe('the real disks of a standalone cluster', () => {
+  it('differ in size, even if the loop devices do not', () => {
+    const stack = stackNamed('heartbeat-sarge');
+    const settings = resolveSettings(stack, 'current', {});
+    const create = run(servers, 'Create', ['truncate -s 64M /a', 'truncate -s 64M /b', 'truncate -s 1M /c']);
+    const plan = {
+      ...stack.plan('current', settings, { authkeys: 'x' }),
+      sections: [{ title: '', steps: [create] }],
+    };
+    const { topology } = withRealDisks(plan, stack.topology('current', settings));
+    expect(nodeNamed(topology.nodes, 'nfs01').disks?.map(({ sizeMib }) => sizeMib)).to.deep.equal([
+      64, 65, 8,
+    ]);
+  });
 });
 
 describe('the Vagrantfile of a standalone cluster', () => {

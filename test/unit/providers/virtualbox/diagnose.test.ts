@@ -57,12 +57,8 @@ describe('a Vagrant and a VirtualBox', () => {
       expect(refusal?.hint).to.contain(hint);
     });
 
-  it('are in the table with where it is from, the oldest first', () => {
+  it('are in the table, the oldest first', () => {
     expect(acceptedSeries.map(({ series }) => series)).to.deep.equal(['6.1', '7.0', '7.1', '7.2']);
-    for (const { source, checked } of acceptedSeries) {
-      expect(source).to.match(/GH-\d+/);
-      expect(checked).to.not.equal('');
-    }
   });
 });
 

@@ -96,7 +96,7 @@ describe('a cluster with three servers, two services and a helper', () => {
 
   it('finds replicas that differ, although an earlier volume could not be compared', async () => {
     const {
-      stored: _stored,
+      readRecordsOnServers: _stored,
       clients: { read: _read, ...clients },
       ...home
     } = model.services[0];
@@ -121,7 +121,7 @@ describe('a cluster with three servers, two services and a helper', () => {
 
   it('compares the replicas although one service has no disk', async () => {
     const {
-      stored: _stored,
+      readRecordsOnServers: _stored,
       clients: { read: _read, ...clients },
       ...home
     } = model.services[0];
@@ -162,7 +162,7 @@ describe('a cluster with three servers, two services and a helper', () => {
     ['a file that fails while it is read as unread', '/', [], 'Is a directory'],
   ] as const)
     it(`counts ${what}`, async () => {
-      const { stored: _stored, ...home } = model.services[0];
+      const { readRecordsOnServers: _stored, ...home } = model.services[0];
       const services = [
         { ...home, clients: { ...home.clients, read: () => printEncoded([firstPath]) } },
       ] as const;

@@ -53,6 +53,12 @@ describe('two runs side by side', () => {
     expect(compareRuns(asIs, named).settings).to.deep.equal([]);
   });
 
+  it('do not show 0 lost writes if the data was not fully checked', () => {
+    const failed = [{ name: 'no-acknowledged-write-lost', verdict: 'unknown' as const, message: '' }];
+    const unchecked = { ...asIs, summary: { ...asIs.summary, failed } };
+    expect(renderComparison(compareRuns(asIs, unchecked), plain)).to.match(/writes lost +0 +not checked/);
+  });
+
   it('are identical to the microsecond in virtual time, or part at an event', () => {
     const of = (changes: Partial<RunRecord>): ComparedRun => {
       const virtual = exampleRecord({ accelerator: 'virtual', ...changes });

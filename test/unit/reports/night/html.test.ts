@@ -61,11 +61,10 @@ describe('the page of a night', () => {
     expect(html).to.match(/<article[^]*id="unmeasured"/);
   });
 
-  it('shows a cell that nobody judged as unknown', () => {
+  it('refuses to show a cell that was not judged', () => {
     const report = exampleNight();
     const unjudged = { ...report, judgement: { ...report.judgement, cells: [] } };
-    const all = renderNightHtml(unjudged);
-    expect(all.match(/<td class="cell unknown"/g)).to.have.length(12);
+    expect(() => renderNightHtml(unjudged)).to.throw('has no judgement');
   });
 
   it('leads nowhere but into the results folder', () => {

@@ -105,6 +105,8 @@ describe('what could be changed', () => {
     expect(times('hard,timeo=700')).to.deep.equal([10, 30, 40, 60, 70]);
     expect(times('hard,timeo=1200,retrans=5')).to.deep.equal([10, 30, 60, 70, 90, 120]);
     expect(times('timeo=300,retrans=0')).to.deep.equal([10, 20, 30]);
+    expect(times('timeo=400,retrans=1')).to.deep.equal([10, 20, 30, 40]);
+    expect(times('timeo=800,retrans=3')).to.deep.equal([10, 30, 40, 50, 70, 80]);
     expect(times('soft')).to.deep.equal([10]);
   });
 

@@ -57,6 +57,26 @@ describe('lab explain', () => {
     expect(conditions({})).not.to.include('million');
   });
 
+  it('does not rule out two active servers if the check could not', () => {
+    const record = parseRecord(keptRecord('schema-7-hard-halt'), 'schema-7');
+    const shown = (verdict: 'pass' | 'unknown') =>
+      JSON.stringify(explain({ ...record, checks: record.checks.map((check) => ({ ...check, verdict })) }));
+    expect(shown('pass')).to.include('were never active at the same time');
+    expect(shown('unknown')).to.include('unknown whether the servers').and.not.include('never active');
+  });
+
+  it('does not deny the stall of another service', () => {
+    const { lead } = failover(({ stalls, worst }) => ({
+      stallSeconds: 0,
+      stalls: stalls.map((stall) => ({ ...stall, seconds: stall.client === worst ? 0 : 60 })),
+    }));
+    expect(lead).to.equal('No write stalled on the main service.');
+  });
+
+  it('says that an unfinished stall may use more of its budget', () => {
+    expect(explain(recordWithOpenStall()).windows[0]?.budget[0]).to.match(/, and had not ended\.$/);
+  });
+
   it('keeps to its width, and contains no control character that a guest wrote', () => {
     const hostile = exampleRecord({ title: '\u001b[2J', scenario: '\u001b[2Jx' });
     for (const record of [...Object.values(reportRecords), hostile]) {

@@ -19,13 +19,17 @@ describe('the summary of a run', () => {
   });
 
   it('names asynchronous replication beside a loss, and otherwise says that it does not know', () => {
-    const record = withClients(() => ({ lost: 2 }));
+    const lossy = withClients(() => ({ lost: 2 }));
+    const record = { ...lossy, faults: lossy.faults.map((fault) => ({ ...fault, name: 'halt' })) };
     const withProtocol = (protocol: string) =>
       verdictSentence({ ...record, settings: { 'drbd.protocol': protocol } });
     expect(withProtocol('A')).to.contain(
       'lost; drbd.protocol=A acknowledges writes before the peer has them.',
     );
-    expect(withProtocol('C')).to.contain('lost; the events do not show why.');
+    expect(withProtocol('C')).to.contain('lost; the events do not show why. No server');
+    expect(verdictSentence({ ...record, faults: [], settings: { 'drbd.protocol': 'A' } })).to.contain(
+      'lost; the events do not show why. See drbd.protocol=A.',
+    );
   });
 
   const unread = {

@@ -4,7 +4,6 @@ import {
   latency,
   moment,
   percent,
-  quantile,
   roundSeconds,
   shortSeconds,
 } from '../../../../reports/shared/figures.ts';
@@ -50,11 +49,5 @@ describe('figures', () => {
       '100 %',
       '101 %',
     ]);
-  });
-
-  it('finds quantiles by nearest rank', () => {
-    expect(quantile([1, 2, 3, 4], 0.5)).to.equal(2);
-    expect(quantile([1, 2, 3, 4], 1)).to.equal(4);
-    expect(quantile([], 0.5)).to.equal(undefined);
   });
 });

@@ -125,7 +125,7 @@ describe('a stall with several faults', () => {
         record.stallSeconds ?? 0,
         1e-6,
       );
-      expect(unavoidableStallSentence(record.windows[0], record)).to.equal(
+      expect(unavoidableStallSentence(record.windows[0] ?? expect.fail('no window'), record)).to.equal(
         blameless && `For ${blameless} s of it, no server could have served safely.`,
       );
       expect(

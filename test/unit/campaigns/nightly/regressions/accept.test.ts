@@ -77,11 +77,9 @@ describe('accepting a night', () => {
     for (const verdict of ['regressed', 'improved'] as const) {
       const acceptance = accepted('unchanged', verdict);
       expect(acceptance.baseline).to.deep.equal(before);
-      expect(acceptance.left[0]?.why).to.contain(verdict);
     }
     const creeping = accepted('unchanged', 'unchanged', { creeps: true });
     expect(creeping.baseline).to.deep.equal(before);
-    expect(creeping.left).to.have.length(1);
   });
 
   it('begins a cell anew by hand where it is not as before, and adds to it where it is', () => {

@@ -304,6 +304,11 @@ describe('verdicts, errors and losses', () => {
 
     const tighter = failing({ budgets: [20] }, ['stall-within-budget'], { budgets: [88] });
     expect(cellOf(tighter).verdict).to.equal('unchanged');
+    const retuned = failing({ budgets: [20], settings: { deadtime: 5 } }, ['stall-within-budget'], {
+      budgets: [88],
+      settings: { deadtime: 30 },
+    });
+    expect(cellOf(retuned).verdict).to.equal('regressed');
 
     const worse = failing({ errors: { EIO: 3 }, lock: 'lost' }, ['no-failed-operation', 'locks-kept'], {});
     expect(cellOf(worse).verdict).to.equal('regressed');
@@ -312,6 +317,15 @@ describe('verdicts, errors and losses', () => {
   it('do not count errors that are ignored', () => {
     const judged = nightWith(oneWith({ ...failed('no-failed-operation'), errors: { EIO: 7 } }), {
       rules: Rules.parse({ ignoredErrors: ['EIO'] }),
+    });
+    expect(cellOf(judged).verdict).to.equal('unchanged');
+  });
+
+  it('do not take an ignored error for an improvement', () => {
+    const withError = { ...failed('no-failed-operation'), errors: { EIO: 7 } };
+    const judged = nightWith(runsOf('tonight', usualStalls, withError), {
+      rules: Rules.parse({ ignoredErrors: ['EIO'] }),
+      history: new Map([[key, runsOf('before', usualStalls, withError)]]),
     });
     expect(cellOf(judged).verdict).to.equal('unchanged');
   });

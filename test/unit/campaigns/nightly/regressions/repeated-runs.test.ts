@@ -46,6 +46,14 @@ describe('a night in virtual time', () => {
     expect(judgement.sentence).to.contain('the same to the millisecond');
   });
 
+  it('says if some runs have no counterpart, and finds no drift in them', () => {
+    const judgement = judged(repeats('tonight', [9.9, 10.4, 30, 30, 30]), {
+      anchors: new Map([[key, before]]),
+    });
+    expect(judgement.cells[0]?.findings).to.deep.equal([]);
+    expect(judgement.sentence).to.contain('in the runs that have an accepted counterpart');
+  });
+
   it('does not say that every stall is the same if one has become shorter', () => {
     expect(judged(repeats('tonight', [6.9, 7.4])).sentence).to.match(
       /except in improved cells, every.*; improved: /,
