@@ -27,7 +27,7 @@ import { pacemaker } from './parts/pacemaker/manager.ts';
 import { detectMonitorBugCommand } from './parts/pacemaker/nfsserver-agent.ts';
 import { withPeriodEdition } from './parts/period-edition.ts';
 
-/** The resync rate in MiB/s if none is configured, as the status output in the article shows it (1,720 K/sec). */
+/** The resync rate in MiB/s if none is configured, rounded down from the article's status output (1,720 K/sec). */
 const defaultResyncMib = 1.6;
 
 const stack = stackOf({
@@ -76,6 +76,7 @@ function cluster(values: Settings): ClusterModel {
       promotable: 'drbd-master',
       fences: fences(values),
       fenceDelays: () => [{ setting: 'fencing.delay', seconds: fencingDelaySeconds(values) }],
+      // The longest interval and timeout of any monitor. The monitor of the cloned NFS server is fixed at 30 s and 100 s.
       monitors: {
         intervalSeconds: Math.max(
           30,

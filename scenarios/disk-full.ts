@@ -22,7 +22,7 @@ export const diskFullScenario = usualScenario({
     return {
       fault: diskFull(mountPoint),
       forMs: outageMs,
-      // `minOutageMs` is 0, because clients that overwrite allocated blocks are not affected.
+      // Expect any stall from 0 to `outageMs`, because clients that overwrite allocated blocks do not stall at all.
       window: { name: 'full', title: `${mountPoint} of ${server} is full`, outageMs, minOutageMs: 0 },
     };
   }),

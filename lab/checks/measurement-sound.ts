@@ -44,6 +44,7 @@ export const measurementSound: Check = {
 
 function judgeHost({ host }: RunRecord): Judgement {
   const steal = Number.parseFloat(host['steal'] ?? '0');
+  if (Number.isNaN(steal)) return { verdict: 'pass', message: "the host's load was not measured" };
   return steal > stealLimitPercent
     ? {
         verdict: 'unknown',

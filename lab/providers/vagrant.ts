@@ -1,4 +1,3 @@
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { cpuFacts } from '../machines/host/processor.ts';
 import type { Box } from '../machines/platforms/box.ts';
@@ -9,7 +8,7 @@ import { providerCapabilities, type Lab, type LabRequest, type Provider } from '
 import { makeFolder } from '../util/make-folder.ts';
 import { together } from '../util/concurrent.ts';
 import type { PackageSource } from '../machines/platforms/package-source.ts';
-import { forgetLab, rememberLab } from './vagrant/all-labs.ts';
+import { rememberLab } from './vagrant/all-labs.ts';
 import { keepRulesOverReboots } from './vagrant/guest-network/rules.ts';
 import { hasPower, type Hypervisor, type MachineId } from './vagrant/hypervisor.ts';
 import { startFencing, stopFencing, untilFencingWorks } from './vagrant/fencing/client.ts';
@@ -17,7 +16,7 @@ import { fencingFiles } from './vagrant/fencing/files.ts';
 import { fenceConfigOf, openVagrantLab, type VagrantSetup } from './vagrant/lab.ts';
 import { makeMachines } from './vagrant/make.ts';
 import { machineId, readState } from './vagrant/state.ts';
-import { destroyMachines, existingMachines } from './vagrant/unmake.ts';
+import { destroyMachines, existingMachines, removeProject } from './vagrant/unmake.ts';
 import { rememberStart } from '../machines/host/started.ts';
 
 /** The options of the libvirt and VirtualBox providers. */
@@ -173,15 +172,10 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
     },
     destroy: async (name, { purge }) => {
       const directory = join(home, name);
-      if (!purge) {
-        await stopFencing(directory);
-        const ids = await existingMachines(directory, hypervisor.name);
-        await together(ids.map((id) => () => hypervisor.powerOff(id)));
-        return;
-      }
-      await destroyMachines(directory);
-      await rm(directory, { recursive: true, force: true });
-      await forgetLab(directory);
+      if (purge) return removeProject(directory);
+      await stopFencing(directory);
+      const ids = await existingMachines(directory, hypervisor.name);
+      await together(ids.map((id) => () => hypervisor.powerOff(id)));
     },
   };
 }

@@ -13,6 +13,7 @@ export const NightPoint = z.object({
   measuredRuns: z.int(),
   /** The worst verdict of the cell's runs; `not-run` if there were none. */
   verdict: z.enum(['pass', 'fail', 'unknown', 'not-run']),
+  /** How the cell compared with its baseline. */
   judged: CellJudgement.shape.verdict.nullable(),
 });
 export type NightPoint = z.infer<typeof NightPoint>;

@@ -64,9 +64,16 @@ export type Night = z.infer<typeof Night>;
 
 /** `heartbeat-sarge/hard-halt`; `heartbeat-sarge@period+serial/hard-halt` with an edition other than current and a label. */
 export function cellKey(cell: Pick<NightCell, 'stack' | 'edition' | 'label' | 'scenario'>): string {
-  const edition = cell.edition === 'current' ? '' : `@${cell.edition}`;
-  const label = cell.label === null ? '' : `+${cell.label}`;
-  return `${cell.stack}${edition}${label}/${cell.scenario}`;
+  return `${variantNameOf(cell)}/${cell.scenario}`;
+}
+
+/** The key of a cell without its scenario, e.g. `heartbeat-sarge@period+slow`. */
+export function variantNameOf({
+  stack,
+  edition,
+  label,
+}: Pick<NightCell, 'stack' | 'edition' | 'label'>): string {
+  return `${stack}${edition === 'current' ? '' : `@${edition}`}${label === null ? '' : `+${label}`}`;
 }
 
 /**

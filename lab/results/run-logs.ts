@@ -47,7 +47,7 @@ export function runLogsOf(
       return (counts.get(withoutNumbers(text)) ?? 0) <= maxSimilarLines;
     })
     .slice(0, maxLines)
-    .map((line) => ({ ...line, text: withoutSecrets(line.text.slice(0, 400)) }));
+    .map((line) => ({ ...line, text: withoutSecrets(line.text.slice(0, 4000)).slice(0, 400) }));
 }
 
 /** Identifies a line by node and text. The program's name is stripped, because events do not always include it. */
@@ -55,8 +55,8 @@ const keyOf = ({ node = '', text }: Omit<LogLine, 'atMs'>): string =>
   `${node} ${text.replace(/^(?:[^\s:]+: +)+/, '')}`;
 
 /**
- * Returns a function that gives the offset from a line's timestamp to run time; NaN if unknown. Offsets come from the last line before
- * the run, and from lines that are also events. A boot or a pause changes the offset, so the nearest such line of the same node is used.
+ * Returns a function that gives the offset from a line's timestamp to run time; NaN if unknown. The offset is known for the last
+ * line before the run, and for lines that were also recorded as events. A boot or a pause changes the offset, so the nearest such line of the same node is used.
  */
 function clockOffsets(
   lines: readonly LogLine[],
@@ -78,8 +78,8 @@ function clockOffsets(
     .filter(({ offsetMs }) => !Number.isNaN(offsetMs))
     .sort((a, b) => a.atMs - b.atMs);
   const atStart = [...new Map(earlier.map((each) => [each.node, each])).values()];
-  // On a tie, prefer the latest line, because the run is at the end of the log. Drop offsets that no second match confirms, but
-  // keep the best one if there are no clock readings from before the run.
+  // On a tie, prefer the latest line, because the run is at the end of the log. Use an offset only if a second line agrees
+  // with it. If no line from before the run gives an offset, keep the best one anyway.
   const matched = pairs
     .flatMap((each) => each.sort((a, b) => votesFor(b) - votesFor(a) || b.atMs - a.atMs).slice(0, 1))
     .sort((a, b) => votesFor(b) - votesFor(a))

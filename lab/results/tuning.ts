@@ -60,18 +60,18 @@ export function shorterDetections(settings: Settings): Detection[] {
   if (typeof deadtime === 'number') {
     const keepalive = numberOf(settings['keepalive']);
     const warntime = numberOf(settings['warntime']);
-    return [
-      { to: Math.ceil(deadtime / 2), every: keepalive },
-      { to: minDeadtime, every: Math.min(keepalive, 1) },
-    ]
-      .filter(({ to, every }) => to >= minDeadtime && to < deadtime && to > 2 * every)
-      .map(({ to, every }) => ({
+    const halved = { to: Math.ceil(deadtime / 2), newKeepalive: keepalive };
+    const shortest = { to: minDeadtime, newKeepalive: Math.min(keepalive, 1) };
+    // The new deadtime must span more than two heartbeats, so that one lost heartbeat does no harm.
+    return (halved.to === shortest.to && keepalive <= 1 ? [halved] : [halved, shortest])
+      .filter(({ to, newKeepalive }) => to >= minDeadtime && to < deadtime && to > 2 * newKeepalive)
+      .map(({ to, newKeepalive }) => ({
         ...change('deadtime', deadtime, to, [
-          ...(every === keepalive ? [] : [`keepalive=${every}`]),
+          ...(newKeepalive === keepalive ? [] : [`keepalive=${newKeepalive}`]),
           // Keep warntime below the new deadtime. The setting warntime=0 stands for half of deadtime.
           ...(warntime >= to ? ['warntime=0'] : []),
         ]),
-        leastSeconds: to - every + detectionLagSeconds,
+        leastSeconds: to - newKeepalive + detectionLagSeconds,
         mostSeconds: to + detectionLagSeconds,
         currentMostSeconds: deadtime + detectionLagSeconds,
         risk: risk(to),
@@ -148,7 +148,7 @@ export function addressLast(settings: Settings): Tuning | undefined {
 /** Returns `timeo` of the clients in tenths of a second; undefined if they do not mount NFS. */
 export function timeoOf(settings: Settings): number | undefined {
   const options = settings['nfs.mountOptions'];
-  return typeof options === 'string' ? Number(/(?:^|,)timeo=(\d+)/.exec(options)?.[1] ?? 600) : undefined;
+  return typeof options === 'string' ? Number(/^(?:.*,)?timeo=(\d+)/.exec(options)?.[1] ?? 600) : undefined;
 }
 
 const shortTimeoSeconds = 10;

@@ -62,7 +62,8 @@ export async function inject(
   options: ManualFaultOptions,
 ): Promise<string[]> {
   ensureSupported(spec.provider, fault);
-  return await onRunningLab(spec, `injecting ${fault.name}`, options.signal, async (lab) => {
+  const lockPurpose = `injecting ${fault.name}`;
+  return await onRunningLab(spec, { lockPurpose }, options.signal, async (lab) => {
     await markDirty(directoryOf(spec), fault.name);
     const proof = await injectManually(lab, fault, node, options);
     await letSettle(lab, spec, options);
@@ -73,11 +74,11 @@ export async function inject(
 /** Runs `work` while holding the lab's lock. @throws UsageError if there is no such lab, InfrastructureError if it is not running */
 export async function onRunningLab<T>(
   spec: LabSpec,
-  purpose: string,
+  { lockPurpose }: { lockPurpose: string },
   signal: AbortSignal,
   work: (lab: Lab) => Promise<T>,
 ): Promise<T> {
-  return await withLock(directoryOf(spec), purpose, async () => {
+  return await withLock(directoryOf(spec), lockPurpose, async () => {
     using lab = await attach(spec, signal);
     return await work(lab);
   });

@@ -32,7 +32,7 @@ export function stageWriters(
       const servers = serversInWords(watch.state);
       if (watch.isFullyObserved && servers !== lastShown && watch.nowMs() - watch.changedMs > 5000)
         showProgress(`clients are blocked; now: ${(lastShown = servers)}`);
-      // If a server is primary, a client's next retry may still succeed, so wait longer. `takeoverMs / 3` is the stall budget.
+      // If a server is primary, a client's next retry may still succeed, so wait longer. `takeoverMs` is three times the stall budget.
       const clientRetryMs =
         runningServers(watch.state, isPrimary).length === 0 ? 0 : Math.max(slowestClientMs, takeoverMs / 3);
       if (isOnlyRunningStep() && watch.nowMs() >= watch.settlesAtMs(deadlineMs) + clientRetryMs)

@@ -82,7 +82,7 @@ export interface Daemon {
   process: string;
   /** The systemd service that starts the daemon. */
   service: string;
-  /** Use `systemctl start` instead of `restart`: systemd notices that the daemon died, and a restart would affect other units. */
+  /** After a kill, bring the daemon back with `systemctl start`, because `restart` would also restart other units. */
   startsAlone?: true;
 }
 

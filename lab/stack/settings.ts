@@ -18,7 +18,12 @@ export function resolveSettings(
   edition: Edition,
   overrides: unknown,
 ): Settings {
-  const given = flatten(overrides ?? {});
+  const mapping = z.record(z.string(), z.unknown()).safeParse(overrides ?? {});
+  if (!mapping.success)
+    throw new UsageError('settings must be a mapping of names to values', 'e.g. deadtime: 10');
+  const given = Object.fromEntries(
+    flattenSettings(mapping.data).map(({ path, value }) => [path.join('.'), value]),
+  );
   for (const name of Object.keys(given)) settingNamed(stack, name);
   const valueOf = (setting: Setting, recommendedValues: Settings = {}): Settings[string] =>
     Object.hasOwn(given, setting.name)
@@ -127,18 +132,4 @@ export function settingsCommand(stack: string): string {
 
 export function settingsHint({ name }: Pick<Stack, 'name'>): string {
   return `'${settingsCommand(name)}' describes all settings`;
-}
-
-function flatten(value: unknown, prefix = ''): Record<string, unknown> {
-  const mapping = z.record(z.string(), z.unknown()).safeParse(value);
-  if (!mapping.success)
-    throw new UsageError('settings must be a mapping of names to values', 'e.g. deadtime: 10');
-  return Object.assign(
-    {},
-    ...Object.entries(mapping.data).map(([name, inner]) =>
-      typeof inner === 'object' && inner !== null && !Array.isArray(inner)
-        ? flatten(inner, `${prefix}${name}.`)
-        : { [`${prefix}${name}`]: inner },
-    ),
-  ) as Record<string, unknown>;
 }

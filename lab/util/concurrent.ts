@@ -1,4 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { hostClock } from './lab-clock.ts';
+import { within } from './wait.ts';
 
 /** How long `unlessBroken` waits for aborted work to end before it throws anyway. */
 const settleMs = 10_000;
@@ -46,12 +47,7 @@ export async function unlessBroken<T>(
     return await Promise.race([working, broken]);
   } catch (error) {
     controller.abort();
-    const settleTimer = new AbortController();
-    await Promise.race([
-      working.catch(() => undefined),
-      sleep(settleMs, undefined, { signal: settleTimer.signal }).catch(() => undefined),
-    ]);
-    settleTimer.abort();
+    await within('the aborted work to end', settleMs, working, hostClock).catch(() => undefined);
     throw error;
   }
 }

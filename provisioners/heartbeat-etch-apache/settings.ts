@@ -16,7 +16,7 @@ export const settings: readonly Setting[] = [
       'the article. DRBD always uses the crossover cable.',
   ),
   ...drbdSettings(
-    { periodMib: 2894, resyncMib: 100 },
+    { articleDiskMib: 2894, resyncMib: 100 },
     'The period edition ignores it and replicates /dev/hda5.',
   ),
   {

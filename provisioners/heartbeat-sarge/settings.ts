@@ -23,7 +23,7 @@ export const settings: readonly Setting[] = [
   ),
   ...safeguardSettings,
   ...drbdSettings(
-    { periodMib: 26_624, resyncMib: 10 },
+    { articleDiskMib: 26_624, resyncMib: 10 },
     'The period edition ignores it and replicates the 26 GB partition of the article.',
   ),
   nfsVersionSetting(

@@ -109,6 +109,7 @@ export function machinesSection(layout: Layout, clients: readonly Client[]): Pla
     ...clients.map(({ address, source }, n) => [
       ...renameNicCommands(['eth1']),
       ...up('eth1', first.prefix, [address]),
+      // The first client stands in for the gateways that the cluster pings.
       ...[...(n === 0 ? networks.pinged : []), ...(source === undefined ? [] : [source])].map(
         (each) => `ip address replace ${each}/32 dev eth1`,
       ),
@@ -135,10 +136,10 @@ export function machinesSection(layout: Layout, clients: readonly Client[]): Pla
   ];
   return {
     title: 'Machines',
-    text: 'The servers get your names and addresses. The card of the provider becomes lab0, with a routing table of its own.',
+    text: 'The servers get your names and addresses. The management interface, eth0, is renamed to lab0 and gets its own routing table.',
     steps: [
       file(all, '/etc/hosts', `${hosts.join('\n')}\n`),
-      run(all, 'Leave the cards to a script', [
+      run(all, 'Let a boot script configure the interfaces', [
         `mkdir -p ${dirname(addressFile)}`,
         `ip -4 -o address show eth0 | sed -n '1s,.* inet \\([0-9.]*\\).*,\\1,p' >${addressFile}`,
         `if pkill -x dhclient; then touch ${leaseFile}; fi`,

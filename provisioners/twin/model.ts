@@ -48,6 +48,7 @@ function managerOf({ manager, servers, topology }: Design, settings: Settings): 
     networks: { ...model.networks, ...(topology.serialLines && { serialLine: true }) },
     parse: (line) => {
       const event = model.parse(line);
+      // The subject of a resource event is a resource, even if a server has the same name.
       const server =
         event?.kind.startsWith('resource-') === true ? undefined : serverNamed(servers, event?.subject);
       return event === undefined || server === undefined ? event : { ...event, subject: server.node };

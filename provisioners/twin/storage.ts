@@ -208,33 +208,36 @@ function addedResources(
 ): DrbdResource[] {
   const given = configuration.drbd?.resources ?? [];
   const undefinedDevices = devices.filter(({ minor }) => !given.flatMap(minorsOf).includes(minor));
-  const unknown = resourcesOf(configuration, 'drbd').filter((each) =>
+  const withUndefinedName = resourcesOf(configuration, 'drbd').filter((each) =>
     drbdNames([each]).some((name) => !given.some((known) => known.name === name)),
   );
-  const stray = undefinedDevices[0]?.user ?? unknown[0];
-  if (given.length > 0 && stray !== undefined)
+  const firstUser = undefinedDevices[0]?.user ?? withUndefinedName[0];
+  if (given.length > 0 && firstUser !== undefined)
     throw new NoTwinError(
-      stray.at,
-      `the DRBD files do not define ${undefinedDevices[0]?.path ?? drbdNames([stray]).join('')}`,
+      firstUser.at,
+      `the DRBD files do not define ${undefinedDevices[0]?.path ?? drbdNames([firstUser]).join('')}`,
       `they define only ${given.map(({ name }) => name).join(', ')}; add the missing file`,
     );
-  const minors = new Map(drbdNames(unknown).map((name) => [name, [] as Pick<Volume, 'number' | 'minor'>[]]));
+  const volumesByName = new Map(
+    drbdNames(withUndefinedName).map((name) => [name, [] as Pick<Volume, 'number' | 'minor'>[]]),
+  );
   for (const { user, minor, volume } of undefinedDevices) {
     const names = drbdNames(movingWith(configuration, user));
-    const name = volume?.resource ?? names.find((each) => minors.get(each)?.length === 0) ?? names[0] ?? 'r0';
-    const own = minors.get(name) ?? [];
-    minors.set(name, [...own, { number: volume?.number ?? own.length, minor }]);
+    const name =
+      volume?.resource ?? names.find((each) => volumesByName.get(each)?.length === 0) ?? names[0] ?? 'r0';
+    const numbers = volumesByName.get(name) ?? [];
+    volumesByName.set(name, [...numbers, { number: volume?.number ?? numbers.length, minor }]);
   }
-  return [...minors].map(([name, own], n) => {
-    const at = stray?.at ?? mainFile;
+  return [...volumesByName].map(([name, numbers], n) => {
+    const at = firstUser?.at ?? mainFile;
     addCaveat(
       at,
       `The files do not define the DRBD resource ${plainWord(name, 'the name', at)}; the twin adds it, with no resource-specific options.`,
     );
-    const volumes = (own.length > 0 ? own : [{ number: 0, minor: 100 + n }]).map(({ number, minor }) => ({
-      number,
-      minor,
-      disk: `/dev/lab/disk${minor}`,
+    const numbered = numbers.length > 0 ? numbers : [{ number: 0, minor: 100 + n }];
+    const volumes = numbered.map((one) => ({
+      ...one,
+      disk: `/dev/lab/disk${one.minor}`,
       metaDisk: 'internal',
     }));
     const hosts = servers.map(({ host }, s) => ({

@@ -103,7 +103,7 @@ function cellView(cell: NightCell, id: string, report: NightReport) {
     medianSeconds: distributionOf(judged.now)?.median ?? null,
     beforeSeconds: distributionOf(judged.before)?.median ?? null,
     history: report.history.get(cell.key) ?? [],
-    trend: report.trend.get(cell.key) ?? [],
+    trend: report.trend.get(cell.key) ?? [], // The results of recent nights, whether they were accepted or not.
     leftOut: night.leftOut
       .filter((each) => each.cell === cell.key)
       .map(({ repeats, why }) => ({ repeats, why })),
@@ -151,7 +151,7 @@ export const findingWords: Readonly<Record<NightFinding['kind'], string>> = {
   'verdict-rate': 'failed runs',
   slower: 'slower',
   faster: 'faster',
-  moved: 'changed',
+  moved: 'stall changed',
   'outside-prediction': 'outside prediction',
   infrastructure: 'not judged',
   'not-run': 'not run',

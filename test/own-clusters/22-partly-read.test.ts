@@ -68,6 +68,15 @@ const cases: Record<string, [Files, ...string[]]> = {
       `P=C # synchronous\n# settings for P\n${writesRes(res.replace('net {', () => 'net { protocol $P;'))}`,
     ),
   ],
+  'a variable with a semicolon after its value': [
+    withScript(`P=C;\n${writesRes(res.replace('net {', () => 'net { protocol $P;'))}`),
+  ],
+  'a variable that depends on an if': [
+    withScript(
+      `if fast; then\n  P=A\nelse\n  P=C\nfi\n${writesRes(res.replace('net {', () => 'net { protocol $P;'))}`,
+    ),
+    'placeholder setup.sh:12',
+  ],
   'a variable that a condition may change': [
     withScript(`P=C\n[ -z "$FAST" ] || P=A\n${writesRes(res.replace('net {', () => 'net { protocol $P;'))}`),
     'placeholder setup.sh:9',

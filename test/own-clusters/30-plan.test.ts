@@ -408,6 +408,12 @@ describe('the plan of a twin', () => {
     expect(await versionWith('vers4.0=n\nvers4.1=n\nvers4.2=n')).to.equal('3');
   });
 
+  it('refuses a version of NFS that nfs.conf has switched off', async () => {
+    const folder = folderWith({ ...nfs, 'nfs.conf': '[nfsd]\nvers4=n\n' });
+    const { code, stderr } = await typed('plan', folder, '--set', 'nfs.version=4.2');
+    expect([code, stderr.includes('nfs.version=4.2 is off')], stderr).to.deep.equal([64, true]);
+  });
+
   it("has no password of heartbeat's fence device", async () => {
     expect((await planOf(filesOf('heartbeat-mariadb')))('left', 'ha.cf')).to.include(
       'stonith_host * external/lab right',

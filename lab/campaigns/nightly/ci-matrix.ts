@@ -1,7 +1,6 @@
 import { stringify } from 'yaml';
-import type { NightCell } from '../../results/night.ts';
+import { variantNameOf, type NightCell } from '../../results/night.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
-import { variantNameOf } from './lab-name.ts';
 import { shardSeconds, splitCells } from './shard.ts';
 
 /** The CI job that runs one shard (part) of a night. */

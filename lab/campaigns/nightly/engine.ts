@@ -13,7 +13,6 @@ export interface AttemptResult {
   stallSeconds: number | null;
   /** The kind of host that the run was made on; null if no machine ever ran. */
   hostClass: string | null;
-  labUp: boolean;
   /** True if the lab did not start, for a reason that would also stop its other runs. */
   isLabBroken: boolean;
   /** The reason for a verdict other than pass, in one line. */
@@ -124,7 +123,7 @@ export async function runNight(initialNight: Night, work: NightWork, signal: Abo
       hostClass: result.hostClass ?? night.hostClass,
       attempts: [...night.attempts, { cell: task.cell.key, repeat: task.repeat, attempt, run, outcome }],
     };
-    if (result.labUp) ready.add(task.lab);
+    if (result.hostClass !== null) ready.add(task.lab);
     if (needsAttempt(task)) pending.unshift(task);
     else if (result.isLabBroken)
       for (const each of pending.filter(({ lab }) => lab === task.lab))

@@ -19,8 +19,3 @@ export function labNameOf({ stack, edition, label }: LabOfCell): string {
   const digits = shortHash(fullName, 6);
   return `${fullName.slice(0, maxLength - 1 - digits.length)}-${digits}`;
 }
-
-/** The key of a cell without its scenario, e.g. `heartbeat-sarge@period+slow`. */
-export function variantNameOf({ stack, edition, label }: LabOfCell): string {
-  return `${stack}${edition === 'current' ? '' : `@${edition}`}${label === null ? '' : `+${label}`}`;
-}

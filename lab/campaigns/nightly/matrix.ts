@@ -3,7 +3,7 @@ import { ensureRunsOnArch } from '../../stack/arm-support.ts';
 import { ensureProviderSupports, whyUnsupported } from '../../stack/provider-support.ts';
 import { HostError, LabError, UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean, named } from '../../util/did-you-mean.ts';
-import { cellKey, type NightCell } from '../../results/night.ts';
+import { cellKey, variantNameOf, type NightCell } from '../../results/night.ts';
 import type { Edition } from '../../stack/plans/plan.ts';
 import type { Provider } from '../../provider.ts';
 import type { Scenario } from '../../scenario.ts';
@@ -11,7 +11,6 @@ import { checkedSettings, flattenSettings, resolveSettings } from '../../stack/s
 import type { Settings, Stack } from '../../stack.ts';
 import type { YamlPath } from '../../util/yaml.ts';
 import type { LoadedNightConfig, StackEntry } from './config.ts';
-import { variantNameOf } from './lab-name.ts';
 
 /** A cell (one scenario on one stack with one set of settings) before its run time has been estimated. */
 export interface PlannedCell {

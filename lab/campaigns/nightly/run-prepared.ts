@@ -199,7 +199,6 @@ export function resultOf(record: RunRecord): AttemptResult {
     verdict: record.verdict,
     stallSeconds: worstOf(windowsOfAllServices(record))?.stallSeconds ?? record.stallSeconds,
     hostClass: cameUp(record) ? hostClassOf(record) : null,
-    labUp: cameUp(record),
     isLabBroken: cannotComeUp(record),
     why: record.broken?.split('\n')[0] ?? decidingCheck?.message ?? null,
   };

@@ -3,7 +3,7 @@ import { formatDuration } from '../../util/duration.ts';
 import type { Task } from './order.ts';
 import { groupBy } from '../../util/group-by.ts';
 
-/** Returns true if a run on `lab` can start now. `running` has the lab name of each run that is under way. */
+/** Returns true if a run can start now on the lab with this name. `running` has the lab name of each run that is under way. */
 export type HasCapacity = (lab: string, running: readonly string[]) => boolean;
 
 interface ScheduleState {

@@ -1,8 +1,7 @@
 import { UsageError, inQuotes } from '../../util/errors.ts';
-import { maxShards, type Night, type NightCell } from '../../results/night.ts';
+import { maxShards, variantNameOf, type Night, type NightCell } from '../../results/night.ts';
 import { typicalSeconds, type Times } from './estimate.ts';
 import { sum } from '../../results/figures.ts';
-import { variantNameOf } from './lab-name.ts';
 import { groupBy } from '../../util/group-by.ts';
 
 export type Shard = NonNullable<Night['shard']>;

@@ -20,15 +20,18 @@ export const examples: Examples = [
 
 export function define(subcommand: Subcommand, context: CliContext): void {
   subcommand
-    .description('Stop a cluster. Its snapshot is kept, so that the next start takes only seconds.')
+    .description(
+      'Stop a cluster. Its snapshot is kept, so that the next start takes only seconds. A half-built cluster is deleted.',
+    )
     .argument('[lab]', 'name of the lab (default: --name, or the only lab)')
     .option('--all', 'stop all your labs, in every folder')
     .option('--purge', 'also delete the snapshot, disks and keys; with --all, only in this folder')
     .action(async (name, _options, command) => {
       const options = command.optsWithGlobals();
-      if (options.all === true && name !== undefined)
+      const hasName = name !== undefined || command.getOptionValueSourceWithGlobals('name') === 'cli';
+      if (options.all === true && hasName)
         throw new UsageError(
-          `--all cannot be combined with the name of a lab (${inQuotes(name)})`,
+          `--all cannot be combined with the name of a lab (${inQuotes(name ?? options.name ?? '')})`,
           "use 'lab down <lab>' or 'lab down --all'",
         );
       const purge = options.purge === true;
@@ -48,8 +51,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         const remedy = `run 'lab down' in its new folder, or remove the machines ${basename(directory)}-* in ${provider}`;
         printNote(context, `hint: ${remedy}; then delete ${entryFile(directory)}`);
       }
-      const noneOfAll = lost.length === 0 ? 'no lab was running' : 'no lab was stopped';
-      const none = options.all === true ? noneOfAll : 'the lab was not running';
+      const wasNotRunning = options.all === true ? 'no lab was running' : 'the lab was not running';
+      const none = lost.length === 0 ? wasNotRunning : 'no lab was stopped';
       const lines = [ended.length === 0 ? none : `stopped: ${ended.join(', ')}`];
       if (deleted.length > 0) lines.push(`deleted: ${deleted.join(', ')}`);
       printResult(context, options, { ended, deleted, purged: purge }, lines.join('\n'));
@@ -62,6 +65,7 @@ async function takeAllDown(context: CliContext, purge: boolean): Promise<Outcome
   const { endEverything } = await import('../../providers/qemu.ts');
   const ended = await endEverything();
   const failures: unknown[] = [];
+  const deleted: string[] = [];
   // Also check the labs of this folder one by one: they may have been moved here, or started with another XDG_RUNTIME_DIR.
   const home = labsHome(context.cwd);
   const here = (await readdir(home).catch(() => [])).map((name) => join(home, name));
@@ -72,13 +76,12 @@ async function takeAllDown(context: CliContext, purge: boolean): Promise<Outcome
       if (!(await mayBeRunning(itsHome, name))) continue;
       await takeDown(itsHome, name, false);
       ended.push(directory);
+      if (!existsSync(directory)) deleted.push(name); // A half-built lab is deleted even without --purge.
     } catch (error) {
       printNote(context, `could not stop ${directory}`);
       failures.push(error);
     }
   }
-  // A lab that never became healthy is deleted even without --purge.
-  const deleted = ended.filter((directory) => !existsSync(directory)).map((directory) => basename(directory));
   if (purge) deleted.push(...(await purgeHere(home, vagrantLabs)));
   // Throw only now, so that one failure does not keep the other labs from being stopped.
   if (failures.length > 0) throw failures[0];

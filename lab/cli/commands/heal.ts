@@ -22,7 +22,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const spec = await specOf(await existingLab(context, options), context);
       const healed = await withProgress(context, options, (progress) =>
         progress.step('find and heal faults', () =>
-          onRunningLab(spec, 'healing it', context.signal, async (lab) => {
+          onRunningLab(spec, { lockPurpose: 'healing it' }, context.signal, async (lab) => {
             const found = await healLab(lab, context.signal);
             await letSettle(lab, spec, { progress, signal: context.signal });
             return found;

@@ -95,7 +95,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       if (options.time === 'real' || (options.provider ?? 'qemu') !== 'qemu')
         throw new UsageError(
           'a hunt needs provider qemu and virtual time, so that its findings are reproducible',
-          'leave out --provider and --time',
+          'leave out --provider and --time, and unset LAB_PROVIDER and LAB_TIME',
         );
       if (process.platform !== 'linux' || process.arch !== 'x64')
         throw new HostError(
@@ -163,7 +163,6 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const { remedy } = options;
       // Check the settings of --remedy before the search begins.
       if (Array.isArray(remedy)) await remedySpec(remedy);
-      const folder = resumedFolder ?? (await newHuntFolder(results, hunt));
       if (options.quiet !== true)
         printNote(
           context,
@@ -173,9 +172,10 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       await prepareHost(context, spec, progress);
       // The hunt begins with the scenarios in which the audit expects harm.
       if (stored === undefined) hunt.suspects = scenariosExpectedToFail(await auditStack(spec, context));
-      const lock = await holdLock(join(folder, 'lock'), 'hunting', { what: folder });
+      const folder = resumedFolder ?? (await newHuntFolder(results, hunt));
+      await using _lock = await holdLock(join(folder, 'lock'), 'hunting', { what: folder });
       await saveHunt(folder, hunt);
-      const isTemporary = !(await isRunning(spec));
+      const isTemporary = !(await isRunning(spec)); // If the hunt starts the cluster, it also stops it.
       const view = progressOfRuns(context, options, { runs: Infinity, jobs }, progress);
       const remedyFor = async (harms: Violation[], runner: Runner): ReturnType<HuntContext['remedyFor']> => {
         const set = remedy === false ? [] : (remedy ?? remediesFor(spec.stack, spec.settings, harms));
@@ -183,9 +183,9 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           ? undefined
           : { spec: await remedySpec(set), runner, setting: set.join(' and ') };
       };
-      // Keep the snapshot of the cluster for later commands, but not the snapshots that are made to test remedies.
       const place = { home: spec.home, inWorkers: true };
       try {
+        // Keep the snapshot of the cluster for later commands, but not the snapshots that are made to test remedies.
         await withRunner(context, { ...place, keepsClusters: true }, (runner) =>
           withRunner(context, { ...place, keepsClusters: false }, (remedyRunner) =>
             runHunt(hunt, {
@@ -204,7 +204,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           ),
         );
       } finally {
-        await Promise.all([lock.release(), isTemporary && down(spec, { purge: false })]);
+        if (isTemporary) await down(spec, { purge: false });
       }
     });
 }

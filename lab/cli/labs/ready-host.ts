@@ -4,8 +4,9 @@ import { kernelOfCachedImage } from '../../machines/host/findings.ts';
 import { cacheFolder } from '../../machines/host/folders.ts';
 import { canInstall, ensureHostPackages, missingPackagesWarning } from '../../machines/host/install.ts';
 import {
+  findRequirements,
+  isOutdated,
   missingRequirements,
-  outdatedRequirements,
   thisHost,
   type HostKind,
 } from '../../machines/host/programs.ts';
@@ -84,7 +85,7 @@ async function readyForQemu(context: CliContext, spec: LabSpec, progress: Progre
       : await imageIsBuilt(cache, platformOf(spec.stack, spec.edition, spec.settings)),
   };
   // Versions are checked only for a new lab, because an existing lab has already worked with the installed programs.
-  const outdated = existingLab === undefined ? await outdatedRequirements(host) : [];
+  const outdated = existingLab === undefined ? (await findRequirements(host)).filter(isOutdated) : [];
   const unusable = [...missing, ...outdated.map(({ requirement }) => requirement)].map(({ name }) => name);
   const obstacles = [
     ...(missing.length === 0 ? [] : [missingPackagesWarning(missing, host)]),

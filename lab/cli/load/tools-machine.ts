@@ -7,7 +7,8 @@ import type { Machine } from '../../machines/machine.ts';
 import type { Topology } from '../../machines/topology.ts';
 import { inNamespaces, toolsThrough, type Tools } from '../../own-cluster/tools/sandbox.ts';
 import { twinSystem } from '../../machines/platforms/twin-system.ts';
-import { removeScratchMachine, withScratchMachine } from '../../providers/vagrant/scratch-machine.ts';
+import { withScratchMachine } from '../../providers/vagrant/scratch-machine.ts';
+import { removeProject } from '../../providers/vagrant/unmake.ts';
 import { holdLock } from '../../util/file-lock.ts';
 import { readIfExists, replaceFile } from '../../util/files.ts';
 import { makeFolder } from '../../util/make-folder.ts';
@@ -125,7 +126,7 @@ export function vagrantMachine(context: CliContext, config: LabConfig, why: stri
     });
     await makeFolder(home, { mode: 0o700 });
     await using _lock = await holdLock(`${folder}.lock`, 'an audit', { waitMs: 3_600_000, signal });
-    await removeScratchMachine(folder);
+    await removeProject(folder);
     await withScratchMachine(folder, async () => {
       const lab = await progress.step('start a virtual machine for the audit', (inner) =>
         provider.up({ name, topology, platform: twinSystem }, inner, signal),

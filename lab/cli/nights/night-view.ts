@@ -1,4 +1,4 @@
-import type { Night, NightCell } from '../../results/night.ts';
+import { variantNameOf, type Night, type NightCell } from '../../results/night.ts';
 import { formatDuration } from '../../util/duration.ts';
 import type { AttemptResult } from '../../campaigns/nightly/engine.ts';
 import type { NightDisplay } from '../../campaigns/nightly/run-prepared.ts';
@@ -8,7 +8,6 @@ import { printable, printableLines } from '../../util/printable.ts';
 import { silent } from '../../util/progress.ts';
 import { openScreen, type Row, type ScreenOptions } from '../terminal/screen.ts';
 import { flatSteps } from '../terminal/progress.ts';
-import { variantNameOf } from '../../campaigns/nightly/lab-name.ts';
 import { packed } from '../../../reports/shared/terminal-text.ts';
 
 const symbols = {

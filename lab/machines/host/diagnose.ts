@@ -9,7 +9,7 @@ import { sizeInWords } from '../../util/disk-usage.ts';
 export interface Diagnosed {
   what: string;
   found: string;
-  /** The provider qemu cannot run if something is `missing`; a `note` is only information. */
+  /** `missing` keeps a provider from running; a `note` is only information. */
   verdict: 'ok' | 'missing' | 'note';
   /** The consequence, if any. */
   follows: string;

@@ -88,11 +88,6 @@ export function findRequirements(host: HostKind, wanted = requirements): Promise
   );
 }
 
-/** Returns the programs that are too old. It starts each program to get its version, which is too slow to do in every command. */
-export async function outdatedRequirements(host: HostKind, wanted = requirements) {
-  return (await findRequirements(host, wanted)).filter(isOutdated);
-}
-
 export function isOutdated(found: FoundRequirement): found is FoundRequirement & { version: string } {
   return found.version !== undefined && !isAtLeast(found.version, found.requirement.version?.least ?? '0');
 }

@@ -64,7 +64,7 @@ const entries = {
     source: 'votequorum(5)',
   },
   'ignores-quorum': {
-    finds: 'no-quorum-policy=ignore, although the cluster does not need it',
+    finds: 'no-quorum-policy=ignore is set, although two_node or a third vote makes that setting unnecessary',
     scenario: 'degraded-boot',
     source: 'Pacemaker Explained, no-quorum-policy; votequorum(5), two_node',
   },
@@ -141,7 +141,7 @@ const entries = {
     source: 'drbd.conf(5), after-sb-0pri',
   },
   'boots-alone': {
-    finds: 'DRBD stops waiting for its peer at boot, and heartbeat then promotes it',
+    finds: 'DRBD stops waiting for its peer at boot, and heartbeat promotes a replica that may be old',
     scenario: 'degraded-boot',
     source: 'drbd.conf(5), wfc-timeout',
   },

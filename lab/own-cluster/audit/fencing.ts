@@ -41,7 +41,7 @@ function splitBrainOf(configuration: Configuration): Pick<AuditFinding, 'severit
   return { severity: seriousIf(losesWrites), consequence: `When the servers lose contact, both ${outcome}.` };
 }
 
-/** Returns the nodes that no other node can fence, although the cluster relies on fencing. */
+/** Returns the nodes that no other node can fence. */
 export function unfenceable(configuration: Configuration): string[] {
   const { cib, haCf = [] } = configuration;
   const nodes = clusterMembersOf(configuration).flatMap(({ name }) => (hasPlaceholder(name) ? [] : name));
@@ -132,7 +132,7 @@ export const sameController: Rule = (configuration) => {
       .filter(({ type }) => /^(?:fence_(?:ipmilan(?:plus)?|ilo\d?|idrac|imm)|external\/ipmi)$/.test(type))
       .flatMap(({ params }, _, devices) => {
         const address = optionOf(params, 'ip', 'ipaddr');
-        // Without a host list, we cannot tell which node a device is meant for. Skip it, unless no other device can fence this node.
+        // Without a host list, we cannot tell which node a device is meant for. Skip it, unless no other BMC can fence this node.
         const targets =
           valueOf(params, 'pcmk_host_list', 'pcmk_host_map', 'hostname') ??
           (devices.length > 1 ? undefined : node);
@@ -175,15 +175,15 @@ export const skipsFencing: Rule = (configuration) =>
 export const fenceRace: Rule = (configuration) => {
   const nodes = clusterMembersOf(configuration).map(({ name }) => name);
   // Devices that use disk reservations are left out: only one server can win, so there is no race.
-  const switches = resourcesOf(configuration, 'fence').filter(
+  const powerDevices = resourcesOf(configuration, 'fence').filter(
     ({ type }) => !isUnreliableFenceAgent(type) && !/scsi|mpath/.test(type),
   );
   // The race is decided in the first fencing level that can switch a server off, so the devices of later levels are left out too.
-  const hasSwitch = (level: string[]): boolean => switches.some(({ id }) => level.includes(id));
+  const hasPowerDevice = (level: string[]): boolean => powerDevices.some(({ id }) => level.includes(id));
   const fallbacks = nodes.flatMap((node) =>
-    fencingLevelsOf(configuration, node).filter(hasSwitch).slice(1).flat(),
+    fencingLevelsOf(configuration, node).filter(hasPowerDevice).slice(1).flat(),
   );
-  const racingDevices = switches.filter(({ id }) => !fallbacks.includes(id));
+  const racingDevices = powerDevices.filter(({ id }) => !fallbacks.includes(id));
   // A race takes two devices, or a single one that can fence both servers.
   const targetsOf = (device: Resource): string[] =>
     nodes.filter(
@@ -210,7 +210,7 @@ export const fenceRace: Rule = (configuration) => {
   );
   const [seconds = 0] = fixedDelays;
   if (fixedDelays.some((each) => each !== seconds)) return [];
-  // If a delay is set but is 0 for every known node, it is for other node names (`node1:5s;node2:0`). Assume that it works.
+  // A delay such as `node1:5s` comes out as 0 if no node is called node1. The names may have been anonymised, so report no race.
   if (seconds === 0 && hasAny(/^(?:delay|pcmk_delay_base)$/)) return [];
   const delay = racingDevices.length > 1 ? 'pcmk_delay_base' : 'pcmk_delay_max';
   return finding('fence-race', 'warning', deviceToDelay.at, {
@@ -269,7 +269,7 @@ export const watchdogWithoutSbd: Rule = (configuration) => {
   const sbdTimeout = optionOf(configuration.sbd, 'SBD_WATCHDOG_TIMEOUT');
   const hasSbd = sbdOf(configuration) !== undefined;
   if (property === undefined) return [];
-  // Assume the default only if we have SBD's configuration file. Without that file, the timeout is unknown.
+  // Without SBD's configuration file, its timeout is unknown. Use 0 then, so that Pacemaker's timeout is never reported as shorter.
   const timeout = sbdTimeout?.value ?? (configuration.sbd.length > 0 ? String(defaultWatchdogSeconds) : '0');
   if (hasSbd && !(secondsOf(property.value) < secondsOf(timeout))) return [];
   return finding('watchdog-without-sbd', 'serious', property.at, {

@@ -30,7 +30,7 @@ const comparableLines = (source: Source): Line[] =>
     .map(({ text, at }) => ({ text: text.replace(/\s+/g, ' '), at }))
     .filter(({ text }) => withoutNodeName(text) !== 'SBD_OPTS=');
 
-/** Returns the lines with a `key` for comparing them. In DRBD's files, it includes the enclosing sections. */
+/** Adds to each line a `key` by which lines are compared. In DRBD's files, the key includes the enclosing sections. */
 function keyedLines(source: Source): (Line & { key: string })[] {
   const sections: string[] = [];
   return comparableLines(source).map((line) => {

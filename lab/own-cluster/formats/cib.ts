@@ -213,12 +213,10 @@ function constraintsOf(constraint: Element, tags: readonly Element[], places: Ci
     return tag === undefined ? [id] : tag.children.map((each) => attribute(each, 'id'));
   };
   const hasRole = sets.length > 0 || attribute(constraint, 'rsc-role') !== '';
-  return chain.flatMap((leaders, n) => {
-    const followers = (chain[n + 1] ?? []).flatMap(expandTag);
-    return leaders
-      .flatMap(expandTag)
-      .flatMap((leader) =>
-        followers.map((follower): Constraint => ({ kind, leader, follower, hasRole, at })),
-      );
-  });
+  const steps = chain.map((ids) => ids.flatMap(expandTag));
+  return steps.flatMap((leaders, n) =>
+    leaders.flatMap((leader) =>
+      (steps[n + 1] ?? []).map((follower): Constraint => ({ kind, leader, follower, hasRole, at })),
+    ),
+  );
 }

@@ -22,14 +22,17 @@ export function expandInCommand(command: string, variables: Variables): string {
 const assignmentAtRunTime =
   /(?:\bfor(?= \w+ in )|(?:^|while|[;|]) *read(?: -r)?|(?:&&|\|\||\bthen|\belse)(?= \w+=)) (\w+)/g;
 
-/** Updates `variables` if a command is an assignment. If only a shell could work out the value, the variable becomes unknown. */
+/** Updates `variables` if a command is an assignment. A value with spaces, or one that only a shell could work out, is unknown. */
 export function applyAssignment(command: string, variables: Map<string, string>): void {
   for (const [, changed = ''] of command.matchAll(assignmentAtRunTime)) variables.delete(changed);
   const [, name, written = ''] = /^\s*(?:(?:export|local|readonly) )?(\w+)=(.*)/.exec(command) ?? [];
   if (name === undefined) return;
-  const value = expandInCommand(written.replace(/\s#.*/, '').trimEnd(), variables).replace(/["']/g, '');
-  if (/[$`\s]/.test(value) || value.length > 1000) variables.delete(name);
-  else variables.set(name, value);
+  const withoutComment = written.replace(/("[^"]*"|'[^']*')|\s#.*|;\s*$/g, '$1').trimEnd();
+  const value = expandInCommand(withoutComment, variables).replace(/["']/g, '');
+  // An indented assignment is probably in one branch of an `if`. If it changes the value, leave `$name` as a placeholder.
+  const isConditional = /^\s/.test(command) && (variables.get(name) ?? value) !== value;
+  const isUnknown = /[$`\s]|;\w+=/.test(value) || value.length > 1000 || isConditional;
+  variables.set(name, isUnknown ? `$${name}` : value);
 }
 
 /** A part of a script. Its lines keep the numbers that they have in the script. */
@@ -88,7 +91,7 @@ export function partsOf(script: string): { parts: Part[]; otherChanges: { path: 
     }
     const path = expandInText(target, variables);
     if ((catAppends ?? teeAppends) === undefined) {
-      // This overwrites the file, so forget earlier edits. But report an overwritten here-document: it may be meant for another server.
+      // This overwrites the file, so forget earlier edits. But report it if it replaces a here-document, which may be for another server.
       otherChanges = otherChanges.filter((each) => each.path !== path);
       if (files.delete(path)) otherChanges.push({ path, line: n + 1 });
     }

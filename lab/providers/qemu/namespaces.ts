@@ -50,7 +50,7 @@ function refusalFrom(output: string, root: boolean, fsRoot: string): NamespaceRe
   if (/\/etc\/sub[ug]id/.test(output)) {
     // Fall back to the uid if the user has no entry in /etc/passwd, as in some containers.
     const username = unlessThrows(() => userInfo().username) ?? String(process.getuid?.());
-    const range = freeRange(read('etc/subuid') + read('etc/subgid'));
+    const range = freeRange(`${read('etc/subuid')}\n${read('etc/subgid')}`);
     return {
       why: `user ${username} has no range in /etc/subuid and /etc/subgid`,
       remedy: `sudo usermod --add-subuids ${range} --add-subgids ${range} ${username}`,

@@ -17,7 +17,8 @@ import { copyOwnPackages, installOwnPackages, ownPackagesFolder } from '../qemu/
 import { cacheDirectory } from '../qemu/paths.ts';
 import type { BoxProvider } from './box/formats.ts';
 import { hasBox, vagrant } from './command.ts';
-import { removeScratchMachine, withScratchMachine } from './scratch-machine.ts';
+import { withScratchMachine } from './scratch-machine.ts';
+import { removeProject } from './unmake.ts';
 import { shortHash } from '../../util/short-hash.ts';
 
 export interface Preparation {
@@ -68,7 +69,7 @@ export async function preparedBox(
   const work = join(folder, provider);
   await using _lock = await holdLock(`${work}.lock`, `preparing ${name}`, { waitMs: timeoutMs, signal });
   // Remove any machine that an earlier call left behind, e.g. because the host lost power.
-  await removeScratchMachine(work);
+  await removeProject(work);
   const boxes = await vagrant(['box', 'list'], { cwd: folder, progress, signal, timeoutMs: 60_000 });
   if (!hasBox(boxes, name, provider))
     await progress.step(`prepare ${source.name}, once for all clusters`, (inner) =>

@@ -1,15 +1,6 @@
-import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { forgetLab } from './all-labs.ts';
-import { destroyMachines } from './unmake.ts';
+import { removeProject } from './unmake.ts';
 import { spawnDetached } from '../../machines/detached.ts';
-
-/** Removes a Vagrant project folder and its machines. */
-export async function removeScratchMachine(folder: string): Promise<void> {
-  await destroyMachines(folder);
-  await rm(folder, { recursive: true, force: true });
-  await forgetLab(folder);
-}
 
 /**
  * Calls `work`, which creates a temporary machine in `folder`, and then removes both. If lab is killed first, a detached process
@@ -25,6 +16,6 @@ export async function withScratchMachine(folder: string, work: () => Promise<voi
   try {
     await work();
   } finally {
-    await removeScratchMachine(folder).finally(() => sweeper.kill());
+    await removeProject(folder).finally(() => sweeper.kill());
   }
 }

@@ -22,13 +22,16 @@ export interface BoxHost {
 /** `packed`: made from lab's system image. `prepared`: `box` with lab's packages added. `why` is shown to the user. */
 export type SourceBox = { why: string } & ({ use: 'packed' } | { use: 'prepared' | 'as it is'; box: Box });
 
+/** A twin's platform is an ordinary one (`parent`) with additional packages, so no ready-made box is enough for it. */
+const isTwin = ({ parent }: Platform): boolean => parent !== undefined;
+
 export function thisBoxHost(): BoxHost {
   const missing = missingRequirements(thisHost(process.env), boxRequirements).map(({ name }) => name);
   return { platform: process.platform, arch: process.arch, missing };
 }
 
 /**
- * Chooses the first that is available: the box in lab.yaml, the system image (if this host can build it), or the default box.
+ * Chooses the first that is available: the box in lab.yaml, the system image (if this host can build it), or a box with a plain system.
  * @throws HostError if none is available
  */
 export function sourceBox(
@@ -39,10 +42,10 @@ export function sourceBox(
 ): SourceBox {
   const title = ({ name, version = '' }: Box): string => `${name} ${version}`.trim();
   if (configured !== undefined) {
-    // Twins add packages to an ordinary guest system (`platform.parent`), so their box must always be prepared.
+    const isBuiltByLab = configured.name.startsWith('lab/');
+    const hasPackageList = platform.image !== undefined; // The period editions have none.
     const needsNoPreparation =
-      platform.parent === undefined &&
-      (platform.image === undefined || configured.name.startsWith('lab/') || configured.prepare === false);
+      !isTwin(platform) && (!hasPackageList || isBuiltByLab || configured.prepare === false);
     return {
       use: needsNoPreparation ? 'as it is' : 'prepared',
       box: configured,
@@ -84,10 +87,10 @@ export async function boxOfNodes(request: BoxRequest, progress: Progress, signal
   try {
     return await preparedBox({ ...request, source: source.box }, progress, signal);
   } catch (error) {
-    // If the user's own box cannot be prepared, use it unchanged: it may already have everything that this stack needs.
+    // If the user's own box cannot be prepared, use it unchanged, as it may have all packages. That is never so for a twin, or for the base box.
     if (
       configured === undefined ||
-      platform.parent !== undefined ||
+      isTwin(platform) ||
       configured.name === baseBox(platform)?.name ||
       !(error instanceof HostError)
     )

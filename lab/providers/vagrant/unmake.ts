@@ -3,6 +3,7 @@ import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { silent } from '../../util/progress.ts';
 import { Node } from '../../machines/topology.ts';
+import { forgetLab } from './all-labs.ts';
 import { vagrant, type VagrantOptions } from './command.ts';
 import { stopFencing } from './fencing/client.ts';
 import { fencingFiles } from './fencing/files.ts';
@@ -49,4 +50,11 @@ function minimalVagrantfile(nodes: readonly string[]): string {
     'end',
     '',
   ].join('\n');
+}
+
+/** Removes a Vagrant project folder and its machines. */
+export async function removeProject(folder: string): Promise<void> {
+  await destroyMachines(folder);
+  await rm(folder, { recursive: true, force: true });
+  await forgetLab(folder);
 }

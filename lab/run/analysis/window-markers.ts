@@ -9,9 +9,9 @@ import { takeoverSeen } from './observed-takeover.ts';
 import { outagePhases, replicationOutage, resyncPhases, untilFaultEnds } from './outage.ts';
 
 /**
- * Returns the phases to look for in an episode. An episode is a part of a stall in which the cluster is free to act, and is usually
- * the whole stall. A time in which the cluster may not act, e.g. without quorum, belongs to no episode and splits the stall in two.
- * If the service moved during the episode, returns the phases of that takeover, and otherwise those of an outage without a takeover.
+ * A stall is split wherever the cluster could not act, e.g. because it had no quorum. The pieces in between are episodes, usually just
+ * one. Returns a marker (a phase, and the event that ends it) for each phase to look for in an episode: those of the takeover if the
+ * service moved, and otherwise those of an outage without a takeover.
  */
 export function markersOf(
   window: WindowRequest & { takeover: Takeover },
@@ -22,6 +22,7 @@ export function markersOf(
   const { isFirst, state: stateAtEnd } = episode;
   const servers = stateAtEnd && Object.keys(stateAtEnd.servers);
   if (!isFirst) {
+    // What the scenario expected applies only to the first episode, so assume no cause ('none').
     const seen = takeoverSeen(events, episode, 'none', window.takeover, servers);
     // If no server was demoted, the time did not go into stopping the service (`release`), but into waiting for the manager (`decide`).
     const isReleased = eventsDuring(events, episode).some(({ kind }) => kind === 'demoted');
@@ -44,7 +45,8 @@ export function markersOf(
     return phasesOf(takeoverSeen(events, episode, cause, expected, servers) ?? expected);
   }
   const seen = takeoverSeen(events, episode, window.cause, window.takeover, servers);
-  if (seen !== undefined && wasActiveAlready(seen, episode, events))
+  // If the service was up all along, the clients only had to retry and reconnect, so keep only those phases.
+  if (seen !== undefined && newServerWasAlreadyActive(seen, episode, events))
     return phasesOf(seen).filter(({ name }) => isClientPhase(name));
   // In a split brain, the old server may answer again once its DRBD drops the peer. The client then never waited for the takeover.
   const peerDropped = seen && unblockedByOldServer(seen.from, episode, events);
@@ -81,8 +83,8 @@ function unblockedByOldServer(
   );
 }
 
-/** Returns true if the new server was active already, in a split brain, so that the takeover only consists of the old one stepping down. */
-function wasActiveAlready(
+/** Returns true at the end of a split brain: the old server was demoted, and the new one was already primary, so it logged no start or stop. */
+function newServerWasAlreadyActive(
   { from, to }: Takeover,
   { state: stateAtEnd, open, endMs }: Episode,
   events: readonly TimelineEvent[],
@@ -116,11 +118,11 @@ function markersWithoutTakeover(
   const [phases = []] = [
     wasUnblocked ? expectedPhases : [], // The event that the scenario expected has occurred.
     replicationOutage(events, episode), // DRBD gave up on its peer.
-    isOnlySlow ? [] : expectedPhases, // The expected event did not occur. Blame the fault anyway, unless it is a slow disk.
+    isOnlySlow ? [] : expectedPhases, // Use the expected phases anyway, except for a slow disk, which never blocks writes.
     hasFaultEnded ? untilFaultEnds() : [], // A fault ended during the stall, so blame the time until then on it.
     resyncPhases(events, episode),
   ].filter((each) => each.length > 0);
-  // The rest only concerns the phase `outage`, which reports call "blocked by the fault".
+  // The code below only adjusts the phase `outage`, which reports call "blocked by the fault".
   if (phases[0]?.name !== 'outage') return phases;
   // Both servers log the loss of the DRBD connection. End the phase at the active server's event, because that unblocks the writes.
   const gaveUp = during.find(({ kind, node }) => kind === 'replication-lost' && node === window.from);

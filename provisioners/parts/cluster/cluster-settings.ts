@@ -23,13 +23,13 @@ export const protocolSetting: Setting = {
   schema: oneOf('A', 'B', 'C'),
 };
 
-export function sizeSetting(periodMib: number, note = ''): Setting {
+export function sizeSetting(articleDiskMib: number, note = ''): Setting {
   return {
     name: 'drbd.size',
     description:
       `Size of the replicated disk, e.g. 512M or 1G. A small disk is quick to compare after each run. ${note}`.trimEnd(),
     unit: 'MiB',
-    defaults: { period: periodMib, current: 64 },
+    defaults: { period: articleDiskMib, current: 64 },
     schema: mebibytesBetween(32, 32_768),
   };
 }
@@ -44,8 +44,15 @@ export function resyncRateSetting(mibPerSecond: number): Setting {
   };
 }
 
-export function drbdSettings(defaults: { periodMib: number; resyncMib: number }, sizeNote = ''): Setting[] {
-  return [protocolSetting, sizeSetting(defaults.periodMib, sizeNote), resyncRateSetting(defaults.resyncMib)];
+export function drbdSettings(
+  defaults: { articleDiskMib: number; resyncMib: number },
+  sizeNote = '',
+): Setting[] {
+  return [
+    protocolSetting,
+    sizeSetting(defaults.articleDiskMib, sizeNote),
+    resyncRateSetting(defaults.resyncMib),
+  ];
 }
 
 export const writeIntervalSetting: Setting = {

@@ -39,7 +39,7 @@ export function volumeSteps(nodes: readonly string[], volume: Volume, sizeMib: n
         `lvcreate -q --yes --wipesignatures n --zero n --size ${sizeMib}m --name ${name} ${group}`,
       ],
       {
-        why: 'There is nothing to wipe, because the disk is new.',
+        why: 'The disk is new, so lvcreate need not wipe or zero it.',
       },
     ),
     file(nodes, `/etc/systemd/system/${unit}`, volumeGroupUnit(volume), {

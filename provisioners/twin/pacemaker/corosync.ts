@@ -29,7 +29,7 @@ function whyUnusable({ configuration: { corosync, haCf }, servers, mainFile }: L
   // Corosync names a node after its entry in the nodelist, or else its host. That must be the name that Pacemaker uses (`member`).
   const renamed = servers.find(({ entry, host, member }) => (entryName(entry) ?? host) !== member);
   if (renamed) return { text: `your nodelist does not use the node name ${renamed.member}`, at };
-  // Without a transport, these options indicate Corosync 2 multicast. With knet they are leftovers, which Corosync 3 ignores.
+  // A file that sets rrp_mode or bindnetaddr, but not `transport`, is probably for Corosync 2 with multicast.
   const isMulticast =
     transport === undefined &&
     optionOf(options, 'totem.rrp_mode', 'totem.interface.bindnetaddr') !== undefined;
@@ -43,8 +43,8 @@ export function nodeIdOf({ servers }: Layout, server: Server): number {
 }
 
 /** Returns the corosync.conf of a server: the user's, or else a new one with the user's addresses and timers. */
-export function corosyncConfOf(layout: Layout, { configuration }: Server, given: Settings): string {
-  const settings = serverSettings(configuration, given);
+export function corosyncConfOf(layout: Layout, { configuration }: Server, clusterSettings: Settings): string {
+  const settings = serverSettings(configuration, clusterSettings); // Where the servers' files disagree, uses this server's value.
   const [source] = sourcesOf(configuration, 'corosync');
   const obstacle = whyUnusable(layout);
   const lines = (names: readonly string[]): string =>
@@ -57,7 +57,11 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, given:
     );
   const text =
     source &&
-    withQuorumDevice({ ...layout, configuration }, tunedText(source, configuration, given), settings);
+    withQuorumDevice(
+      { ...layout, configuration },
+      tunedText(source, configuration, clusterSettings),
+      settings,
+    );
   if (text !== undefined && obstacle === undefined) {
     const addsToken = !hasToken && settings['token'] !== defaultTokenMs;
     return `${text.replace(/^[ \t]*totem\s*\{/m, `$&${addsToken ? lines(['token']) : ''}`).trimEnd()}\n`;

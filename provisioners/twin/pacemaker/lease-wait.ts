@@ -23,7 +23,7 @@ const stopOf = ({ id }: Resource): Ending[] => [
 /** On stop, the exportfs agent sleeps for the lease time plus this margin (ocf_heartbeat_exportfs). */
 const beyondLeaseSeconds = 2;
 
-/** Returns the name of the setting with the resource's stop timeout, if the wait for the lease exceeds that timeout. */
+/** Returns the name of the setting with the resource's stop timeout, if the wait for the lease reaches that timeout. */
 function exceededTimeout({ id }: Resource, settings: Settings): string | undefined {
   const own = `${operationName(id, 'stop')}.timeout`;
   const name = own in settings ? own : 'op_defaults.timeout';

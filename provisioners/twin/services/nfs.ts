@@ -38,15 +38,16 @@ export function prepareNfs(
   if (first === undefined) return { steps: [], initialData: [] };
   const isManaged = resourcesOf(configuration, 'nfs').length > 0;
   if (!isManaged) addCaveat(first.at, 'No resource starts the NFS server, so all servers start it at boot.');
-  const stateFolders = sourcesOf(configuration, 'nfs-state').map(({ text }) => shellQuote(text));
+  // The target of /var/lib/nfs, if that is a symbolic link on the user's servers; otherwise empty.
+  const linkTargets = sourcesOf(configuration, 'nfs-state').map(({ text }) => shellQuote(text));
   const exported = [...new Set(exportsOf(configuration).map(({ directory }) => shellQuote(directory)))];
-  const folders = [
+  const mkdirCommands = [
     ...exported,
     ...['nfsdcld.storagedir', 'statd.state-directory-path']
       .flatMap((name) => optionOf(configuration.nfsConf, name) ?? [])
       .map(({ value }) => shellQuote(value)),
   ].map((folder) => `mkdir -p ${folder}`);
-  // If the user's servers have different times, write none here, so that each server keeps its own.
+  // If the lease time or grace time differs between the user's servers, leave it out here, so that each keeps its own value.
   const times = ['lease', 'grace']
     .filter((name) => !differsBetweenFiles(settings, `nfs.${name}Time`))
     .map((name) => `${name}-time=${numberSetting(settings, `nfs.${name}Time`)}\n`);
@@ -73,23 +74,23 @@ export function prepareNfs(
         why: "The lease and grace times are set here, because Debian ignores the agent's parameter nfsd_args.",
       }),
       run(nodes, 'Prepare NFS', [
-        ...folders,
-        // fsidd would keep a file in /var/lib/nfs open.
+        ...mkdirCommands,
+        // Debian 13 has fsidd, which keeps a file in /var/lib/nfs open, so that the replicated disk could not be unmounted.
         ...(system.release === 12 ? [] : ['systemctl disable fsidd.service']),
-        // If /var/lib/nfs is a link on the user's servers, make the same link here. `initialData` fills the link's target from nfs.orig.
-        ...stateFolders.map((folder) => `mv /var/lib/nfs /var/lib/nfs.orig; ln -s ${folder} /var/lib/nfs`),
+        // If /var/lib/nfs is a symbolic link on the user's servers, make it one in the twin too. `initialData` fills its target.
+        ...linkTargets.map((folder) => `mv /var/lib/nfs /var/lib/nfs.orig; ln -s ${folder} /var/lib/nfs`),
         `systemctl enable --no-reload --now rpcbind.socket${isManaged ? '' : ' nfs-server.service'}`,
       ]),
     ],
     initialData: [
-      ...folders,
+      ...mkdirCommands,
       ...exported.map((folder) => `mkdir -p -m 777 ${folder}/${recordsFolder}`),
-      ...stateFolders.map((folder) => `mkdir -p ${folder}; cp -a /var/lib/nfs.orig/. ${folder}`),
+      ...linkTargets.map((folder) => `mkdir -p ${folder}; cp -a /var/lib/nfs.orig/. ${folder}`),
     ],
   };
 }
 
-export function nfsClientSetup(layout: Layout, plainClients: readonly Client[]): ClientSetup {
+export function nfsClientSetup(layout: Layout, defaultClients: readonly Client[]): ClientSetup {
   const { configuration, storage, group, networks } = layout;
   const all = exportsOf(configuration);
   const mounts = storage.mounts.filter(({ resource }) => group.includes(resource));
@@ -110,7 +111,7 @@ export function nfsClientSetup(layout: Layout, plainClients: readonly Client[]):
   const serves = (version: string): boolean =>
     isOn(valueOf(configuration.nfsConf, `nfsd.vers${version}`) ?? 'y');
   const hasVersion4 = serves('4') && isBelow(chosen.directory, root);
-  const clients = withExportAccess(layout, plainClients, chosen, writable);
+  const clients = withExportAccess(layout, defaultClients, chosen, writable);
   const attach = (settings: Settings): string => {
     const version = textSetting(settings, 'nfs.version');
     const path = version === '3' ? chosen.directory : `/${posix.relative(root, chosen.directory)}`;
@@ -135,8 +136,14 @@ export function nfsClientSetup(layout: Layout, plainClients: readonly Client[]):
       },
       mountOptionsSetting('Mount options of the clients, without the version.', 'hard'),
     ],
-    validate: (settings) =>
-      mountOptionProblems(textSetting(settings, 'nfs.mountOptions'), textSetting(settings, 'nfs.version')),
+    validate: (settings) => {
+      const version = textSetting(settings, 'nfs.version');
+      if (!serves(version) || (version !== '3' && !hasVersion4))
+        return [
+          `nfs.version=${version} is off in nfs.conf, or ${chosen.directory} is outside the export with fsid=0`,
+        ];
+      return mountOptionProblems(textSetting(settings, 'nfs.mountOptions'), version);
+    },
     steps: (settings) => [
       run(
         clients.map(({ name }) => name),

@@ -29,6 +29,7 @@ describe('lab down, of a lab that did not come up', () => {
     inFolder(async (folder) => {
       const logs = await failed(folder, 'one');
       const foreign = await failed(folder, 'Not a lab');
+      expect((await runLab(folder, ['down', '--all', '--purge', '--name', 'x'])).code).to.equal(64);
       expect((await runLab(folder, ['down', '--all'])).code).to.equal(0);
       expect(existsSync(logs)).to.equal(true);
       expect((await runLab(folder, ['down', '--all', '--purge'])).code).to.equal(0);

@@ -96,6 +96,15 @@ describe('the logs of a run', () => {
     ).to.deep.equal([]);
   });
 
+  it('lose a secret before they are shortened', () => {
+    const log = logOf(
+      [10, 'x: one'],
+      [11, `x: error ${'.'.repeat(370)} mysql://root:correct-horse-battery@db`],
+    );
+    const [line] = runLogsOf({ events: [known(10, 'one')], durationMs: 99_000 }, [['nodes/a/syslog', log]]);
+    expect(line?.text).to.include('root:repl').and.not.include('correct');
+  });
+
   it('keep only so much of a flood', () => {
     const flood = Array.from({ length: 20_000 }, (_, n): [number, string] => [
       11 + n / 1000,

@@ -20,20 +20,21 @@ const stallCheck = 'stall-within-budget';
  * Lost writes are a regression. In a deliberate split brain, they are a regression only if no accepted run lost any.
  * If an accepted run lost N writes and still got the verdict `pass` from an older `lab`, a loss of up to 2 N gets only a notice.
  */
-export function lostWrites({ runs, unknown, broken, history }: CellFigures, rules: Rules): NightFinding[] {
-  const all = [...runs, ...unknown, ...broken.flatMap(({ summary }) => summary ?? [])];
+export function lostWrites(figures: CellFigures, rules: Rules): NightFinding[] {
+  const { runs, unknown, otherHost, broken, history } = figures;
+  const all = [...runs, ...unknown, ...otherHost, ...broken.flatMap(({ summary }) => summary ?? [])];
   const withLoss = all.filter(lossOf);
   if (withLoss.length === 0) return [];
   const notice = (suffix: string): NightFinding[] => [lossFinding(withLoss, 'notice', suffix)];
   if (withLoss.every((run) => wasUndetectable(run, history)))
     return notice('; the NFS writer of the accepted runs could not detect such a small loss');
-  const forbidden = withLoss.filter(
+  const unintended = withLoss.filter(
     ({ failed, lossExpected }) => !lossExpected && failed.some(({ name }) => name === lossCheck),
   );
-  const allowedLoss = Math.max(0, ...history.filter(({ verdict }) => verdict === 'pass').map(lossOf));
-  const wasAllowed = forbidden.every((run) => lossOf(run) <= 2 * allowedLoss);
-  if (forbidden.length > 0 && !wasAllowed) return [lossFinding(forbidden, 'regression', '')];
-  if (forbidden.length > 0) return notice('; an accepted run passed despite a loss');
+  const lossThatPassed = Math.max(0, ...history.filter(({ verdict }) => verdict === 'pass').map(lossOf));
+  const isTolerated = unintended.every((run) => lossOf(run) <= 2 * lossThatPassed);
+  if (unintended.length > 0 && !isTolerated) return [lossFinding(unintended, 'regression', '')];
+  if (unintended.length > 0) return notice('; an accepted run passed despite a loss');
   if (hasLoss(history)) return [];
   if (history.length < rules.leastHistory) return notice(', which this scenario may cause');
   return [lossFinding(withLoss, 'regression', `; none in ${counted(history.length, 'accepted run')}`)];
@@ -53,7 +54,7 @@ export function brieflyTwoActive({ runs, history }: CellFigures): NightFinding[]
   const short = runs.filter((run) => wasOverlapIgnored(run, history));
   if (short.length === 0) return [];
   const ms = Math.round(Math.max(...short.map(({ overlapMs }) => overlapMs)));
-  const message = `two servers were active for ${ms} ms in ${counted(short.length, 'run')}; accepted runs ignored such short overlaps`;
+  const message = `two servers were active for ${ms} ms in ${counted(short.length, 'run')}; the older lab that made the accepted runs ignored such short overlaps`;
   return [{ kind: 'verdict-rate', weight: 'notice', message, runs: idsOf(short) }];
 }
 
@@ -67,7 +68,7 @@ export function lostLocks({ runs, history }: CellFigures, rules: Rules): NightFi
     { kind: 'lost-lock', weight, message: `${message}${suffix}`, runs: idsOf(withLoss) },
   ];
   if (kept >= rules.leastHistory) return finding('regression', `; none in ${counted(kept, 'accepted run')}`);
-  if (kept === 0) return finding('notice', '; not checked in accepted runs');
+  if (kept === 0) return finding('notice', history.length === 0 ? '' : '; not checked in accepted runs');
   return finding('notice', `; checked in only ${counted(kept, 'accepted run')}`);
 }
 
@@ -102,10 +103,10 @@ export function failureRateFindings(
   if (history.length < rules.leastHistory || runs.length === 0) return [];
   const failsOf = (run: RunSummary): string[] => comparableFails(run, history, rules);
   const fails = runs.filter((run) => run.verdict === 'fail' && failsOf(run).length > 0);
-  const before = history.map((run) => failedUnderCurrentRules(run, runs, rules));
-  const failedBefore = before.filter((names) => names.length > 0).length;
-  const knownChecks = new Set(before.flat());
-  const newChecks = new Set(fails.flatMap(failsOf).filter((name) => !knownChecks.has(name)));
+  const oldFailures = history.map((run) => failedUnderCurrentRules(run, runs, rules));
+  const failedBefore = oldFailures.filter((names) => names.length > 0).length;
+  const failedChecksBefore = new Set(oldFailures.flat());
+  const newChecks = new Set(fails.flatMap(failsOf).filter((name) => !failedChecksBefore.has(name)));
   // Do not list the loss check by name, because `lostWrites` already describes the loss.
   newChecks.delete(lossCheck);
   const rates =
@@ -121,29 +122,29 @@ export function failureRateFindings(
   const now = { failed: fails.length, of: runs.length };
   const accepted = { failed: failedBefore, of: history.length };
   // In virtual time, compare only runs that have an accepted counterpart.
-  const compared = fails.filter((run) => !isVirtual || counterpart(history, run)).flatMap(failsOf);
-  const moreOften = [...new Set(compared)].filter((check) => {
-    const timesTonight = compared.filter((name) => name === check).length;
-    const timesBefore = before.filter((names) => names.includes(check)).length;
+  const comparedRuns = fails.filter((run) => !isVirtual || counterpart(history, run));
+  const moreOften = [...new Set(comparedRuns.flatMap(failsOf))].filter((check) => {
+    const timesTonight = comparedRuns.filter((run) => failsOf(run).includes(check)).length;
+    const timesBefore = oldFailures.filter((names) => names.includes(check)).length;
     const pValue = fisherHigher({ ...now, failed: timesTonight }, { ...accepted, failed: timesBefore });
     // In real time, the increase must be significant. Each check gets an equal share of `level` (Bonferroni).
-    return isVirtual ? timesTonight > timesBefore : pValue <= level / knownChecks.size;
+    return isVirtual ? timesTonight > timesBefore : pValue <= level / failedChecksBefore.size;
   });
   const which = moreOften.length === 0 ? '' : `; failed more often: ${listed(moreOften)}`;
   if (moreOften.length > 0 || fisherHigher(now, accepted) <= level)
     return [{ kind: 'verdict-rate', weight: 'regression', message: `${rates}${which}`, runs: idsOf(fails) }];
   if (fisherHigher(accepted, now) <= level)
     return [{ kind: 'verdict-rate', weight: 'improvement', message: rates, runs: idsOf(runs) }];
-  const passed = history.filter(({ verdict }, i) => verdict === 'pass' && (before[i]?.length ?? 0) > 0);
-  return stricterRulesNotice(fails, passed.length);
+  const wouldFailNow = history.filter(({ verdict }, i) => verdict === 'pass' && oldFailures[i]?.length !== 0);
+  return stricterRulesNotice(fails, wouldFailNow.length);
 }
 
 /** Returns a notice for failed runs if accepted runs that passed at the time would also fail under today's rules. */
-function stricterRulesNotice(fails: readonly RunSummary[], passed: number): NightFinding[] {
-  if (fails.length === 0 || passed === 0) return [];
+function stricterRulesNotice(fails: readonly RunSummary[], wouldFailNow: number): NightFinding[] {
+  if (fails.length === 0 || wouldFailNow === 0) return [];
   const message =
     `${counted(fails.length, 'run')} failed because the rules are stricter now, not because of the cluster: ` +
-    `${counted(passed, 'accepted run')} that passed would fail, too`;
+    `${counted(wouldFailNow, 'accepted run')} that passed would fail, too`;
   return [{ kind: 'verdict-rate', weight: 'notice', message, runs: idsOf(fails) }];
 }
 
@@ -212,7 +213,7 @@ function idsOf(runs: readonly { id: string }[]): string[] {
   return runs.map(({ id }) => id);
 }
 
-/** True if no accepted run could have detected so small a loss. `unseenLoss` is how many losses an old writer could miss. */
+/** Old writers could miss a few lost writes (`unseenLoss`). True if this run has the new writer, and the accepted runs could have missed its loss. */
 function wasUndetectable(run: RunSummary, history: readonly RunSummary[]): boolean {
   return (
     run.unseenLoss === 0 &&
@@ -232,7 +233,7 @@ function wasOverlapIgnored({ overlapMs }: RunSummary, history: readonly RunSumma
 
 /**
  * Returns the checks that an accepted run would fail under the current rules. Older versions of `lab` had larger budgets, and
- * passed runs with lost locks, lost writes or client errors. Without this, an unchanged cluster would seem to have regressed.
+ * let a run pass despite lost locks, lost writes or client errors. Without this, an unchanged cluster would seem to have regressed.
  */
 function failedUnderCurrentRules(run: RunSummary, tonight: readonly RunSummary[], rules: Rules): string[] {
   // Budgets follow from the settings, so tonight's budgets do not apply to this run if a setting has changed since.

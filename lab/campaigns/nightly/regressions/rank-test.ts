@@ -60,8 +60,5 @@ function subsetSums(sorted: readonly number[], size: number): Float64Array {
 
 /** Hodges-Lehmann estimate of the shift between two samples: the median of all pairwise differences. Robust against outliers. */
 export function shiftBetween(first: readonly number[], second: readonly number[]): number {
-  const differences = new Float64Array(first.length * second.length);
-  let i = 0;
-  for (const a of first) for (const b of second) differences[i++] = a - b;
-  return medianSorted([...differences.sort()]);
+  return medianSorted(first.flatMap((a) => second.map((b) => a - b)).sort((a, b) => a - b));
 }

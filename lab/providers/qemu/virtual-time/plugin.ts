@@ -23,7 +23,7 @@ export const pluginSources = fileURLToPath(new URL('.', import.meta.url));
 const sourceFiles = 'build.sh main-loop.c main-loop.h flush.c flush.h gate.c qemu.h room.c room.h'.split(' ');
 const buildTimeoutMs = 120_000;
 
-/** Returns the environment variables for a QEMU that loads the plugin. */
+/** Returns the environment variables for a QEMU that loads the plugin. Without a version of the plugin API, it loads none. */
 export function gateEnvironment(version: number | undefined): Record<string, string> {
   if (version === undefined) return {};
   return { LD_PRELOAD: gatePlugin, LD_BIND_NOW: '1', LAB_GATE_PLUGIN_VERSION: String(version) };

@@ -46,14 +46,14 @@ async function findProblem(plugin: string, version: number): Promise<string | un
   const work = await mkdtemp(join(runtimeRoot(), 'probe-'));
   const server = createServer();
   const stopQemu = new AbortController();
-  let qemu: Promise<string> | undefined;
+  let whyQemuEnded: Promise<string> | undefined;
   try {
     await writeFile(join(work, 'firmware'), probeFirmware());
     await writeFile(join(work, 'disk'), Buffer.alloc(4096));
     await once(server.listen(join(work, 'gate')), 'listening');
     // The plugin also needs LD_PRELOAD. That must not apply to setpriv(1), which `runProgram` starts first, so set it with env(1).
     const environment = Object.entries(gateEnvironment(version)).map(([name, value]) => `${name}=${value}`);
-    qemu = runProgram('env', [...environment, qemuProgram(), ...probeArguments(work)], {
+    whyQemuEnded = runProgram('env', [...environment, qemuProgram(), ...probeArguments(work)], {
       ...{ cwd: plugin, timeoutMs, signal: stopQemu.signal },
       ...{ endWith: 'TERM', graceMs: 500 },
     }).then(
@@ -64,10 +64,10 @@ async function findProblem(plugin: string, version: number): Promise<string | un
       messageOf,
     );
     const checked = once(server, 'connection').then(([socket]) => checkTestGuest(socket as Socket, work));
-    return await Promise.race([qemu, checked.catch(() => qemu)]);
+    return await Promise.race([whyQemuEnded, checked.catch(() => whyQemuEnded)]);
   } finally {
     stopQemu.abort();
-    await qemu;
+    await whyQemuEnded;
     server.close();
     await rm(work, { recursive: true, force: true });
   }

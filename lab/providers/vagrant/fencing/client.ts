@@ -14,7 +14,8 @@ import { spawnDetached } from '../../../machines/detached.ts';
 /** Returns false if the cluster uses fencing, but its fencing process is not running. */
 export async function hasFenceServerIfNeeded(directory: string): Promise<boolean> {
   const { folder, lock } = fencingFiles(directory);
-  return !existsSync(folder) || (await lockPurpose(lock)) !== undefined;
+  const usesFencing = existsSync(folder);
+  return !usesFencing || (await lockPurpose(lock)) !== undefined;
 }
 
 /** Starts the fencing process of a cluster, unless it is already running with this configuration or the cluster needs none. */

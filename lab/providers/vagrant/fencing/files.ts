@@ -9,14 +9,14 @@ export function fencingFiles(directory: string) {
   const folder = join(directory, 'fencing');
   return {
     folder,
-    config: join(folder, 'order.json'),
+    config: join(folder, 'order.json'), // The old name stays, because running clusters use it.
     lock: join(folder, 'lock'),
     events: join(folder, 'events.jsonl'),
     log: join(folder, 'fencing.log'),
   };
 }
 
-/** The configuration of the fencing process. It exits when this file is removed. */
+/** The content of order.json, which configures the fencing process. The process exits when order.json is removed. */
 export const FenceConfig = z.strictObject({
   provider: z.enum(['virtualbox', 'libvirt']),
   /** The ids of all machines of the cluster. */

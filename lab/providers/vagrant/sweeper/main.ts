@@ -2,7 +2,7 @@
 import { text } from 'node:stream/consumers';
 import pRetry from 'p-retry';
 import { holdLock } from '../../../util/file-lock.ts';
-import { removeScratchMachine } from '../scratch-machine.ts';
+import { removeProject } from '../unmake.ts';
 
 const [folder] = process.argv.slice(2);
 if (folder === undefined) throw new Error('the sweeper needs a folder');
@@ -12,4 +12,4 @@ await using _lock = await holdLock(`${folder}.lock`, 'removing the machine of a 
   waitMs: 10_000,
 });
 // Retry, because Vagrant refuses while the vagrant command of the killed process is still exiting.
-await pRetry(() => removeScratchMachine(folder), { retries: 60, minTimeout: 1000, maxTimeout: 10_000 });
+await pRetry(() => removeProject(folder), { retries: 60, minTimeout: 1000, maxTimeout: 10_000 });

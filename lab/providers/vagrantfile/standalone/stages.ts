@@ -19,7 +19,7 @@ export function stagesOf({ sections }: Pick<Plan, 'sections'>): Stage[] {
     }
     for (const [i, steps] of groups.entries()) {
       const main = steps.find(({ kind }) => kind === 'run') ?? steps[0];
-      // Without the prefix, the shell function would shadow a program with the same name, e.g. mysql.
+      // Begin with 'set up', so that the section MySQL does not become a shell function that hides the program mysql.
       const title = i === 0 ? `set up ${section.title}` : (main?.title ?? '');
       stages.push({ name: unusedName(title, stages), steps });
     }
@@ -43,7 +43,7 @@ function unusedName(title: string, stages: readonly Stage[]): string {
   const words = clause.match(/[a-z0-9]+/g) ?? [];
   const name = (words.length > 1 && /^[a-z]/.test(clause) ? words : ['run', ...words])
     .join('_')
-    .replace(/^set_up_(?=check_|first_)/, '');
+    .replace(/^set_up_(?=check_|first_)/, ''); // Titles such as 'Check the cluster' read better without 'set up'.
   let unused = name;
   for (let n = 2; stages.some((stage) => stage.name === unused); n++) unused = `${name}_${n}`;
   return unused;

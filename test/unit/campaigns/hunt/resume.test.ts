@@ -103,4 +103,10 @@ describe('a hunt that is resumed', () => {
         expect(stderr).to.include(message);
         expect(code).to.equal(64);
       }));
+
+  it('is not hidden by a later hunt that could not start', () =>
+    inFolder(async (cwd) => {
+      expect((await runLab(cwd, ['hunt', 'heartbeat-sarge'])).code).to.equal(69);
+      expect((await runLab(cwd, ['hunt', '--resume'])).stderr).to.include('there is no hunt in');
+    }));
 });

@@ -12,7 +12,6 @@ const good: AttemptResult = {
   verdict: 'pass',
   stallSeconds: 20,
   hostClass: 'tcg / A processor / 2 cores',
-  labUp: true,
   isLabBroken: false,
   why: null,
 };
@@ -23,7 +22,6 @@ const rigBroke: Partial<AttemptResult> = {
 };
 const neverUp: Partial<AttemptResult> = {
   ...rigBroke,
-  labUp: false,
   isLabBroken: true,
   hostClass: null,
   why: 'no memory',

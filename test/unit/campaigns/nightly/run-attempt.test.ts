@@ -14,7 +14,6 @@ describe('what the engine of a night is told of a record', () => {
       verdict: 'pass',
       stallSeconds: record.stallSeconds,
       hostClass: 'tcg / A processor / 2 cores',
-      labUp: true,
       isLabBroken: false,
       why: null,
     });
@@ -32,13 +31,13 @@ describe('what the engine of a night is told of a record', () => {
 
   it('tells a rig that broke on a lab that was up from a lab that never was', () => {
     const broke = resultOf(brokenRecord('the fabric died\nand more'));
-    expect([broke.outcome, broke.labUp, broke.why]).to.deep.equal([
+    expect([broke.outcome, broke.hostClass !== null, broke.why]).to.deep.equal([
       'infrastructure',
       true,
       'the fabric died',
     ]);
     const never = resultOf({ ...brokenRecord('no memory'), accelerator: 'none' });
-    expect([never.labUp, never.hostClass]).to.deep.equal([false, null]);
+    expect(never.hostClass).to.equal(null);
   });
 });
 

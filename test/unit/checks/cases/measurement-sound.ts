@@ -54,6 +54,10 @@ export const cases: CheckCases = {
       record: exampleRecord(),
     },
     {
+      what: 'a host without /proc/stat, such as a Mac',
+      record: exampleRecord({ host: { ...exampleRecord().host, steal: 'unknown' } }),
+    },
+    {
       what: 'writers that are late after the fault only',
       record: late(() => 0),
     },

@@ -19,7 +19,6 @@ const passed: AttemptResult = {
   verdict: 'pass',
   stallSeconds: 28.41,
   hostClass: 'x',
-  labUp: true,
   isLabBroken: false,
   why: null,
 };

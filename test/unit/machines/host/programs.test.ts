@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import {
   findProgram,
   isAtLeast,
-  outdatedRequirements,
+  findRequirements,
+  isOutdated,
   missingRequirements,
   thisHost,
   versionOf,
@@ -69,7 +70,7 @@ describe('the version of a program', () => {
       await host.script('lab-new', 'echo "new 7.2"');
       const version = { least: '7.2', argument: '--version' };
       const wanted = ['lab-old', 'lab-new', 'lab-absent'].map((name) => ({ ...made(name), version }));
-      const outdated = await outdatedRequirements(host, wanted);
+      const outdated = (await findRequirements(host, wanted)).filter(isOutdated);
       expect(outdated.map((each) => [each.requirement.name, each.version])).to.deep.equal([
         ['lab-old', '7.1.9'],
       ]);

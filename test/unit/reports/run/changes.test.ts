@@ -107,6 +107,7 @@ describe('what could be changed', () => {
     expect(times('timeo=300,retrans=0')).to.deep.equal([10, 20, 30]);
     expect(times('timeo=400,retrans=1')).to.deep.equal([10, 20, 30, 40]);
     expect(times('timeo=800,retrans=3')).to.deep.equal([10, 30, 40, 50, 70, 80]);
+    expect(times('timeo=50,timeo=300')).to.deep.equal([10, 30]);
     expect(times('soft')).to.deep.equal([10]);
   });
 

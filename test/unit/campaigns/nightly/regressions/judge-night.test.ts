@@ -165,6 +165,11 @@ describe('what is compared', () => {
     );
     expect(cellOf(nightWith(mixed)).now).not.to.include(99);
     expect(finding(nightWith(mixed), 'infrastructure')?.message).to.contain('kvm / other / 8 cores');
+    const failed = [{ name: 'no-acknowledged-write-lost', verdict: 'fail' as const, message: '' }];
+    const lossy = mixed.map((run, i) =>
+      i === 0 ? { ...run, verdict: 'fail' as const, failed, lost: 3 } : run,
+    );
+    expect(cellOf(nightWith(lossy)).verdict).to.equal('regressed');
   });
 
   it('is neither the night itself, nor another cell, nor a run of which nobody can tell', () => {
