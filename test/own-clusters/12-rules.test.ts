@@ -443,7 +443,10 @@ describe('the rules of the audit', () => {
         below(`web${n + 1}`, edited(keepalived, 'keepalived.conf', '_id 51', `_id ${id}`)),
       ),
     ) as Files;
-  const promoting = (command: string) => edited(keepalived, 'start.sh', /^until[^]*done/m, command);
+  const promoting = (command: string) => ({
+    ...edited(keepalived, 'start.sh', /^until[^]*done/m, command),
+    'proc/drbd': 'version: 8.4.11',
+  });
   const notes: [string, Files, Files][] = [
     ['one-link', edited(heartbeat, 'ha.cf', 'eth0 eth1', 'eth0'), heartbeat],
     ['clients-unwatched', heartbeat, withIpfail],
