@@ -169,7 +169,7 @@ describe('a lab of four machines on VirtualBox, through the real vagrant and VBo
     expect(firstCount('sv01')).to.equal(0);
   }).timeout(longMs);
 
-  it('has its serial line after either server had no power; its calling end needs the other one [long]', async () => {
+  it('starts either server again, but the client end of the serial line only after the other one [long]', async () => {
     for (const name of ['nfs02', 'nfs01']) {
       await lab.power(name, 'off');
       await lab.power(name, 'on');

@@ -9,8 +9,8 @@ export interface MachineInfo {
   locked: boolean;
   /** Whether the cable of a NIC is plugged in, by VirtualBox's number of the NIC. */
   cables: ReadonlyMap<number, 'on' | 'off'>;
-  /** True if the machine is the client end of a serial cable. It can then start only while the server end is running. */
-  isSerialClient: boolean;
+  /** The machine's end of a serial cable. The `client` end can start only while the `server` end is running. */
+  serial: { uart: string; end: string; path: string } | undefined;
   sshPort: number | undefined;
   snapshots: readonly SnapshotInfo[];
 }
@@ -80,12 +80,17 @@ export function parseMachineInfo(text: string): MachineInfo {
           : [[Number(nic), value] as const];
       }),
     ),
-    isSerialClient: [...values].some(
-      ([key, value]) => /^uartmode\d+$/.test(key) && value.startsWith('client,'),
-    ),
+    serial: serialEndOf(values),
     sshPort: sshRule && Number(sshRule[1].split(',')[3]),
     snapshots: snapshotsOf(values),
   };
+}
+
+function serialEndOf(values: ReadonlyMap<string, string>): MachineInfo['serial'] {
+  const lines = [...values].flatMap(([key, value]) => (key.startsWith('uartmode') ? `${key}=${value}` : []));
+  const [, uart = '', end = '', path] = /^uartmode(\d+)=(client|server),(.*)/m.exec(lines.join('\n')) ?? [];
+  // A Windows pipe begins with two backslashes, which the parser may have read as one escaped backslash.
+  return path === undefined ? undefined : { uart, end, path: path.replace(/^\\\./, '\\$&') };
 }
 
 /** Snapshots are a tree: SnapshotName, SnapshotName-1, SnapshotName-1-1, each with its UUID and description. */

@@ -90,7 +90,18 @@ export async function powerOn(tools: VirtualBoxTools, id: string): Promise<void>
   if (state === 'paused') return resume(tools, id);
   const start = (): Promise<string> => tools.manage(['startvm', id, '--type', 'headless'], startTimeoutMs);
   if (state !== 'running') await changeState(tools, id, 'running', () => retryWhileRefused('locked', start));
-  await waitForState(tools, id, 'running');
+  const { serial } = (await waitForState(tools, id, 'running')) ?? {};
+  if (state !== 'running' && serial?.end === 'server') await reconnectSerialClient(tools, serial.path);
+}
+
+/** VirtualBox connects the client end of a serial cable only once, so the line would stay dead after a power cut of the server end. */
+async function reconnectSerialClient(tools: VirtualBoxTools, path: string): Promise<void> {
+  for (const [, id = ''] of (await tools.manage(['list', 'runningvms'])).matchAll(/\{([\w-]+)\}\r?$/gm)) {
+    const { serial } = (await infoOf(tools, id)) ?? {};
+    if (serial?.end !== 'client' || serial.path !== path) continue;
+    const command = ['controlvm', id, `changeuartmode${serial.uart}`, 'client', path];
+    await retryWhileRefused('locked', () => tools.manage(command));
+  }
 }
 
 export async function pause(tools: VirtualBoxTools, id: string): Promise<void> {
@@ -111,8 +122,8 @@ export async function waitForState(
   id: string,
   wanted: SettledState,
   signal?: AbortSignal,
-): Promise<void> {
-  await waitForInfo(tools, id, wanted, (info) => settledState(info?.state ?? '') === wanted, signal);
+): Promise<MachineInfo | undefined> {
+  return await waitForInfo(tools, id, wanted, (info) => settledState(info?.state ?? '') === wanted, signal);
 }
 
 /** Polls a machine until `isDone`. @throws TimeoutError with the last state seen; a VBoxManage error ends the wait at once */

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { InfrastructureError, messageOf } from '../../util/errors.ts';
-import type { MachineId } from '../vagrant/hypervisor.ts';
+import { hasPower, type MachineId } from '../vagrant/hypervisor.ts';
 import type { SnapshotInfo } from './machine-info.ts';
 import {
   infoOf,
@@ -42,18 +42,16 @@ export async function takeSnapshot(
   machines: readonly MachineId[],
   name: string,
 ): Promise<void> {
-  const wereRunning: MachineId[] = [];
   const states = await awaitAll(
-    machines.map(async (machine) => [machine, await stateOf(tools, machine.id)] as const),
+    machines.map(async (each) => ({ ...each, state: await stateOf(tools, each.id) })),
   );
-  for (const [machine, state] of states) {
-    if (state === 'running') wereRunning.push(machine);
-    else if (state !== 'paused')
+  for (const { node, state } of states)
+    if (!hasPower(state))
       throw new InfrastructureError(
-        `${machine.node.name} is ${state}; a snapshot needs all nodes to be running`,
+        `${node.name} is ${state}; a snapshot needs all nodes to be running`,
         'run lab up',
       );
-  }
+  const wereRunning = states.filter(({ state }) => state === 'running');
   const moment = randomUUID();
   try {
     await pauseTogether(tools, wereRunning);
@@ -116,7 +114,7 @@ async function restoreOnce(
   try {
     const infos = await awaitAll(machines.map(({ id }) => requireInfo(tools, id)));
     for (const isSerialClient of [false, true]) {
-      const group = machines.filter((_, i) => infos[i]?.isSerialClient === isSerialClient);
+      const group = machines.filter((_, i) => (infos[i]?.serial?.end === 'client') === isSerialClient);
       await awaitAll(group.map(({ id }) => startPaused(tools, id)));
     }
     const fromMs = tools.nowMs();

@@ -59,13 +59,21 @@ GuestOSType="Other"
 `;
 
 describe('what VBoxManage tells of a machine', () => {
+  it('includes the pipe of a serial line on Windows, whether or not its backslashes are escaped', () => {
+    const path = String.raw`\\.\pipe\nfs01-nfs02`;
+    for (const written of [path, path.replaceAll('\\', '\\\\')]) {
+      const { serial } = parseMachineInfo(`VMState="running"\r\nuartmode2="client,${written}"\r\n`);
+      expect(serial).to.deep.equal({ uart: '2', end: 'client', path });
+    }
+  });
+
   it('is read: state, lock, cables and snapshots', () => {
     expect(parseMachineInfo(recorded)).to.deep.equal({
       name: 'a',
       state: 'running',
       locked: true,
       sshPort: undefined,
-      isSerialClient: false,
+      serial: undefined,
       cables: new Map([
         [1, 'on'],
         [2, 'off'],
