@@ -443,6 +443,10 @@ describe('the rules of the audit', () => {
         below(`web${n + 1}`, edited(keepalived, 'keepalived.conf', '_id 51', `_id ${id}`)),
       ),
     ) as Files;
+  const withSecondCorosync = (edit: (text: string) => string) => {
+    const { 'corosync.conf': text = '', ...shared } = pacemaker;
+    return { ...shared, 'a/corosync.conf': text, 'b/corosync.conf': edit(text) };
+  };
   const promoting = (command: string) => ({
     ...edited(keepalived, 'start.sh', /^until[^]*done/m, command),
     'proc/drbd': 'version: 8.4.11',
@@ -468,6 +472,17 @@ describe('the rules of the audit', () => {
     ],
     ['servers-differ', withRouterIds(52, 53), withRouterIds(52, 52)],
     ['never-promoted', promoting('true'), promoting('for r in web; do drbdadm primary "$r"; done')],
+    ['not-checked', promoting('drbdadm primary $RES'), promoting('RES=web; drbdadm primary $RES')],
+    [
+      'not-checked',
+      promoting('for r in $(cat list); do drbdadm primary $r; done'),
+      promoting('for r in web; do drbdadm primary $r; done'),
+    ],
+    [
+      'servers-differ',
+      withSecondCorosync((text) => text.replace(/(?<=nodeid: )\d/g, (id) => String(3 - Number(id)))),
+      withSecondCorosync((text) => text.replace(/(node \{[^}]*\})(\s*)(node \{[^}]*\})/, '$3$2$1')),
+    ],
     ['forced-promotion', promoting('drbdadm primary --force $1'), promoting('drbdadm primary $1')],
     ['no-fencing', watchdogFor('nfs1'), watchdogFor('"nfs1 nfs2"')],
     ['fence-delay-eats-timeout', crm('delay=4', 'delay=70 pcmk_off_timeout=200'), shortOff],

@@ -81,6 +81,26 @@ const cases: Record<string, [Files, ...string[]]> = {
     withScript(`P=C\n[ -z "$FAST" ] || P=A\n${writesRes(res.replace('net {', () => 'net { protocol $P;'))}`),
     'placeholder setup.sh:9',
   ],
+  'a variable of a pcs script that depends on an if': [
+    {
+      'corosync.conf': corosync,
+      'a.sh': `if test; then IP=10.0.2.9; else IP=10.0.2.20; fi\n${off}\npcs resource create a IPaddr2 ip=$IP`,
+    },
+    'placeholder a.sh:3',
+    'no-fencing a.sh:2',
+  ],
+  'a pcs command with a variable in front': [
+    { 'corosync.conf': corosync, 'a.sh': `${address}\nLC_ALL=C ${off}` },
+    'no-fencing a.sh:2',
+  ],
+  'a pcs command in one branch of a case': [
+    { 'corosync.conf': corosync, 'a.sh': `${off}\n${address}\ncase $1 in\nweb) ${web} ;;\nesac` },
+    'no-fencing a.sh:1',
+    'not-checked a.sh:4',
+  ],
+  'a script that installs a file that the audit has': [
+    withScript(`${writesRes()}cp corosync.conf /etc/corosync/\n`),
+  ],
   'a script that writes a file twice': [
     withScript(writesRes(twoPrimaries) + writesRes()),
     `not-checked setup.sh:${linesOfRes + 1}`,
@@ -97,6 +117,9 @@ const cases: Record<string, [Files, ...string[]]> = {
       'sudo crudini --set /etc/nfs.conf nfsd vers4 n',
       'patch /etc/drbd.d/a.res <fast.diff',
       'cp -p /root/fast.txt /etc/drbd.d/a.res',
+      'cp /mnt/new/a.res /etc/drbd.d/a.res',
+      'install -m 644 /mnt/new/b.res /etc/drbd.d',
+      'scp db2:/etc/exports /etc/',
       'curl -s -o /etc/exports http://192.0.2.1/exports',
       "echo '/srv *(rw,async)' >>$ROOT/etc/exports",
       "echo '/srv *(rw,async)' >>/etc/exports",

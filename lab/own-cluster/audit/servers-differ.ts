@@ -30,16 +30,20 @@ const comparableLines = (source: Source): Line[] =>
     .map(({ text, at }) => ({ text: text.replace(/\s+/g, ' '), at }))
     .filter(({ text }) => withoutNodeName(text) !== 'SBD_OPTS=');
 
-/** Adds to each line a `key` by which lines are compared. In DRBD's files, the key includes the enclosing sections. */
+/** Adds to each line a `key` by which lines are compared. For DRBD and Corosync, the key includes the enclosing sections. */
 function keyedLines(source: Source): (Line & { key: string })[] {
   const sections: string[] = [];
-  return comparableLines(source).map((line) => {
+  const hasSections = source.kind === 'drbd' || source.kind === 'corosync';
+  const lines = comparableLines(source);
+  // Corosync's `node` and `interface` sections have no names, so identify each by its first address or its number.
+  const identityOf = (start: number): string =>
+    lines.slice(start, start + 20).find(({ text }) => /^(?:ring0_addr|(?:link|ring)number|\})/.test(text))
+      ?.text ?? '';
+  return lines.map((line, n) => {
     const key = [...sections, withoutNodeName(line.text)].join('/');
-    for (const [brace, header] of source.kind === 'drbd'
-      ? line.text.matchAll(/(?<=^|[;{}])([^;{}]*)\{|\}/g)
-      : [])
+    for (const [brace, header = ''] of hasSections ? line.text.matchAll(/(?<=^|[;{}])([^;{}]*)\{|\}/g) : [])
       if (brace === '}') sections.pop();
-      else sections.push(header?.trim() ?? '');
+      else sections.push(header.trim() + (/^(?:node|interface)\b/.test(header) ? identityOf(n) : ''));
     return { ...line, key };
   });
 }
@@ -47,11 +51,12 @@ function keyedLines(source: Source): (Line & { key: string })[] {
 export function serversDiffer({ configurations: [first, ...otherServers] }: OwnCluster): AuditFinding[] {
   const onlyIn = (one: Source, other: Source): AuditFinding[] => {
     const known = new Set(keyedLines(other).map(({ key }) => key));
+    const where = one.kind === 'drbd' || one.kind === 'corosync' ? ' in this section' : '';
     return keyedLines(one)
       .filter(({ key }) => !known.has(key))
       .map(({ text, at }) =>
         finding('servers-differ', 'warning', at, {
-          message: `${other.file} does not have '${text}'${one.kind === 'drbd' ? ' in this section' : ''}.`,
+          message: `${other.file} does not have '${text}'${where}.`,
           consequence: 'The cluster behaves differently after a failover.',
           remedy:
             'Make the files the same, except for lines that name a server. Only the first difference is shown.',

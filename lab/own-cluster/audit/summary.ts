@@ -35,10 +35,12 @@ export function clusterSummary(configuration: Configuration, { simulations }: An
   const links = linksOf(configuration);
   const starts = simulations?.byNode.map(({ start }) => start) ?? possibleStarts(configuration, {});
   const [start = []] = starts.toSorted((a, b) => b.length - a.length);
+  const names = nodes.map(({ name }) => name).join(', ') || ringAddresses(configuration).join(', ');
+  const managerName = manager === 'pacemaker' ? 'Pacemaker' : (manager ?? 'no cluster manager');
   const rows: Row[] = [
     [
       'nodes',
-      `${nodes.map(({ name }) => name).join(', ') || ringAddresses(configuration).join(', ') || unknown}; ${manager === undefined ? 'no cluster manager' : manager.replace('pace', 'Pace')}${links === undefined ? '' : `, ${counted(links, 'link')}`}`,
+      `${names || unknown}; ${managerName}${links === undefined ? '' : `, ${counted(links, 'link')}`}`,
     ],
     ['quorum', quorumText(configuration)],
     ['fencing', fencingText(configuration)],
@@ -54,10 +56,10 @@ function quorumText(configuration: Configuration): string {
   const manager = managerOf(configuration);
   if (manager === 'heartbeat' || manager === 'keepalived') return 'none';
   const isSetUpByPcs = configuration.cib?.source.kind === 'pcs' && configuration.cib.nodes.length > 0;
-  const withoutFile = isSetUpByPcs ? 'as configured by pcs cluster setup' : unknown;
-  const withoutVotes = configuration.corosync === undefined ? withoutFile : 'no section in corosync.conf';
+  const textIfNoFile = isSetUpByPcs ? 'as configured by pcs cluster setup' : unknown;
+  const textIfNoVotes = configuration.corosync === undefined ? textIfNoFile : 'no section in corosync.conf';
   return [
-    votes === undefined ? withoutVotes : Number.isNaN(votes.total) ? unknown : counted(votes.total, 'vote'),
+    votes === undefined ? textIfNoVotes : Number.isNaN(votes.total) ? unknown : counted(votes.total, 'vote'),
     votes?.ofDevice && `${votes.ofDevice === 1 ? 'one' : votes.ofDevice} from a quorum device`,
     votes?.twoNode && 'two_node',
     votes?.tieBreaker && 'auto_tie_breaker',
@@ -77,16 +79,15 @@ function fencingText(configuration: Configuration): string {
       ? []
       : [sbd.disks.length > 0 ? `SBD with ${counted(sbd.disks.length, 'disk')}` : 'SBD without a disk']),
     ...new Set(
-      (haCf ?? []).flatMap(({ name, value }) =>
-        name.startsWith('stonith') ? (value.split(' ')[Number(name !== 'stonith')] ?? []) : [],
+      (haCf ?? []).flatMap(
+        ({ name, value }) =>
+          /^stonith(?:_host \S+)? (?<type>\S+)/.exec(`${name} ${value}`)?.groups?.['type'] ?? [],
       ),
     ),
   ];
   const unfenceableNodes = unfenceable(configuration);
-  if (devices.length === 0)
-    return (cib?.isPartial ?? (haCf === undefined && managerOf(configuration) !== 'keepalived'))
-      ? unknown
-      : 'no device';
+  const mayLackFiles = cib?.isPartial ?? (haCf === undefined && managerOf(configuration) !== 'keepalived');
+  if (devices.length === 0) return mayLackFiles ? unknown : 'no device';
   return `${listed(devices, 5)}${unfenceableNodes.length === 0 ? '' : `; none for ${unfenceableNodes.join(' and ')}`}`;
 }
 
@@ -139,11 +140,11 @@ export function simulatedOutcomes(
   const lacksDevice =
     resourcesOf(configuration, 'fence').length === 0 && watchdogPropertyOf(configuration) === undefined;
   if ((lacksDevice && !isFencingOff(configuration)) || findings.some(keepsFromStarting)) return [];
-  const obstacles = words(`
+  const idsThatMayChangeOutcome = words(`
     votes sbd-without-majority watchdog-before-vote fence-delay-eats-timeout quorum-of-two policy-without-handler without-notify
     no-fencing not-tied-to-data not-replicated rejected`);
   const serious = findings.flatMap(({ id, severity }) => (severity === 'serious' ? id : []));
-  const uncertain = [...new Set(serious)].filter((id) => obstacles.includes(id));
+  const foundIds = [...new Set(serious)].filter((id) => idsThatMayChangeOutcome.includes(id));
   const rows = [
     ...(simulations?.byNode ?? []).map((each): Row => {
       const { moved, down, back } = outcomeOf(each);
@@ -160,12 +161,13 @@ export function simulatedOutcomes(
       ];
       return [each.node, parts.join('; ')];
     }),
+    // ask-scheduler.py fails only the first eight services one at a time. The other results may affect each other, so omit them.
     ...(simulations?.failures ?? []).slice(0, 8).map(({ resource, from, to }): Row => {
       if (to === undefined) return [resource.id, 'it stays down'];
       return [resource.id, to === from ? 'it is restarted on the same node' : 'it moves to another node'];
     }),
   ].map(maskRow);
-  return rows.length === 0 || uncertain.length === 0
+  return rows.length === 0 || foundIds.length === 0
     ? rows
-    : [...rows, ['but', `some findings may change the outcome; see ${uncertain.join(', ')}`]];
+    : [...rows, ['but', `some findings may change the outcome; see ${foundIds.join(', ')}`]];
 }

@@ -220,12 +220,10 @@ export const failsBack: Rule = (configuration, { simulations }) => {
 
 /** Returns the `--set` argument that raises resource-stickiness above the sum of all location scores. */
 function stickinessSetting(configuration: Configuration, resource: Resource): string[] {
-  const score = locationsOf(configuration)
+  const scores = locationsOf(configuration)
     .flatMap((each) => [each, ...each.children])
-    .reduce(
-      (sum, each) => sum + (Math.abs(Number(attribute(each, 'score').replace(/^\+?INFINITY/, '1e6'))) || 0),
-      100,
-    );
+    .map((each) => Math.abs(Number(attribute(each, 'score').replace(/^\+?INFINITY/, '1e6'))) || 0);
+  const score = scores.reduce((sum, each) => sum + each, 100);
   const owner = [resource, ...resource.parents].find(({ meta }) => optionOf(meta, 'resource-stickiness'));
   return [`${owner?.id ?? 'rsc_defaults'}.resource-stickiness=${score < 1e6 ? score : 'INFINITY'}`];
 }

@@ -1,5 +1,6 @@
 import { statementsOf, type Line, type Place, type Source } from '../source.ts';
-import { applyAssignment, expandInCommand, expandInText, prompt } from '../input/shell-scripts.ts';
+import { prompt } from '../input/shell-scripts.ts';
+import { expandInCommand, expandInText, scriptReader } from '../input/shell-variables.ts';
 
 const program = String.raw`(?:sudo )?crm(?: -[\w-]+)*`;
 /** Matches the prefix of a statement: `crm configure` in a shell, `configure` in a file for crm -f, or crmsh's prompt. */
@@ -24,13 +25,13 @@ export function plainCrmsh(source: Source): { source: Source; foreign: Line[] } 
   const { markers, foreign } = isScript ? notForCrmsh(statements) : { markers: [], foreign: [] };
   const leftOut = new Set([...markers, ...foreign]);
   const starts = new Map(statements.map((statement) => [statement.at.line, statement]));
-  const variables = new Map<string, string>();
+  const { variables, read } = scriptReader();
   let statement: Line | undefined;
   let opener: Line | undefined;
   const lines = source.text.split('\n').map((line, n) => {
     statement = starts.get(n + 1) ?? statement;
     if (statement !== undefined && leftOut.has(statement)) {
-      if (starts.has(n + 1)) applyAssignment(statement.text, variables);
+      if (starts.has(n + 1)) read(statement.text);
       opener = hereDocument.test(statement.text) ? statement : undefined;
       return '';
     }

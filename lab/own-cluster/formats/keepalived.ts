@@ -14,7 +14,7 @@ import {
 } from '../source.ts';
 import { groupBy } from '../../util/group-by.ts';
 import type { ResourceLine } from './heartbeat.ts';
-import { applyAssignment, expandInCommand } from '../input/shell-scripts.ts';
+import { expandInText, scriptReader } from '../input/shell-variables.ts';
 
 export interface Keepalived {
   source: Source;
@@ -92,7 +92,8 @@ export function readKeepalived(source: Source, copied: readonly Source[], fstab?
       const addresses = options
         .filter((each) => each.name === 'virtual_ipaddress')
         .flatMap((each) => addressOf(each, options));
-      return { name, node: '', at, options, resources: [...addresses, ...resourcesIn(commands, fstab)] };
+      const resources = [...addresses, ...resourcesIn(commands, fstab, unchecked)];
+      return { name, node: '', at, options, resources };
     });
   const checks = blocks
     .filter(({ name }) => name === 'vrrp_script')
@@ -222,22 +223,27 @@ function mountOf(command: string, fstab: Source | undefined): Record<string, str
 }
 
 /** Returns the resources that commands promote, mount or start. The commands are not run, so a branch that is never taken counts too. */
-function resourcesIn(commands: readonly Line[], fstab: Source | undefined): Resource[] {
-  const variables = new Map<string, string>();
+function resourcesIn(commands: Line[], fstab: Source | undefined, unchecked: Keepalived['unchecked']) {
+  const { read } = scriptReader();
+  const loops = new Map<string, string>();
   const found = commands.flatMap(({ text: written, at }) => {
-    const text = expandInCommand(written, variables).replace(/["']/g, '');
-    applyAssignment(written, variables);
+    const text = read(written).join(';').replace(/["']/g, '');
     return text.split(/[;&|]+/).flatMap((command) => {
-      const program = /^[\s{(]*(?:(?:if|then|else|do|until|while|sudo|!) +)*(?:\S*\/)?(\S*)/.exec(
+      const [, loopVariable, items = ''] = /\bfor (\w+) in (.*)/.exec(command) ?? [];
+      if (loopVariable !== undefined) loops.set(loopVariable, items);
+      const program = /^[\s{(]*(?:(?:if|then|else|do|until|while|sudo|!|\S+\)) +)*(?:\S*\/)?(\S*)/.exec(
         command,
       )?.[1];
       if (['echo', 'printf', 'logger'].includes(program ?? '') && !/`|\$\(/.test(command)) return [];
-      // An unknown variable, as in a loop over resources, may name any of them.
-      const resolved = command.replace(/ \d>.*/, '').replace(/(?<= )\$[\w{}@]+/g, 'all');
-      const operands = /\bdrbdadm\b.* primary ([\w. -]+)/.exec(resolved)?.[1];
+      const resolved = expandInText(command.replace(/ \d?>.*/, ''), loops);
+      // An unknown variable may name any resource, so treat it as `all`, and report that it was not checked.
+      const given = /\bdrbdadm\b.* primary (.*)/.exec(resolved)?.[1] ?? '';
+      const operands = /^[\w. -]+/.exec(given.replace(/(?<!\S)(?:[\w.-]*\$|`).*/, 'all'))?.[0];
       // After any other program, further words may be part of a message: die "drbdadm primary r0 failed".
       const promoted =
         operands?.match(/(?<!\S)\w\S*/g)?.slice(0, program === 'drbdadm' ? undefined : 1) ?? [];
+      if (/[$`]/.test(given) && promoted.includes('all'))
+        unchecked.push({ text: 'It is not known which resource this promotes', at, remedy: 'Name it.' });
       const mount = mountOf(command, fstab);
       const units =
         /\bsystemctl (?:-\S+ +)*(?:(?:re)?start|(?<=--now )enable|enable(?=.* --now)) ([\w@. -]+)/.exec(

@@ -1,6 +1,6 @@
 import { statementsOf, unreadable, type Line, type Place, type Source } from '../source.ts';
 import { madeUpValue } from '../input/placeholders.ts';
-import { expandInCommand } from '../input/shell-scripts.ts';
+import { scriptReader, withoutComment } from '../input/shell-variables.ts';
 
 /** A shell script with pcs commands. lab never runs the script; it only extracts the arguments of those commands. */
 export interface PcsScript {
@@ -28,18 +28,15 @@ const unexpandedVariable = /\$(?:\{[^}]*\}|\([^)]*\)?|\w+)/g;
 export function readPcsScript(source: Source): PcsScript {
   const unpushed = new Map<string, Place>();
   const script: PcsScript = { commands: [], nodes: [], skipped: [], unpushed, foreign: [], placeholders: [] };
-  const variables = new Map<string, string>();
-  const stripComment = (line: string): string => line.replace(/("[^"]*"|'[^']*')|(?<!\S)#.*/g, '$1');
-  for (const { text, at } of statementsOf(source, stripComment))
-    for (const statement of text.match(/(?:"[^"]*"|'[^']*'|[^;&|])+/g) ?? []) {
-      const expanded = expandInCommand(statement, variables);
+  const { read } = scriptReader();
+  for (const { text, at } of statementsOf(source, withoutComment))
+    for (const statement of read(text)) {
       const [program = '', ...all] = (
-        expanded
-          .replace(/^\s*(?:(?:sudo|export|then|do|else)\s+)+/, '')
+        statement
+          .replace(/^(?:(?:sudo|env|then|do|else|\w+=[\w.-]*)\s+)+/, '')
           .replace(/("[^"]*"|'[^']*')|\s\d?>+\s*\S*/g, '$1') // Drop redirections, unless they are quoted.
           .match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []
       ).map((word) => word.replace(/"([^"]*)"|'([^']*)'|\\(.)/g, '$1$2$3'));
-      const [, name, value = ''] = /^(\w+)=([^$`]*)$/.exec(program) ?? [];
       const given = all.filter(
         (word, n) => word !== '-f' && all[n - 1] !== '-f' && !/^--(?:wait|force)/.test(word),
       );
@@ -56,9 +53,7 @@ export function readPcsScript(source: Source): PcsScript {
       const file = all.find((_, n) => all[n - 1] === '-f');
       if (isForPcs && file && changesCib.test(command)) unpushed.set(file, unpushed.get(file) ?? at);
       if (/^cluster \S*push/.test(command)) for (const word of given) unpushed.delete(word);
-      variables.delete(/^(\w+)=/.exec(program)?.[1] ?? ''); // The old value is gone, even if the new one is unknown.
-      if (name !== undefined) variables.set(name, value);
-      else if (!isForPcs) script.foreign.push({ text: statement.trim(), at });
+      if (!isForPcs) script.foreign.push({ text: statement.trim(), at });
       else if (changesNothing.test(command)) continue;
       else if (command.startsWith('cluster setup')) readSetup(words.slice(2), at, script);
       else if (changesCib.test(command)) script.commands.push({ words: inCurrentSyntax(words), at });

@@ -98,7 +98,7 @@ export async function collect(path: string): Promise<Collected> {
     else if (sources.length === 0) collected.others.push({ file, content });
     else collected.sources.push(...sources);
     if (isText && sources.some(({ kind }) => kind !== 'verbatim'))
-      collected.unchecked.push(...unevaluatedLines(file, text));
+      collected.unchecked.push(...unevaluatedLines(file, text, (name) => byName.has(name)));
   }
   if (collected.sources.some(({ kind, text }) => clusterKinds.includes(kind) && text.trim() !== '')) {
     const original = ({ file }: Source) => ({ path: file, original: texts.get(file) ?? '' });
@@ -120,11 +120,11 @@ export async function collect(path: string): Promise<Collected> {
 }
 
 /** Returns the places where a script or an Ansible file configures the cluster in a way that lab does not follow. */
-function unevaluatedLines(file: string, text: string): Line[] {
+function unevaluatedLines(file: string, text: string, isSupplied: (name: string) => boolean): Line[] {
   const tasks = 'These are Ansible tasks. Their conditions, loops and modules were not evaluated';
   if (isTaskFile(file, text)) return [{ text: tasks, at: { file, line: 1 } }];
   const auditedKinds = [...clusterKinds, 'exports', 'nfs.conf', 'sbd'];
-  return partsOf(text).otherChanges.flatMap(({ path, line }) => {
+  return partsOf(text, isSupplied).otherChanges.flatMap(({ path, line }) => {
     const mayBeAudited = auditedKinds.includes(kindByPath(path) ?? '') || /^\$\{?\w+\}?$/.test(path);
     const message = `This command changes ${path}, so lab cannot tell what that file contains`;
     return mayBeAudited ? { text: message, at: { file, line } } : [];

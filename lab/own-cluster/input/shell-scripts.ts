@@ -1,39 +1,5 @@
-import { basename } from 'node:path/posix';
-
-/** The variables that a script has set so far. Unknown variables stay in the text, and count as placeholders. */
-type Variables = ReadonlyMap<string, string>;
-
-/** Expands the variables in a here-document, where only a backslash prevents expansion. The backslashes stay. */
-export function expandInText(text: string, variables: Variables): string {
-  return text.replace(
-    /\\.|\$\{(\w+)\}|\$(\w+)/g,
-    (whole, braced?: string, plain?: string) => variables.get(braced ?? plain ?? '') ?? whole,
-  );
-}
-
-/** Expands variables as the shell does in a command, where single quotes also prevent expansion. */
-export function expandInCommand(command: string, variables: Variables): string {
-  return command.replace(/"[^"]*"|'[^']*'|[^"']+/g, (part) =>
-    part.startsWith("'") ? part : expandInText(part, variables),
-  );
-}
-
-/** Captures a variable that is set by a loop, by `read`, or on a condition. */
-const assignmentAtRunTime =
-  /(?:\bfor(?= \w+ in )|(?:^|while|[;|]) *read(?: -r)?|(?:&&|\|\||\bthen|\belse)(?= \w+=)) (\w+)/g;
-
-/** Updates `variables` if a command is an assignment. A value with spaces, or one that only a shell could work out, is unknown. */
-export function applyAssignment(command: string, variables: Map<string, string>): void {
-  for (const [, changed = ''] of command.matchAll(assignmentAtRunTime)) variables.delete(changed);
-  const [, name, written = ''] = /^\s*(?:(?:export|local|readonly) )?(\w+)=(.*)/.exec(command) ?? [];
-  if (name === undefined) return;
-  const withoutComment = written.replace(/("[^"]*"|'[^']*')|\s#.*|;\s*$/g, '$1').trimEnd();
-  const value = expandInCommand(withoutComment, variables).replace(/["']/g, '');
-  // An indented assignment is probably in one branch of an `if`. If it changes the value, leave `$name` as a placeholder.
-  const isConditional = /^\s/.test(command) && (variables.get(name) ?? value) !== value;
-  const isUnknown = /[$`\s]|;\w+=/.test(value) || value.length > 1000 || isConditional;
-  variables.set(name, isUnknown ? `$${name}` : value);
-}
+import { basename, join } from 'node:path/posix';
+import { expandInText, scriptReader } from './shell-variables.ts';
 
 /** A part of a script. Its lines keep the numbers that they have in the script. */
 export interface Part {
@@ -49,24 +15,30 @@ const otherEditor = /^ ?(?:sudo )?(?:patch|ed|ex|crudini|sponge) /;
 const outputInEtc = /(?:(?<!-)> ?|\btee (?:-\S+ ){0,9}|\bof=| -[oO] ?)["']?([\w${}]*\/etc\/[\w./-]+)/g;
 
 /** Returns the words of a command that may name a file that it changes. */
-function changedFiles(command: string): string[] {
+function changedFiles(command: string, isSupplied: (name: string) => boolean): string[] {
   const words = command.replace(/\d?> ?\S*/g, '').match(/[^\s"'<;]+/g) ?? [];
   const [from = '', to = ''] = words.slice(-2);
   if (inPlaceEditor.test(command) || otherEditor.test(command))
     return [...new Set([...words.filter((word) => word.includes('/etc/')), to])];
-  // `cp drbd.conf /etc/drbd.conf` is not reported, because the audit finds drbd.conf by its name. `cp new.txt /etc/drbd.conf` is.
-  const isCopy = /\b(?:s?cp|mv|ln|install|rsync) /.test(command) && basename(from) !== basename(to);
-  if (isCopy && to.includes('/etc/')) return [to];
+  // `cp drbd.conf /etc/` needs no report if the audit has that drbd.conf. Neither does a copy to the same path on another server.
+  const target = /(?:\/|\.d|\/etc|\/corosync|\/keepalived)$/.test(to) ? join(to, basename(from)) : to;
+  const isKnown = basename(from) === basename(target) && isSupplied(basename(from));
+  const isCopy = /\b(?:s?cp|mv|ln|install|rsync) /.test(command) && !target.endsWith(`:${from}`);
+  if (isCopy && !isKnown && target.includes('/etc/')) return [target];
   return [...command.matchAll(outputInEtc)].map(([, path = '']) => path);
 }
 
 /**
  * Splits a script into its own commands, followed by the files that it writes with here-documents.
  * `otherChanges` lists the lines that may change a file in any other way, or overwrite an earlier here-document.
+ * @param isSupplied returns true if the user has supplied a file of this name
  */
-export function partsOf(script: string): { parts: Part[]; otherChanges: { path: string; line: number }[] } {
+export function partsOf(
+  script: string,
+  isSupplied: (name: string) => boolean = () => false,
+): { parts: Part[]; otherChanges: { path: string; line: number }[] } {
   const lines = script.split('\n');
-  const variables = new Map<string, string>();
+  const { variables, read } = scriptReader();
   const files = new Map<string, string[]>();
   let open: { delimiter: string; isQuoted: boolean; lines: string[] } | undefined;
   let otherChanges: { path: string; line: number }[] = [];
@@ -78,14 +50,14 @@ export function partsOf(script: string): { parts: Part[]; otherChanges: { path: 
       return '';
     }
     if (/^\s*#/.test(line)) return line;
-    applyAssignment(line, variables);
+    if (unfinished === '') read(line);
     const [whole = '', quote, delimiter] = hereDocumentStart.exec(line) ?? [];
     const [, catAppends, teeAppends, target] = outputFile.exec(line.replace(whole, ' ')) ?? [];
     if (delimiter === undefined || target === undefined) {
       unfinished += ` ${expandInText(line, variables)}`;
       if (line.endsWith('\\')) return line;
       for (const command of unfinished.replace(/[\s\\]+/g, ' ').match(/(?:"[^"]*"|'[^']*'|[^;&|])+/g) ?? [])
-        for (const path of changedFiles(command)) otherChanges.push({ path, line: n + 1 });
+        for (const path of changedFiles(command, isSupplied)) otherChanges.push({ path, line: n + 1 });
       unfinished = '';
       return line;
     }
