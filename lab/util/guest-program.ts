@@ -11,7 +11,7 @@ const cache = new Map<string, string>();
  * @throws HostError when the file cannot be read
  */
 export function guestProgram(file: URL, values: Readonly<Record<string, string | number>> = {}): string {
-  const text = cache.get(file.href) ?? read(file);
+  const text = cache.get(file.href) ?? readPackagedFile(file);
   cache.set(file.href, text);
   // Placeholders start with a lower-case letter, so that Perl's own tokens, such as `__DATA__`, are left alone.
   return text.replaceAll(/__([a-z][A-Za-z]*)__/g, (_, name: string) => {
@@ -32,11 +32,10 @@ export function perlCommand(program: string, ...args: readonly (string | number)
   return ['perl', '-e', program, '--', ...args].map((word) => shellQuote(String(word))).join(' ');
 }
 
-function read(file: URL): string {
+export function readPackagedFile(file: URL): string {
   try {
     return readFileSync(file, 'utf8');
   } catch (error) {
-    const hint = 'get a complete copy of lab';
-    throw hostFailure('a program for the guests is missing from this copy of lab', error, hint);
+    throw hostFailure('a file is missing from this copy of lab', error, 'get a complete copy of lab');
   }
 }

@@ -10,7 +10,7 @@ import { fstabCommands, packages, run } from '../parts/guest/steps.ts';
 import { systemTitle } from '../parts/guest/system.ts';
 import { hasSerialLine } from '../parts/heartbeat/heartbeat-media.ts';
 import * as howto from '../parts/heartbeat/nfs-howto.ts';
-import { mountRespondsStep, nfsMountOptions, nfsTimes } from '../parts/nfs/nfs-client.ts';
+import { mountSteps, nfsMountOptions, nfsTimes } from '../parts/nfs/nfs-client.ts';
 import { section } from './article.ts';
 import { layout, topology } from './layout.ts';
 
@@ -97,10 +97,7 @@ function client(settings: Settings): PlanSection {
           why: 'With noauto, a client can boot while the service is down.',
         },
       ),
-      run(clients, 'Mount the export', [`mountpoint -q ${folder} || mount ${folder}`], {
-        timeoutMs: 180_000,
-      }),
-      mountRespondsStep(layout),
+      ...mountSteps(layout, `mountpoint -q ${folder} || mount ${folder}`),
     ],
   };
 }

@@ -21,6 +21,6 @@ function roundToTenths(seconds: number, round: (tenths: number) => number): numb
   return round(Number((seconds * 10).toFixed(6))) / 10;
 }
 
-export function sum(terms: Budget['terms']): number {
+export function sum(terms: readonly { seconds: number }[]): number {
   return terms.reduce((total, term) => total + term.seconds, 0);
 }

@@ -56,25 +56,21 @@ async function readService(
 ): Promise<ReadBackResult> {
   const lab = withOnlyClientsOf(service, wholeLab);
   const writers = allWriters.filter(({ client }) => service.clientNames?.includes(client) ?? true);
-  const withoutReplicas = (
-    why: string,
-    contents: FileContents = [],
-    errors: string[] = [],
-  ): ReadBackResult => ({
-    texts: contents,
-    unread: [`the replicas were not read, because ${why}`, ...errors],
-    replicas: null,
-  });
+  const notRead = 'the replicas were not read, because';
   const [server, ...more] = await activeServers(lab, service);
-  if (server === undefined) return withoutReplicas('no server is active');
+  if (server === undefined) return { texts: [], unread: [`${notRead} no server is active`], replicas: null };
   const read = async (): Promise<ReadBackResult> => {
     const byClients = await readByClients(service.clients, lab, writers, signal);
     const contents = byClients.filter((each) => typeof each !== 'string').flat();
     const readErrors = byClients.filter((each) => typeof each === 'string');
     // With two active servers, report the replicas as unread: the clients may have read the side that will be discarded.
-    if (more.length > 0) return withoutReplicas('several servers are active', contents, readErrors);
-    const readFromReplicas = service.readRecordsOnServers;
-    const fromReplicas = await readFromReplicas?.(lab, server, writers, signal);
+    if (more.length > 0)
+      return {
+        texts: contents,
+        unread: [`${notRead} several servers are active`, ...readErrors],
+        replicas: null,
+      };
+    const fromReplicas = await service.readRecordsOnServers?.(lab, server, writers, signal);
     return {
       ...fromReplicas,
       ...(readErrors.length > 0 && { unread: [...readErrors, ...(fromReplicas?.unread ?? [])] }),

@@ -9,18 +9,11 @@ import { clients, first, hostsStep, servers } from '../parts/cluster/machines.ts
 import { timeSection } from '../parts/guest/clock.ts';
 import { packages, run, file, wait } from '../parts/guest/steps.ts';
 import { systemTitle } from '../parts/guest/system.ts';
-import { defaultNfsTimes, mountRespondsStep } from '../parts/nfs/nfs-client.ts';
+import { defaultNfsTimes, mountSteps } from '../parts/nfs/nfs-client.ts';
 import { nfs4ServerSteps, unusedNfsUnits } from '../parts/nfs/nfs-server.ts';
 import { bootDelaySeconds } from '../parts/pacemaker/corosync-unit.ts';
 import { drbdFencing, fences, fenceAgentSteps } from '../parts/pacemaker/fencing.ts';
-import {
-  mountCommand,
-  corosyncSteps,
-  removePreferenceStep,
-  serviceRunsStep,
-  waitForStandbyStep,
-  loadConfigurationStep,
-} from '../parts/pacemaker/nfs-cluster.ts';
+import { mountCommand, corosyncSteps, startServiceSteps } from '../parts/pacemaker/nfs-cluster.ts';
 import { patchAgent } from '../parts/pacemaker/nfsserver-agent.ts';
 import { idleCommand } from '../parts/pacemaker/pacemaker-steps.ts';
 import { connectionsListedStep, portblockStep } from '../parts/pacemaker/portblock-agent.ts';
@@ -203,7 +196,6 @@ const portblockSection: PlanSection = {
 
 function pacemaker(settings: Settings): PlanSection {
   const { device, mountPoint, cib } = layout;
-  const exported = textSetting(settings, 'nfsserver') === 'cloned' ? mountPoint : layout.exported;
   return {
     title: 'Pacemaker',
     articleSection: section.pacemaker,
@@ -212,10 +204,12 @@ function pacemaker(settings: Settings): PlanSection {
       file([first], cib, cibOf(settings), {
         why: 'Pacemaker 2.1 calls the roles of DRBD Promoted and Unpromoted. The group follows the Promoted instance; in the article it is the other way round.',
       }),
-      loadConfigurationStep(settings),
-      serviceRunsStep(exported, `grep -q '^${device} ${mountPoint} ' /proc/mounts`),
-      removePreferenceStep('From now on, as in the article, no server is preferred.'),
-      waitForStandbyStep(device),
+      ...startServiceSteps(settings, {
+        exported: textSetting(settings, 'nfsserver') === 'cloned' ? mountPoint : layout.exported,
+        checks: [`grep -q '^${device} ${mountPoint} ' /proc/mounts`],
+        afterwards: 'From now on, as in the article, no server is preferred.',
+        mount: device,
+      }),
       wait([first], 'Pacemaker to be idle', idleCommand, {
         why: 'As in the article, the first monitor action of DRBD is delayed by a minute. Until then Pacemaker would not react to a failure.',
         timeoutMs: 180_000,
@@ -237,11 +231,9 @@ function clientsSection(settings: Settings): PlanSection {
     text: 'The article has a soft mount: if the server does not respond in time, an operation fails with an I/O error.',
     steps: [
       packages(clients, ['nfs-common']),
-      run(clients, 'Mount the export', [clientMountCommand(settings)], {
+      ...mountSteps(layout, clientMountCommand(settings), {
         why: 'The clients of the article fall back to NFSv3, because with fsid=root the path does not exist in NFSv4. Here the version is explicit.',
-        timeoutMs: 180_000,
       }),
-      mountRespondsStep(layout),
       ...(hasPortblock(settings) ? [connectionsListedStep(layout)] : []),
     ],
   };

@@ -7,17 +7,10 @@ import { clients, first, hostsStep, servers } from '../parts/cluster/machines.ts
 import { timeSection } from '../parts/guest/clock.ts';
 import { file, packages, run, wait } from '../parts/guest/steps.ts';
 import { systemTitle } from '../parts/guest/system.ts';
-import { mountRespondsStep, nfsTimes } from '../parts/nfs/nfs-client.ts';
+import { mountSteps, nfsTimes } from '../parts/nfs/nfs-client.ts';
 import { nfs4ServerSteps } from '../parts/nfs/nfs-server.ts';
 import { drbdFencing, fenceAgentSteps, fences } from '../parts/pacemaker/fencing.ts';
-import {
-  corosyncSteps,
-  mountCommand,
-  removePreferenceStep,
-  serviceRunsStep,
-  waitForStandbyStep,
-  loadConfigurationStep,
-} from '../parts/pacemaker/nfs-cluster.ts';
+import { corosyncSteps, mountCommand, startServiceSteps } from '../parts/pacemaker/nfs-cluster.ts';
 import { idleCommand } from '../parts/pacemaker/pacemaker-steps.ts';
 import { connectionsListedStep, portblockStep } from '../parts/pacemaker/portblock-agent.ts';
 import { layout, machines } from './layout.ts';
@@ -122,10 +115,11 @@ function pacemaker(settings: Settings): PlanSection {
     text: 'One file contains all properties, resources and constraints. They are loaded together, so nothing starts before its constraints are known.',
     steps: [
       file([first], cib, cibOf(settings)),
-      loadConfigurationStep(settings),
-      serviceRunsStep(exported),
-      removePreferenceStep('From now on, the service stays where it is.'),
-      waitForStandbyStep(`${device} ${mountPoint}`),
+      ...startServiceSteps(settings, {
+        exported,
+        afterwards: 'From now on, the service stays where it is.',
+        mount: `${device} ${mountPoint}`,
+      }),
       wait([first], 'Pacemaker to be idle', idleCommand),
     ],
   };
@@ -137,10 +131,7 @@ function clientsSection(settings: Settings): PlanSection {
     text: 'With a hard mount, a program waits until the service is back, and sees no error.',
     steps: [
       packages(clients, ['nfs-common']),
-      run(clients, 'Mount the export', [mountCommand(layout.exported, '4.2', settings)], {
-        timeoutMs: 180_000,
-      }),
-      mountRespondsStep(layout),
+      ...mountSteps(layout, mountCommand(layout.exported, '4.2', settings)),
       connectionsListedStep(layout),
     ],
   };

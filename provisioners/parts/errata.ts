@@ -1,13 +1,13 @@
-import { readFileSync } from 'node:fs';
 import { z } from 'zod';
 import type { Erratum } from '../../lab/stack/plans/plan.ts';
-import { hostFailure } from '../../lab/util/errors.ts';
+import { readPackagedFile } from '../../lab/util/guest-program.ts';
 import { readYaml, yamlErrorOf } from '../../lab/util/yaml.ts';
 
 const text = z
   .string({ error: ({ input }) => (input === undefined ? 'missing' : 'must be text') })
   .trim()
   .min(1, 'must not be empty');
+/** An erratum has what the article `says`, what would be `right` and `why`, and lab's `handling` of the mistake. */
 const shape = { says: text, right: text, why: text, handling: text };
 const Errata = z.record(z.string(), z.array(z.strictObject(shape)).min(1));
 
@@ -21,15 +21,15 @@ export function errataOf(stack: string): readonly Erratum[] {
   const known = errataByStack.get(stack);
   if (known !== undefined) return known;
   const file = `${stack}/errata.yaml`;
-  const errata = parseErrata(read(new URL(`../${file}`, import.meta.url)), `provisioners/${file}`);
+  const errata = parseErrata(
+    readPackagedFile(new URL(`../${file}`, import.meta.url)),
+    `provisioners/${file}`,
+  );
   errataByStack.set(stack, errata);
   return errata;
 }
 
-/**
- * Parses errata listed by section of the article.
- * @param file its name, for messages
- */
+/** Parses errata, which are listed by section of the article. `file` is used in messages. */
 export function parseErrata(yaml: string, file: string): readonly Erratum[] {
   const { value, lineOf } = readYaml(yaml, file);
   const parsed = Errata.safeParse(value);
@@ -37,13 +37,4 @@ export function parseErrata(yaml: string, file: string): readonly Erratum[] {
   return Object.entries(parsed.data).flatMap(([section, errata]) =>
     errata.map((erratum) => ({ section, ...erratum })),
   );
-}
-
-function read(file: URL): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch (error) {
-    const hint = 'create the file, or get a complete copy of lab';
-    throw hostFailure('cannot read the errata of a stack', error, hint);
-  }
 }

@@ -2,7 +2,7 @@ import { audit } from '../../lab/own-cluster/audit/audit.ts';
 import { differentSecrets } from '../../lab/own-cluster/audit/servers-differ.ts';
 import { keepsFromStarting } from '../../lab/own-cluster/audit/finding.ts';
 import type { Topology } from '../../lab/machines/topology.ts';
-import type { OwnCluster, Configuration } from '../../lab/own-cluster/cluster.ts';
+import type { OwnCluster } from '../../lab/own-cluster/cluster.ts';
 import { collectHint, reactorWarning } from '../../lab/own-cluster/input/collect.ts';
 import { secretStandIn } from '../../lab/util/secrets.ts';
 import { managerOf, membersOf, isPromotable, resourcesOf } from '../../lab/own-cluster/resources.ts';
@@ -70,8 +70,8 @@ export function designOf(given: OwnCluster, options: TwinOptions, addCaveat: Inp
       `no file defines the cluster's resources (expected haresources, keepalived.conf, or the configuration of Pacemaker); lab found only these files: ${sources.map(({ file }) => file).join(', ')}`,
       collectHint,
     );
-  const system = systemFor(configuration, options, addCaveat);
-  const input = { configuration, options, system, mainFile, addCaveat };
+  const base = { configuration, options, mainFile, addCaveat };
+  const input = { ...base, system: systemFor(base) };
   addSystemCaveats(input);
   const layout = layoutOf(cluster, input);
   const testedServices = usedServices(layout);
@@ -127,11 +127,7 @@ function clientSetupOf(layout: Layout, clients: Client[]): ClientSetup {
 }
 
 /** Chooses Debian 12, unless the user's files need newer software or come from Pacemaker 3. */
-function systemFor(
-  configuration: Configuration,
-  options: TwinOptions,
-  addCaveat: Input['addCaveat'],
-): System {
+function systemFor({ configuration, options, addCaveat }: Omit<Input, 'system'>): System {
   // Look for a resource whose parameters Debian 12's agent rejects, but a later version (`since`) accepts.
   const refusal = configuration.cib?.refusals.find(({ since }) => since !== undefined);
   const [resource] = membersOf(configuration, refusal?.id ?? '');

@@ -28,14 +28,12 @@ export function modelOf(design: Design, settings: Settings): ClusterModel {
   const isShared = storage.resources.length === 0 && storage.devices.length > 0;
   const helper = isShared ? storageHelper(design) : undefined;
   const mountPoints = design.testedServices.flatMap(({ layout }) => mountPointsOf(layout));
+  const service = (tested: TestedService): ServiceModel => serviceOf(tested, design, settings);
   return {
     manager: managerOf(design, settings),
     volumes: volumesOf(design, settings),
     sharedDisk: helper === undefined ? undefined : { node: helper, dataDisk: backingDisk(0), mountPoints },
-    services: [
-      serviceOf(first, design, settings),
-      ...others.map((each) => serviceOf(each, design, settings)),
-    ],
+    services: [service(first), ...others.map(service)],
     ...(manager.health && { health: manager.health }),
   };
 }

@@ -24,12 +24,11 @@ export interface Hint {
 /** Returns the address that /etc/hosts has for a name, or else the name. */
 export function resolved({ configuration }: Input, name: string): string {
   const lines = sourcesOf(configuration, 'hosts').flatMap((source) => statementsOf(source));
-  const entries = lines.map(({ text }) => text.split(/\s+/));
-  return (
-    entries.find(
-      ([address = '', ...names]) => isIPv4(address) && !address.startsWith('127.') && names.includes(name),
-    )?.[0] ?? name
-  );
+  for (const { text } of lines) {
+    const [address = '', ...names] = text.split(/\s+/);
+    if (isIPv4(address) && !address.startsWith('127.') && names.includes(name)) return address;
+  }
+  return name;
 }
 
 /** Collects the hints from all the user's files. `service` is the resource with the address that the clients use. */

@@ -131,15 +131,12 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
     return [address];
   });
   const address = hints.find(({ use }) => use === 'service')?.address ?? takeClientNetworkAddress();
+  const otherAddresses = resourcesOf(input.configuration, 'address').slice(1, 4);
   return {
     all: [first, ...further],
     heartbeat: all.filter(({ uses }) => uses.includes('heartbeat')),
     service: address,
-    clients: [
-      takeClientNetworkAddress(),
-      takeClientNetworkAddress(),
-      ...resourcesOf(input.configuration, 'address').slice(1, 4).map(takeClientNetworkAddress),
-    ],
+    clients: Array.from({ length: 2 + otherAddresses.length }, takeClientNetworkAddress),
     helpers,
     pinged: [...new Set(pinged)],
     hosts,

@@ -35,15 +35,15 @@ export function drbdResourceStep(
   { network = 'cluster', metaDisk = 'internal', fencing = 'dont-care', ...options }: DrbdOptions,
 ): PlanStep {
   const { init, activityLogExtents, fencingHandlers = pacemakerHandlers } = options;
-  const disk = options.disk ?? usedDevice({ device: '/dev/loop0', covered: common.dataDisk });
+  const disk = options.disk ?? usedDevice({ device: '/dev/loop0', mapperName: common.dataDisk });
   const rateMib = numberSetting(settings, 'drbd.resyncRate');
   const handlers = Object.entries({
     ...(init?.inconsistentCommand === undefined ? {} : { 'pri-on-incon-degr': init.inconsistentCommand }),
     ...(fencing === 'dont-care' ? {} : fencingHandlers),
   }).map(([event, command]) => `    ${event} "${command}";`);
   const startup = [
-    `    degr-wfc-timeout ${degradedWaitSeconds};    # The 2 minutes of the articles; DRBD waits no longer than wfc-timeout.`,
-    `    wfc-timeout ${peerWaitSeconds};          # 0, the default, lets a lonely server wait for its peer at boot for ever.`,
+    `    degr-wfc-timeout ${degradedWaitSeconds};    # As in the original how-to, but capped by wfc-timeout.`,
+    `    wfc-timeout ${peerWaitSeconds};          # With the default, 0, a booting server waits for its peer forever.`,
   ];
   const fixedRate = '    c-plan-ahead 0;          # A fixed rate: no controller that measures and adapts.';
   const lines = [

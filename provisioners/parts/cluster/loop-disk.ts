@@ -10,13 +10,13 @@ export interface LoopDisk {
   image: string;
   sizeMib: number;
   /** The name of a linear device-mapper device on top of the loop device. Faults make this device fail or stall while it is in use. */
-  covered?: string;
+  mapperName?: string;
 }
 
 /** Returns DRBD's backing disk: a loop device of drbd.size MiB, with a device-mapper device on top. */
 export function dataDisk(settings: Settings, image: string): LoopDisk {
   const sizeMib = numberSetting(settings, 'drbd.size');
-  return { device: '/dev/loop0', image, sizeMib, covered: common.dataDisk };
+  return { device: '/dev/loop0', image, sizeMib, mapperName: common.dataDisk };
 }
 
 /**
@@ -49,13 +49,13 @@ export function createImagesStep(disks: readonly LoopDisk[]): PlanStep {
 }
 
 /** Returns the path to use for I/O: the device-mapper device if the disk has one, otherwise the loop device. */
-export function usedDevice({ device, covered }: Pick<LoopDisk, 'device' | 'covered'>): string {
-  return covered === undefined ? device : `/dev/mapper/${covered}`;
+export function usedDevice({ device, mapperName }: Pick<LoopDisk, 'device' | 'mapperName'>): string {
+  return mapperName === undefined ? device : `/dev/mapper/${mapperName}`;
 }
 
 /** systemd unit that attaches the images at every boot, before whatever uses them. */
 export function loopDiskUnit(disks: readonly LoopDisk[], before: readonly string[]): string {
-  const mapperNames = disks.flatMap(({ covered }) => covered ?? []);
+  const mapperNames = disks.flatMap(({ mapperName }) => mapperName ?? []);
   return bootUnit(
     [
       'Description=Loop devices of the replicated storage',
@@ -81,9 +81,9 @@ export function bootUnit(head: readonly string[], commands: readonly string[]): 
 
 /** Returns the commands that create the device-mapper devices on top of the disks. Sizes are in sectors of 512 bytes. */
 export function mapperCommands(disks: readonly LoopDisk[]): string[] {
-  return disks.flatMap(({ covered, device, sizeMib }) =>
-    covered === undefined
+  return disks.flatMap(({ mapperName, device, sizeMib }) =>
+    mapperName === undefined
       ? []
-      : [`dmsetup create ${covered} --table "0 ${sizeMib * 2048} linear ${device} 0"`],
+      : [`dmsetup create ${mapperName} --table "0 ${sizeMib * 2048} linear ${device} 0"`],
   );
 }

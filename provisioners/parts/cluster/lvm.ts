@@ -24,8 +24,20 @@ export function volumePath({ group, name }: Pick<Volume, 'group' | 'name'>): str
  * volume. Some extents stay free for snapshots.
  */
 export function volumeSteps(nodes: readonly string[], volume: Volume, sizeMib: number): PlanStep[] {
-  const { physicalVolume, group, name } = volume;
+  const { physicalVolume, group, name, after, before } = volume;
   const unit = 'lab-volume-group.service';
+  const unitText = bootUnit(
+    [
+      `Description=Volume group ${group}`,
+      `Requires=${after}`,
+      `After=${after}`,
+      `Before=${before.join(' ')}`,
+    ],
+    [
+      `ExecStart=/sbin/vgchange --quiet --activate y ${group}`,
+      `ExecStop=-/sbin/vgchange --quiet --activate n ${group}`,
+    ],
+  );
   return [
     file(nodes, '/etc/lvm/lvm.conf', lvmConf(physicalVolume), {
       why: 'LVM must scan only its physical volume, so that it never opens a DRBD device, and must not activate volumes itself.',
@@ -42,7 +54,7 @@ export function volumeSteps(nodes: readonly string[], volume: Volume, sizeMib: n
         why: 'The disk is new, so lvcreate need not wipe or zero it.',
       },
     ),
-    file(nodes, `/etc/systemd/system/${unit}`, volumeGroupUnit(volume), {
+    file(nodes, `/etc/systemd/system/${unit}`, unitText, {
       why: 'After a reboot, the volume must be active before DRBD starts.',
     }),
     run(nodes, 'Activate it at every boot', enableAndStart(unit)),
@@ -57,19 +69,4 @@ global {
 \tevent_activation = 0
 }
 `;
-}
-
-function volumeGroupUnit({ group, after, before }: Volume): string {
-  return bootUnit(
-    [
-      `Description=Volume group ${group}`,
-      `Requires=${after}`,
-      `After=${after}`,
-      `Before=${before.join(' ')}`,
-    ],
-    [
-      `ExecStart=/sbin/vgchange --quiet --activate y ${group}`,
-      `ExecStop=-/sbin/vgchange --quiet --activate n ${group}`,
-    ],
-  );
 }

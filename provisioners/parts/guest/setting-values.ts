@@ -90,10 +90,8 @@ function quantity(
 ): z.ZodType<number> {
   return schemaOf(rule, (value) => {
     const text = typeof value === 'number' ? String(value) : typeof value === 'string' ? value : '';
-    const [, digits, unit] = /^(\d+(?:\.\d+)?) ?([A-Za-z]*)$/.exec(text) ?? [];
-    const factor = unit === undefined || !Object.hasOwn(units, unit) ? undefined : units[unit];
-    const found =
-      digits === undefined || factor === undefined ? NaN : Math.round(Number(digits) * factor * 1e6) / 1e6;
+    const [, digits, unit = ''] = /^(\d+(?:\.\d+)?) ?([A-Za-z]*)$/.exec(text) ?? [];
+    const found = Math.round(Number(digits) * Number(units[unit]) * 1e6) / 1e6; // NaN without a number or a known unit
     return found >= min && found <= max ? found : undefined;
   });
 }

@@ -4,20 +4,27 @@ import { numberSetting } from '../../../lab/stack/settings.ts';
 import { sum } from '../../model/budget.ts';
 import type { Clients } from '../../model/cluster-model.ts';
 import { clients } from '../cluster/machines.ts';
-import { wait } from '../guest/steps.ts';
+import { run, wait } from '../guest/steps.ts';
 import { nfsTimeouts } from './nfs-options.ts';
 
 export function nfsMountOptions(version: string, options: string): string {
   return [options, `vers=${version}`].filter((word) => word !== '').join(',');
 }
 
-export function mountRespondsStep(layout: { clientMountPoint: string; recordsFolder: string }): PlanStep {
-  const { clientMountPoint: folder, recordsFolder } = layout;
-  return wait(
-    clients,
-    'the mount to respond',
-    `ls -d ${folder}/${recordsFolder} && grep ' ${folder} nfs' /proc/mounts`,
-  );
+/** Mounts the export on the clients with `command`, and waits until it responds. */
+export function mountSteps(
+  { clientMountPoint: folder, recordsFolder }: { clientMountPoint: string; recordsFolder: string },
+  command: string,
+  remark: { why?: string } = {},
+): PlanStep[] {
+  return [
+    run(clients, 'Mount the export', [command], { ...remark, timeoutMs: 180_000 }),
+    wait(
+      clients,
+      'the mount to respond',
+      `ls -d ${folder}/${recordsFolder} && grep ' ${folder} nfs' /proc/mounts`,
+    ),
+  ];
 }
 
 /** First delay of the kernel's RPC client after a connection was refused (net/sunrpc/xprtsock.c, XS_TCP_INIT_REEST_TO). */

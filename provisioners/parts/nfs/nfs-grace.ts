@@ -57,8 +57,8 @@ export function gracePhases(
 /** Do not reword the events' texts: they are part of a run's digest, so older runs would no longer replay as identical. */
 export function parseGraceLine(line: string): MonitorEvent<EventKind> | undefined {
   const stamped = stampOf(line);
-  const state = /^grace (over|runs|none)$/.exec(stamped?.rest ?? '')?.[1];
-  if (stamped === undefined || state === undefined || state === 'none') return undefined;
+  const state = /^grace (over|runs)$/.exec(stamped?.rest ?? '')?.[1];
+  if (stamped === undefined || state === undefined) return undefined;
   return {
     source: 'kernel',
     kind: state === 'over' ? 'grace-ended' : 'grace-begun',

@@ -25,15 +25,9 @@ export function bootDelaySeconds(values: Settings): number {
   return values['corosync.bootDelay'] === true ? Math.ceil(detectionMs(values) / 1000) + 1 : 0;
 }
 
-export function corosyncUnitSteps(values: Settings, bootDelay: number): PlanStep[] {
-  return [
-    ...(values['corosync.stopsWithPacemaker'] === true ? stopTogetherSteps() : []),
-    ...(bootDelay === 0 ? [] : bootDelaySteps(bootDelay)),
-  ];
-}
-
 /** Delays Corosync until the system has been up for `seconds`. This adds no delay to a slow boot or to a later restart of Corosync. */
-function bootDelaySteps(seconds: number): PlanStep[] {
+export function bootDelaySteps(seconds: number): PlanStep[] {
+  if (seconds === 0) return [];
   const dropIn = `[Service]
 ExecStartPre=/bin/sh -c 'IFS=. read up rest </proc/uptime; [ $$up -ge ${seconds} ] || sleep $$((${seconds} - up))'
 TimeoutStartSec=${seconds + 90}
@@ -47,7 +41,8 @@ TimeoutStartSec=${seconds + 90}
 }
 
 /** Stops Corosync whenever Pacemaker is stopped, as `pcs cluster stop` does. A restart of Pacemaker leaves it running. */
-function stopTogetherSteps(): PlanStep[] {
+export function stopTogetherSteps(values: Settings): PlanStep[] {
+  if (values['corosync.stopsWithPacemaker'] !== true) return [];
   return [
     file(servers, '/etc/systemd/system/corosync.service.d/stop.conf', '[Unit]\nStopWhenUnneeded=yes\n', {
       why: 'If a server runs Corosync without Pacemaker, crm-fence-peer.sh on its peer waits 90 s for it to be fenced, and so do the clients.',

@@ -3,6 +3,7 @@ import { tokenRetransmitMs } from '../../../lab/results/tuning.ts';
 import type { Health, Settings, Waits } from '../../../lab/stack.ts';
 import type { FaultTargets, OperatorCommand } from '../../../lab/stack/fault-targets.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
+import { sum } from '../../model/budget.ts';
 import type { Manager } from '../../model/cluster-model.ts';
 import { commandOn } from '../../model/fault-targets.ts';
 import { othersThan } from '../../model/server-state.ts';
@@ -110,9 +111,7 @@ function waitsOf(settings: Settings, options: PacemakerOptions): Waits {
   const seconds = (name: string, otherwise: number): number =>
     secondsOf(String(settings[`property.${name}`] ?? otherwise));
   const deadtime = seconds('dc-deadtime', dcDeadtimeSeconds);
-  const fenceDelaySeconds = Math.max(
-    ...servers.map((server) => fenceDelays(server).reduce((total, delay) => total + delay.seconds, 0)),
-  );
+  const fenceDelaySeconds = Math.max(...servers.map((server) => sum(fenceDelays(server))));
   const quietMs = Math.max(
     detectionMs(settings, options) + voteMs + 1000 * fenceDelaySeconds,
     1000 * monitors.intervalSeconds,

@@ -7,7 +7,7 @@ import { allEditions, millisecondsBetween } from '../guest/setting-values.ts';
 import { file, run, wait, enableAndStart } from '../guest/steps.ts';
 import { systemOf } from '../guest/system.ts';
 import { nfsMountOptions } from '../nfs/nfs-client.ts';
-import { corosyncUnitSteps } from './corosync-unit.ts';
+import { bootDelaySteps, stopTogetherSteps } from './corosync-unit.ts';
 import { corosyncConf } from './corosync.ts';
 import { fences, quorumPolicy, fenceBan, fenceResource } from './fencing.ts';
 import { cibXml, follows, locationRule, type ClusterConfiguration } from './pacemaker-cib.ts';
@@ -57,7 +57,7 @@ interface CorosyncStart {
 export function corosyncSteps(
   machines: Topology,
   settings: Settings,
-  { logFile, atBoot, bootDelaySeconds, why }: CorosyncStart,
+  { logFile, atBoot, bootDelaySeconds, ...remark }: CorosyncStart,
 ): PlanStep[] {
   const tokenMs = numberSetting(settings, 'token');
   const members = nodes.map((node) => ({
@@ -66,13 +66,14 @@ export function corosyncSteps(
   }));
   const conf = corosyncConf({ tokenMs, nodes: members, logFile, facility: 'local0' });
   return [
-    file(servers, '/etc/corosync/corosync.conf', conf, why === undefined ? {} : { why }),
+    file(servers, '/etc/corosync/corosync.conf', conf, remark),
     file(servers, '/etc/default/pacemaker', 'PCMK_logfacility=local0\n'),
     atBoot
       ? run(servers, 'Start Pacemaker, now and at every boot', enableAndStart('pacemaker.service'))
       : run(servers, 'Start Pacemaker', ['systemctl start pacemaker.service']),
     membersStep(servers),
-    ...corosyncUnitSteps(settings, bootDelaySeconds),
+    ...stopTogetherSteps(settings),
+    ...bootDelaySteps(bootDelaySeconds),
     ...(systemOf(settings).name === 'debian-12' ? [] : [fencePeerStep(servers)]),
   ];
 }
@@ -109,7 +110,7 @@ export function nfsCib(
   });
 }
 
-export function loadConfigurationStep(settings: Settings): PlanStep {
+function loadConfigurationStep(settings: Settings): PlanStep {
   const { cib } = pacemakerLayout;
   const push = `cibadmin --replace --scope configuration --xml-file ${cib}`;
   const title = 'Verify and load the configuration';
@@ -120,31 +121,31 @@ export function loadConfigurationStep(settings: Settings): PlanStep {
   });
 }
 
-/** `afterwards` is a sentence for the plan that says where the service runs once the constraint is removed. */
-export function removePreferenceStep(afterwards: string): PlanStep {
-  return run(
-    [first],
-    'Remove the constraint that chose the first server',
-    [`cibadmin --delete --xml-text '<rsc_location id="${initialLocationId}"/>'`],
-    { why: `It made the service start on ${first}. ${afterwards}` },
-  );
-}
-
-const hasAddress = `ip -4 -o addr show dev ${common.nic} | grep -q ' ${common.service}/'`;
-
-/** Waits until the first server exports a folder. @param extraChecks commands that must also succeed */
-export function serviceRunsStep(exported: string, ...extraChecks: string[]): PlanStep {
+/**
+ * Loads the CIB and waits until the first server exports a folder. Then removes the constraint that chose that server, and waits
+ * until the standby holds no resources.
+ * @param start.checks further commands that must succeed on the first server
+ * @param start.afterwards a sentence for the plan that says where the service runs once the constraint is removed
+ * @param start.mount the start of the line in /proc/mounts that must be absent on the standby
+ */
+export function startServiceSteps(
+  settings: Settings,
+  start: { exported: string; checks?: readonly string[]; afterwards: string; mount: string },
+): PlanStep[] {
+  const { exported, checks = [], afterwards, mount } = start;
+  const hasAddress = `ip -4 -o addr show dev ${common.nic} | grep -q ' ${common.service}/'`;
   const isExported = `grep -q '^${exported}[[:space:]]' /var/lib/nfs/etab`;
-  const conditions = [isExported, hasAddress, ...extraChecks, '[ "$(cat /proc/fs/nfsd/threads)" -gt 0 ]'];
-  return wait([first], 'the service to run', `crm_mon -1; ${conditions.join(' && ')}`, {
-    timeoutMs: 300_000,
-  });
-}
-
-/** Waits until the standby holds no resources. `mount` is the start of the line in /proc/mounts that must be absent. */
-export function waitForStandbyStep(mount: string): PlanStep {
-  const command = `cat /proc/drbd; grep -q ' ds:UpToDate/UpToDate ' /proc/drbd && ! ${hasAddress} && ! grep -q '^${mount} ' /proc/mounts`;
-  return wait([second], 'the standby to be idle', command);
+  const serves = [isExported, hasAddress, ...checks, '[ "$(cat /proc/fs/nfsd/threads)" -gt 0 ]'].join(' && ');
+  const isIdle = `grep -q ' ds:UpToDate/UpToDate ' /proc/drbd && ! ${hasAddress} && ! grep -q '^${mount} ' /proc/mounts`;
+  const remove = `cibadmin --delete --xml-text '<rsc_location id="${initialLocationId}"/>'`;
+  return [
+    loadConfigurationStep(settings),
+    wait([first], 'the service to run', `crm_mon -1; ${serves}`, { timeoutMs: 300_000 }),
+    run([first], 'Remove the constraint that chose the first server', [remove], {
+      why: `It made the service start on ${first}. ${afterwards}`,
+    }),
+    wait([second], 'the standby to be idle', `cat /proc/drbd; ${isIdle}`),
+  ];
 }
 
 /** Returns the command that mounts a folder of the service on a client, unless it is mounted. */

@@ -59,11 +59,8 @@ const deadLinks: NonNullable<Manager['obstacles']> = (server) => ({
 
 export function heartbeatManager(layout: Layout): ManagerDesign {
   const { configuration, servers, group, address, storage } = layout;
-  const preferred =
-    serverNamed(
-      servers,
-      configuration.haresources?.find(({ resources }) => resources.includes(address))?.node,
-    ) ?? servers[0];
+  const line = configuration.haresources?.find(({ resources }) => resources.includes(address));
+  const preferred = serverNamed(servers, line?.node) ?? servers[0];
   return {
     title: 'heartbeat',
     preferred,
@@ -90,8 +87,7 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
     model: (settings) => {
       const secondsOf = (name: string): number =>
         Number(settings[`drbd.${name}`] ?? valueOf(storage.resources[0]?.options, name) ?? 0);
-      const name = 'degr-wfc-timeout';
-      const seconds = secondsOf(name);
+      const seconds = secondsOf('degr-wfc-timeout');
       const base = heartbeat(settings, {
         networks: layout.networks.heartbeat.map((each) => each.name),
         links: [],
@@ -100,7 +96,7 @@ export function heartbeatManager(layout: Layout): ManagerDesign {
         extraResourceCount: Math.max(0, group.length - 4),
         drbdWait: {
           seconds,
-          from: `${name}=${seconds} of DRBD${seconds === 0 ? ', which waits for ever' : ''}`,
+          from: `degr-wfc-timeout=${seconds} of DRBD${seconds === 0 ? ', which waits for ever' : ''}`,
         },
         memberOf: (node) => serverNamed(servers, node)?.host.toLowerCase() ?? node,
       });

@@ -151,11 +151,8 @@ export function standInClientSetup(layout: Layout, clients: Client[]): ClientSet
 }
 
 /** Installs lab's record server. If it replaces a resource, the cluster starts it; otherwise it always runs. */
-function serverSteps(
-  { nodes, serviceType: { protocol, resource, number } }: Layout,
-  port: number,
-  folder: string,
-): PlanStep[] {
+function serverSteps({ nodes, serviceType }: Layout, port: number, folder: string): PlanStep[] {
+  const { protocol, resource, number } = serviceType;
   const isManaged = protocol === 'records' && resource !== undefined;
   const unit = `${testDaemonUnit(number)}.service`;
   return [
@@ -169,11 +166,8 @@ function serverSteps(
   ];
 }
 
-function proxySteps(
-  { nodes, serviceType: { resource, number } }: Layout,
-  path: string,
-  target: string,
-): PlanStep[] {
+function proxySteps({ nodes, serviceType }: Layout, path: string, target: string): PlanStep[] {
+  const { resource, number } = serviceType;
   if (resource !== undefined && kindOf(resource) === 'nginx')
     return [
       run(nodes, 'Let nginx pass uploads on', [

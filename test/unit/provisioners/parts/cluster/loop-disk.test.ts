@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { loopDiskUnit, usedDevice } from '../../../../../provisioners/parts/cluster/loop-disk.ts';
 
 const plain = { device: '/dev/loop1', image: '/var/lib/lab/meta.img', sizeMib: 1 };
-const covered = { device: '/dev/loop0', image: '/var/lib/lab/data.img', sizeMib: 64, covered: 'lab-data' };
+const covered = { device: '/dev/loop0', image: '/var/lib/lab/data.img', sizeMib: 64, mapperName: 'lab-data' };
 
 describe('disks behind loop devices', () => {
   it('are used as they are, or through the device that covers them', () => {
