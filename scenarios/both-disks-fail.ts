@@ -10,7 +10,7 @@ const repairMs = 60_000;
 
 export const bothDisksFail = usualScenario({
   name: 'both-disks-fail',
-  title: 'The disk of the active server fails, then that of the standby; an operator repairs it',
+  title: 'The disk of the active server fails, then that of the standby; an operator repairs both',
   question: 'Do clients wait or get errors when no replica is left, and does the service recover?',
   unsuited: skipIfNoReplicatedWrites,
 
@@ -63,6 +63,7 @@ export const bothDisksFail = usualScenario({
         await writersRecover(stage);
       },
     );
+    // Pacemaker fails back once `forget` has removed the constraint of the move. heartbeat needs an explicit takeover.
     if (from === server && stage.failsBack)
       await stage.window(
         { name: 'back', title: `${server} takes the service back`, from: standby, cause: 'planned' },

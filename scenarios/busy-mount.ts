@@ -38,6 +38,7 @@ export const busyMountScenario = usualScenario({
       },
       async () => {
         await stage.redundant();
+        // Remove the constraint that the move has left behind.
         if (moves.forget !== undefined) await stage.runCommand(moves.forget(server));
         // Move the service back by hand if needed, because heartbeat does not fail back after an operator's move.
         if ((await stage.settled()) !== server && stage.failsBack) {

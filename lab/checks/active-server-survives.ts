@@ -15,6 +15,8 @@ export const activeServerSurvives: Check = {
     const fenced = events.flatMap(({ kind, subject }) =>
       kind === 'fenced' || kind === 'reset-itself' ? (subject ?? []) : [],
     );
+    if (events.some(({ kind, subject }) => kind === 'reset-itself' && subject === active.node))
+      return { verdict: 'fail', message: `${active.node} was active, but reset itself` };
     if (fenced.includes(active.node))
       return {
         verdict: 'fail',
@@ -22,6 +24,6 @@ export const activeServerSurvives: Check = {
       };
     return fenced[0] === undefined
       ? { verdict: 'unknown', message: 'there was no race: no server was fenced' }
-      : { verdict: 'pass', message: `${fenced[0]} was fenced, and ${active.node} kept running` };
+      : { verdict: 'pass', message: `${fenced[0]} was fenced, and ${active.node} was not` };
   },
 };

@@ -70,6 +70,10 @@ function judgeLoad({ load, windows }: RunRecord, firstFaultMs: number): Judgemen
   if (problems.length > 0) return [...new Set(problems)].map((message) => ({ verdict: 'unknown', message }));
   const worst = load.watchdogs.reduce((most, each) => Math.max(most, each.worstLateMs), 0);
   const watched = load.watchdogs.filter((each) => each.wakes > 0).map((each) => each.of);
+  if (watched.length + load.steal.length === 0)
+    return [
+      { verdict: 'unknown', message: 'CPU time was monitored neither in the machines nor on the host' },
+    ];
   const message =
     watched.length === 0
       ? 'CPU time was not monitored'

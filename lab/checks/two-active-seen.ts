@@ -1,13 +1,12 @@
 import type { Check } from '../check.ts';
-import { overlapsOf } from '../results/overlaps.ts';
+import { splitsOf } from '../results/overlaps.ts';
 import { highest, inSeconds } from '../results/figures.ts';
 
 /** Checks that a scenario that is meant to cause a split brain did cause one. Otherwise the run says nothing about the recovery. */
 export const twoActiveSeen: Check = {
   name: 'two-active-seen',
-  judge({ tenures: holdingPeriods, events }) {
-    const overlaps = overlapsOf(holdingPeriods.filter(({ of }) => of === 'replica'));
-    const longest = highest(overlaps, ({ fromMs, toMs }) => toMs - fromMs);
+  judge({ tenures, events }) {
+    const longest = highest(splitsOf({ tenures }), ({ fromMs, toMs }) => toMs - fromMs);
     if (longest === undefined)
       return {
         verdict: 'unknown',

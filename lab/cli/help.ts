@@ -49,10 +49,9 @@ export const helpLayout: Partial<Help> = {
   formatHelp: (command, help) => (command.parent === null ? overview(command) : details(command, help)),
   commandUsage: (command) =>
     `${pathOf(command)} ${command.usage().replace(/^\[options\] (.*)$/, '$1 [options]')}`,
-  optionDescription: ({ description, defaultValue, defaultValueDescription, envVar }) => {
+  optionDescription: ({ description, defaultValue, envVar }) => {
     const notes: string[] = [];
-    if (defaultValueDescription !== undefined || typeof defaultValue === 'string')
-      notes.push(`default: ${defaultValueDescription ?? String(defaultValue)}`);
+    if (typeof defaultValue === 'string') notes.push(`default: ${defaultValue}`);
     if (envVar !== undefined) notes.push(`env: ${envVar}`);
     if (notes.length === 0) return description;
     return /\(default: [^()]*\)$/.test(description)

@@ -27,7 +27,7 @@ export function partition(between: Between, limits: FaultTimeLimits = {}): Fault
   );
 }
 
-/** Returns one rule for each network and direction. */
+/** Returns one rule for each network, peer and direction. */
 export function rulesFor(
   node: string,
   { networks, peer, direction = 'both' }: Between,

@@ -19,13 +19,12 @@ export interface CommandChannel extends Duplex {
 
 /** A connection that runs commands on a machine. The interface is modelled on the ssh2 library. */
 export interface Connection {
-  readonly ready: Promise<{
-    /**
-     * Starts a command. `attach` gets the channel synchronously, because the first events can arrive together with the confirmation that
-     * the channel is open.
-     */
-    run: (command: string, attach: (channel: CommandChannel) => void) => Promise<void>;
-  }>;
+  readonly ready: Promise<void>;
+  /**
+   * Starts a command, once `ready`. `attach` gets the channel synchronously, because the first events can arrive together with the
+   * confirmation that the channel is open.
+   */
+  run(command: string, attach: (channel: CommandChannel) => void): Promise<void> | void;
   end(): void;
 }
 
@@ -214,9 +213,9 @@ export class RemoteMachine implements Machine {
   private async open(command: string, attach: (channel: CommandChannel) => void): Promise<void> {
     if (this.unreachableReason !== undefined)
       throw new InfrastructureError(`${this.name} does not answer: ${this.unreachableReason}`);
-    this.connection ??= this.reconnect();
-    const { run } = await this.connection.ready;
-    await run(command, attach);
+    const connection = (this.connection ??= this.reconnect());
+    await connection.ready;
+    await connection.run(command, attach);
   }
 
   private reconnect(): Connection {

@@ -81,9 +81,8 @@ function connect(name: string, endpoint: () => Promise<SshEndpoint>, onClose: ()
   let wanted = true;
   client.on('close', onClose);
   return {
-    ready: handshake(name, client, endpoint, () => wanted).then(() => ({
-      run: (command, attach) => run(name, client, command, attach),
-    })),
+    ready: handshake(name, client, endpoint, () => wanted),
+    run: (command, attach) => run(name, client, command, attach),
     end: () => {
       wanted = false;
       client.destroy();
@@ -99,9 +98,9 @@ async function run(
   options: ssh2.ExecOptions = {},
 ): Promise<void> {
   await new Promise<void>((resolve, reject) => {
-    const fail = (error: Error): void => {
+    const fail = (error: unknown): void => {
       client.off('close', lost);
-      reject(new InfrastructureError(`${name}: cannot run a command: ${error.message}`, undefined, error));
+      reject(new InfrastructureError(`${name}: cannot run a command: ${messageOf(error)}`, undefined, error));
     };
     const lost = (): void => {
       reject(new InfrastructureError(`${name}: the SSH connection was lost`));
@@ -119,7 +118,7 @@ async function run(
         resolve();
       });
     } catch (error) {
-      fail(error instanceof Error ? error : new Error(messageOf(error)));
+      fail(error);
     }
   });
 }
@@ -134,19 +133,16 @@ async function handshake(
   const { host, port, user, privateKey, hostKey, algorithms } = await endpoint();
   try {
     await new Promise<void>((resolve, reject) => {
-      const closed = (): void => {
-        reject(new Error('the connection was closed'));
-      };
+      const closed = new Error('the connection was closed');
       client.once('ready', () => {
         client.setNoDelay(true);
         resolve();
       });
       client.on('error', reject);
-      client.once('close', closed);
-      if (!isWanted()) {
-        closed();
-        return;
-      }
+      client.once('close', () => {
+        reject(closed);
+      });
+      if (!isWanted()) throw closed;
       client.connect({
         host,
         port,

@@ -48,13 +48,8 @@ export function callInWords({ error, output }: FailedCall): string {
 }
 
 /** Returns the longest time without a successful call, after the first success. Gaps in which the client rebooted are ignored. */
-export function longestGapMs({
-  samples,
-  restartsMs = [],
-  isBack,
-  stoppedMs,
-  unfinished,
-}: Application): number {
+export function longestGapMs(application: Application): number {
+  const { samples, restartsMs = [], isBack, stoppedMs, unfinished } = application;
   const ends = [
     ...samples.endMs.filter((_, n) => samples.error[n] === null),
     ...(isBack === false ? [stoppedMs] : []),

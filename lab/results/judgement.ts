@@ -6,7 +6,7 @@ export const Rules = z.strictObject({
   shiftShare: z.number().positive().default(0.1),
   /** The smallest change that matters, in seconds. A change must reach both thresholds. */
   shiftSeconds: z.number().positive().default(0.5),
-  /** Normal variation between nights, as a share of the stall. Only a change beyond it counts as evidence. */
+  /** The fraction by which stalls normally vary from night to night. The significance test ignores that much of a change. */
   nightShare: z.number().nonnegative().default(0.02),
   /** The accepted probability of a false alarm in a night. */
   falseAlarmsPerNight: z.number().positive().max(1).default(0.01),

@@ -24,6 +24,10 @@ export function overlapsOf(periods: readonly HoldingPeriod[]): Overlap[] {
   );
 }
 
+/** Returns the split brains of a run: the times in which two servers were primary. */
+export const splitsOf = ({ tenures }: { tenures: readonly HoldingPeriod[] }): Overlap[] =>
+  overlapsOf(tenures.filter(({ of }) => of === 'replica'));
+
 /** Returns the measurement tolerance of an overlap, from the holding period that starts it and the period that ends it. */
 function toleranceMs(opening: HoldingPeriod, closing: HoldingPeriod): number {
   const [begins, ends] = [opening.uncertaintyMs, closing.uncertaintyMs];

@@ -33,7 +33,7 @@ export async function applyPlan(
   plan: Plan,
   progress: Progress,
   signal: AbortSignal,
-  watch: Pick<StartWatch, 'follow' | 'commandMs'> = { follow: () => undefined, commandMs: 0 },
+  watch: Pick<StartWatch, 'follow' | 'lastCommandAtMs'> = { follow: () => undefined, lastCommandAtMs: 0 },
 ): Promise<void> {
   for (const section of plan.sections)
     await progress.step(section.title, async (inner) => {
@@ -44,7 +44,7 @@ export async function applyPlan(
             step.nodes.map((node) => (inner) => applyStep(lab.machine(node), step, inner, watch.follow)),
             signal,
           );
-          if (step.kind === 'run') watch.commandMs = beganMs;
+          if (step.kind === 'run') watch.lastCommandAtMs = beganMs;
         });
     });
 }
@@ -53,7 +53,7 @@ async function applyStep(
   machine: Machine,
   step: PlanStep,
   signal: AbortSignal,
-  onTrouble: () => void,
+  followLogs: () => void,
 ): Promise<void> {
   switch (step.kind) {
     case 'packages':
@@ -76,7 +76,7 @@ async function applyStep(
       return;
     }
     case 'wait':
-      await applyWait(machine, step, signal, onTrouble);
+      await applyWait(machine, step, signal, followLogs);
   }
 }
 
@@ -84,7 +84,7 @@ async function applyWait(
   machine: Machine,
   step: WaitStep,
   signal: AbortSignal,
-  onTrouble: () => void,
+  followLogs: () => void,
 ): Promise<void> {
   const awaited = `${step.awaited} on ${machine.name}`;
   let [seen, sinceMs] = ['', labClock.nowMs()];
@@ -92,12 +92,13 @@ async function applyWait(
     machine
       .exec('sh -s', { input, allowFailure: true, timeoutMs: 30_000, signal })
       .catch((error: unknown) => {
-        onTrouble();
+        followLogs();
         seen ||= messageOf(error);
         throw error;
       });
+  // `step.hopeless` runs diagnostic commands through `ask` once it suspects a failure, so the logs are needed from then on.
   const ask = async (command: string): Promise<string | undefined> => {
-    onTrouble();
+    followLogs();
     const { status, stdout } = await exec(command);
     return status === 0 ? stdout : undefined;
   };

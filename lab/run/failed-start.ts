@@ -25,8 +25,8 @@ export interface StartWatch {
   readonly rejectsOnResetLoop: Promise<never>;
   readonly servers: ReadonlyMap<string, { resets: number; log: string }>;
   /** The start time of the last successful command. Earlier log lines are not related to the failure. */
-  commandMs: number;
-  /** Returns `commandMs` on the clock of the nodes. */
+  lastCommandAtMs: number;
+  /** Returns `lastCommandAtMs` on the clock of the nodes. */
   commandOnNodesMs: () => Promise<number>;
   stop: () => void;
 }
@@ -60,13 +60,13 @@ export function watchStart(lab: Lab): StartWatch {
     follow: () => void (following ??= Promise.allSettled([...servers].map(follow))),
     rejectsOnResetLoop: new Promise((_, reject) => (giveUp = reject)),
     servers,
-    commandMs: -Infinity,
+    lastCommandAtMs: -Infinity,
     async commandOnNodesMs() {
       const date = await lab.machines
         .find(({ name }) => !servers.has(name))
         ?.exec('date +%s%3N')
         .catch(() => undefined);
-      return (Number(date?.stdout) || 0) - (labClock.nowMs() - this.commandMs);
+      return (Number(date?.stdout) || 0) - (labClock.nowMs() - this.lastCommandAtMs);
     },
     stop: stopper.abort.bind(stopper),
   };

@@ -1,5 +1,5 @@
 import { whyUnsupported } from '../stack/provider-support.ts';
-import { HostError, TimeoutError, ignoring } from '../util/errors.ts';
+import { HostError, InfrastructureError, messageOf, TimeoutError, ignoring } from '../util/errors.ts';
 import type { Fault, FaultContext } from '../fault.ts';
 import type { Progress } from '../util/progress.ts';
 import type { Lab, Provider } from '../provider.ts';
@@ -50,7 +50,9 @@ export async function injectManually(
     if (holdMs === undefined) return proof;
     await progress.step(`wait ${(holdMs / 1000).toFixed(0)} s`, () => pause(holdMs, signal));
   } catch (error) {
-    await heal();
+    await heal().catch((second: unknown) => {
+      throw new InfrastructureError(`${messageOf(error)}; then: ${messageOf(second)}`, 'run lab heal', error);
+    });
     throw error;
   }
   await heal();

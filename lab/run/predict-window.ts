@@ -82,7 +82,7 @@ function faultsUntil({ faults }: PredictedRun['record'], { endMs }: { endMs: num
 }
 
 function differingSettings(a: Settings, b: Settings): string[] {
-  return [...new Set([...Object.keys(a), ...Object.keys(b)])].filter((name) => a[name] !== b[name]);
+  return Object.keys({ ...a, ...b }).filter((name) => a[name] !== b[name]);
 }
 
 /** Returns an earlier stall as input for a prediction; none if it never ended, or if its phases were not observed. */

@@ -233,13 +233,13 @@ async function measure(
  */
 async function runScenario(
   scenario: Scenario,
-  { stage, healAll, noteCleared }: OpenStage,
+  { stage, healAll, noteEndedFaults }: OpenStage,
   journal: Journal,
   progress: Progress,
 ): Promise<boolean> {
   try {
     await scenario.run(stage);
-    await noteCleared();
+    await noteEndedFaults();
     return true;
   } catch (error) {
     if (!(error instanceof NotRecoveredError)) throw error;

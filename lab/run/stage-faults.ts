@@ -26,7 +26,7 @@ export interface StageFaults extends Pick<Stage, 'inject' | 'heal'> {
   /** Heals what is still broken, the last fault first. Errors are only logged, so that every fault is tried. Safe to call twice. */
   readonly healAll: (options?: { waitUntilHealed?: boolean }) => Promise<void>;
   /** Marks the faults of `node` (default: all nodes) as healed if a reboot or the cluster has ended them. Repairs nothing. */
-  readonly noteCleared: (node?: string) => Promise<void>;
+  readonly noteEndedFaults: (node?: string) => Promise<void>;
 }
 
 export interface FaultParts {
@@ -154,7 +154,7 @@ export function stageFaults(
       await log.step(`heal ${fault.title} on ${node}`, () => heal(entry));
     },
 
-    noteCleared: async (node) => {
+    noteEndedFaults: async (node) => {
       for (const entry of active.filter(({ context }) => context.node === (node ?? context.node)).reverse())
         await noteIfEnded(entry).catch((error: unknown) => {
           // If the node does not answer, ignore the error and leave the fault active.

@@ -49,7 +49,7 @@ export function wasReleasedAfter(ms: number, events: readonly TimelineEvent[]): 
 export async function untilRest(
   { watch, signal }: WaitContext,
   timeoutMs: number,
-  noteCleared: StageFaults['noteCleared'],
+  noteEndedFaults: StageFaults['noteEndedFaults'],
 ): Promise<boolean> {
   const usualDeadlineMs = watch.nowMs() + timeoutMs;
   let deadlineMs = usualDeadlineMs;
@@ -60,7 +60,7 @@ export async function untilRest(
     if (watch.nowMs() < usualDeadlineMs) deadlineMs = Math.max(deadlineMs, watch.failbackDueMs() + timeoutMs);
     for (const node of runningServers(watch.state, ({ joining, watched }) => watched && joining === null)) {
       const boots = watch.bootsOf(node);
-      if (boots > (checkedBoots.get(node) ?? 0)) await noteCleared(node);
+      if (boots > (checkedBoots.get(node) ?? 0)) await noteEndedFaults(node);
       checkedBoots.set(node, boots);
     }
     const state = JSON.stringify(watch.state, (key, value: unknown) => (key === 'behindSinceMs' ? 0 : value));

@@ -80,8 +80,6 @@ export function stageWriters(
       log.note(`the writer on ${client} runs again`, 'writer-returned', client);
     },
 
-    observe: async (ms) => {
-      await log.step(`observe for ${inSeconds(ms)}`, () => pause(ms, signal));
-    },
+    observe: (ms) => log.step(`observe for ${inSeconds(ms)}`, () => pause(ms, signal)),
   };
 }

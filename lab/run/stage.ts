@@ -34,7 +34,7 @@ export interface StageResult {
   expectedActive: string;
 }
 
-export interface OpenStage extends Pick<StageFaults, 'healAll' | 'noteCleared'> {
+export interface OpenStage extends Pick<StageFaults, 'healAll' | 'noteEndedFaults'> {
   stage: Stage;
   result: StageResult;
   waiting: WaitContext;
@@ -62,6 +62,7 @@ export function openStage(parts: StageParts): OpenStage {
   };
   const { watch } = waiting;
   const { until, forget } = stageUntil(journal, waiting, log, timeouts.failbackMs);
+  /** Wraps an action, so that the next `stage.until` ignores the events from before that action. */
   const afterForgettingEvents =
     <A extends unknown[], R>(act: (...args: A) => R) =>
     (...args: A): R => {
@@ -79,7 +80,7 @@ export function openStage(parts: StageParts): OpenStage {
           return await act(...args);
         }
       : act;
-  const { results, inject, heal, healAll, noteCleared } = stageFaults(parts, watch, log);
+  const { results, inject, heal, healAll, noteEndedFaults } = stageFaults(parts, watch, log);
   const result: StageResult = {
     windows: [],
     faults: results,
@@ -163,7 +164,7 @@ export function openStage(parts: StageParts): OpenStage {
     rest: () =>
       log.step(
         'wait for the cluster to come to rest',
-        () => untilRest(waiting, timeouts.takeoverMs, noteCleared).then(parts.noteCrashes),
+        () => untilRest(waiting, timeouts.takeoverMs, noteEndedFaults).then(parts.noteCrashes),
         'rest',
       ),
     window,
@@ -174,7 +175,7 @@ export function openStage(parts: StageParts): OpenStage {
   };
   const finishMove = (): Promise<boolean> =>
     log.step('wait until the service has stopped moving', async () => {
-      if (await untilRest(waiting, timeouts.failbackMs, noteCleared)) return true;
+      if (await untilRest(waiting, timeouts.failbackMs, noteEndedFaults)) return true;
       const seconds = Math.round(timeouts.failbackMs / 1000);
       log.note(
         `the cluster was still changing ${seconds} s after the scenario, so its final state was not judged`,
@@ -182,5 +183,5 @@ export function openStage(parts: StageParts): OpenStage {
       );
       return false;
     });
-  return { stage, result, waiting, healAll, noteCleared, finishMove };
+  return { stage, result, waiting, healAll, noteEndedFaults, finishMove };
 }

@@ -78,20 +78,19 @@ export async function bringUp(
   });
   const stored = fresh ? undefined : await readLabJson(directory);
   if (stored !== undefined && sameLab(stored, spec)) {
-    if (!pristine && !isDirty(directory)) {
-      const lab = await provider.attach(labRequestOf(spec), signal);
-      if (lab !== undefined) {
-        try {
-          const health = await stack.health(lab, settings, { thorough: false, isStarting: true, signal });
-          if (health.every((condition) => condition.ok)) return outcome(lab, 'attached', health);
-          progress.note(`the running lab is not healthy: ${problemsOf(health).join('; ')}`);
-        } catch (error) {
-          lab.close();
-          throw error;
-        }
-        lab.close();
-        signal.throwIfAborted();
+    const mayAttach = !pristine && !isDirty(directory);
+    const running = mayAttach ? await provider.attach(labRequestOf(spec), signal) : undefined;
+    if (running !== undefined) {
+      try {
+        const health = await stack.health(running, settings, { thorough: false, isStarting: true, signal });
+        if (health.every((condition) => condition.ok)) return outcome(running, 'attached', health);
+        progress.note(`the running lab is not healthy: ${problemsOf(health).join('; ')}`);
+      } catch (error) {
+        running.close();
+        throw error;
       }
+      running.close();
+      signal.throwIfAborted();
     }
     if (stored.snapshot !== null) {
       const lab = await tryRestore(startup, stored.snapshot);
@@ -184,12 +183,11 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
 
 /** Saves the logs of a lab that did not become healthy, and returns the error with the relevant log lines added. */
 async function withLogs(
-  startup: Startup,
+  { spec, progress, signal, onFailedLogs }: Startup,
   lab: Lab,
   error: unknown,
   watch = watchStart(lab),
 ): Promise<unknown> {
-  const { spec, progress, signal, onFailedLogs } = startup;
   if (!(error instanceof LabError) || signal.aborted) return error;
   let failure = error;
   try {

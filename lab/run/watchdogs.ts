@@ -29,7 +29,7 @@ export function parseWatchdogLine(
   line: string,
 ): { guestMs: number; wakes: number; worstLateMs: number } | undefined {
   const [, guestMs, wakes, worstLateMs] = /^pace (\d+\.\d+) (\d+) (\d+\.\d+)$/.exec(line) ?? [];
-  if (guestMs === undefined || wakes === undefined || worstLateMs === undefined) return undefined;
+  if (guestMs === undefined) return undefined;
   return { guestMs: Number(guestMs), wakes: Number(wakes), worstLateMs: Number(worstLateMs) };
 }
 

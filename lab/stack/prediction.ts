@@ -16,13 +16,13 @@ export interface Timing {
   /** The longest time that clients need to return once the service is back. */
   clients: {
     mostSeconds: (outageSeconds: number) => number;
-    /** Like `mostSeconds`, but without the timers that the cluster is set up to cut short, such as a grace period that ends early. */
+    /** The longest time to expect if features such as portblock, or an early end of the grace period, work. */
     expectedSeconds?: (outageSeconds: number) => number;
     /** True if the clients' delay grows with the length of the outage. */
     grows: boolean;
     from: string;
   };
-  /** The settings that these figures account for. Earlier runs that differ only in these settings are used for the prediction. */
+  /** Earlier runs may differ in these settings, because each run's own timers are subtracted from its outage. */
   settings: readonly string[];
 }
 

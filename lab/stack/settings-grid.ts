@@ -3,6 +3,7 @@ import type { SettingValue, Edition } from './plans/plan.ts';
 import { allSettingsOf } from './application-settings.ts';
 import { resolveSettings, settingsHint } from './settings.ts';
 import type { Settings, Stack } from '../stack.ts';
+import { namedValues } from '../util/counted.ts';
 
 /** A setting and the values that a sweep gives it. */
 export interface Axis {
@@ -78,7 +79,7 @@ export function cellsOf(
       if (!(error instanceof UsageError)) throw error;
       const isKnown = axes.every(({ name }) => allSettingsOf(stack).some((each) => each.name === name));
       const hint = error.hint === undefined || isKnown ? '' : `; ${error.hint}`;
-      errors.push(`${cellName(combination)}: ${error.message}${hint}`);
+      errors.push(`${namedValues(combination)}: ${error.message}${hint}`);
     }
   if (errors.length > 0)
     throw new UsageError(
@@ -86,11 +87,4 @@ export function cellsOf(
       settingsHint(stack),
     );
   return cells;
-}
-
-/** Returns e.g. `deadtime=5 keepalive=1`. */
-export function cellName(at: Readonly<Record<string, SettingValue>>): string {
-  return Object.entries(at)
-    .map(([name, value]) => `${name}=${String(value)}`)
-    .join(' ');
 }

@@ -13,3 +13,9 @@ export function listed(words: readonly string[], max = 3): string {
   const rest = words.length - max;
   return rest <= 0 ? words.join(', ') : `${words.slice(0, max).join(', ')} and ${rest} more`;
 }
+
+/** Formats values with their names: `deadtime=5 keepalive=1`. */
+export function namedValues(values: Readonly<Record<string, unknown>>, separator = ' '): string {
+  const pairs = Object.entries(values).map(([name, value]) => `${name}=${String(value)}`);
+  return pairs.join(separator);
+}

@@ -28,12 +28,8 @@ export function durationsIn(file: string): Durations {
     },
     save: () => {
       if (measured.size === 0) return;
-      const merged = read(file);
-      for (const [path, ms] of measured) {
-        merged.delete(path);
-        merged.set(path, ms);
-      }
-      const newest = Object.fromEntries([...merged].slice(-maxEntries));
+      const older = [...read(file)].filter(([path]) => !measured.has(path));
+      const newest = Object.fromEntries([...older, ...measured].slice(-maxEntries));
       const temporary = `${file}.${process.pid}`;
       try {
         makeFolderSync(dirname(file));

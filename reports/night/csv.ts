@@ -1,7 +1,7 @@
 import type { NightReport } from '../../lab/results/night-report.ts';
 import { nightView, whyNotMeasured, type CellView, type RunView } from './view.ts';
 import { csvOf, summaryColumns, type Column } from '../shared/csv.ts';
-import { assignments } from '../shared/figures.ts';
+import { namedValues } from '../../lab/util/counted.ts';
 
 type Row = CellView & { run: RunView | null; night: NightReport['night'] };
 
@@ -29,7 +29,7 @@ const columns: readonly Column<Row>[] = [
   ['seed', ({ run }) => run?.summary?.seed ?? null],
   ['provider', ({ run, night }) => run?.summary?.provider ?? night.provider],
   ['host_class', ({ run, night }) => run?.summary?.hostClass ?? night.hostClass],
-  ['settings', ({ cell, run }) => assignments(run?.summary?.settings ?? cell.settings, ';')],
+  ['settings', ({ cell, run }) => namedValues(run?.summary?.settings ?? cell.settings, ';')],
 ];
 
 /** Renders a row for each run, and one for each cell without runs (RFC 4180). */

@@ -1,7 +1,7 @@
 import type { CellJudgement } from '../../lab/results/judgement.ts';
 import type { Night } from '../../lab/results/night.ts';
 import type { NightPoint, NightReport } from '../../lab/results/night-report.ts';
-import { count, counted } from '../../lab/util/counted.ts';
+import { count, counted, namedValues } from '../../lab/util/counted.ts';
 import { formatDuration } from '../../lab/util/duration.ts';
 import { h, type Content, type Html } from '../shared/html.ts';
 import { noticeSection, regressionSection, runList } from './page/findings.ts';
@@ -9,7 +9,7 @@ import { nightStyle } from './page/style.ts';
 import { verdictWords, nightView, type CellView, type NightView } from './view.ts';
 import { badge, chartHeight, renderPage, table, nonBreaking, wallTime } from '../shared/page.ts';
 import { sum } from '../../lab/results/figures.ts';
-import { assignments, shortSeconds, signedPercent } from '../shared/figures.ts';
+import { shortSeconds, signedPercent } from '../shared/figures.ts';
 import { isVirtual } from '../../lab/results/host-class.ts';
 
 /** Renders a night as a self-contained page that links to the pages of its runs. */
@@ -155,9 +155,8 @@ ${table('Not measured', ['Cell or record', 'Runs', 'What happened', 'Why'], rows
 }
 
 /** Renders all cells with their figures and runs. A cell that has its own section above links to that section. */
-function cellSection(view: NightView): Html {
-  const described = new Set([...view.regressed, ...view.noticed]);
-  const { cells } = view;
+function cellSection({ cells, regressed, noticed }: NightView): Html {
+  const described = new Set([...regressed, ...noticed]);
   if (cells.length === 0) return h``;
   return h`<section aria-labelledby="cells"><h2 id="cells">Every cell</h2>
 <div class="scroll" role="region" tabindex="0" aria-labelledby="cells"><table class="cells" role="table">
@@ -207,7 +206,7 @@ function factSection(view: NightView): Html {
   ];
   const settings = view.cells
     .filter(({ cell }) => Object.keys(cell.settings).length > 0)
-    .map(({ cell }) => [cell.key, h`<code>${assignments(cell.settings, ' ')}</code>`]);
+    .map(({ cell }) => [cell.key, h`<code>${namedValues(cell.settings, ' ')}</code>`]);
   const titledTable = (title: string, head: string[], rows: Content[][], stacked: boolean): Content =>
     rows.length > 0 && h`<h3>${title}</h3>${table(title, head, rows, { stacked })}`;
   return h`<section aria-labelledby="facts"><h2 id="facts">About this night</h2>

@@ -5,12 +5,12 @@ import { printable } from '../../lab/util/printable.ts';
 import { shortSeconds } from '../shared/figures.ts';
 import { counted } from '../../lab/util/counted.ts';
 import type { Distribution } from '../../lab/util/statistics.ts';
-import { aligned, screenOf, wrap, type Layout, type Paint } from '../shared/terminal-text.ts';
+import { aligned, paragraphs, screenOf, wrap, type Layout, type Paint } from '../shared/terminal-text.ts';
 
 /** Renders repeated runs for a terminal: verdicts, then the distribution of each stall and its phases. */
 export function renderRepeats(summaries: readonly RepeatSummary[], options: Layout): string {
   const { width, paint } = screenOf(options);
-  return `${summaries.map((summary) => lines(summary, summaries, width, paint).join('\n')).join('\n\n')}\n`;
+  return paragraphs(summaries.map((summary) => lines(summary, summaries, width, paint)));
 }
 
 function lines(summary: RepeatSummary, all: readonly RepeatSummary[], width: number, paint: Paint): string[] {
@@ -50,11 +50,11 @@ function windowLines(window: WindowSummary, width: number, paint: Paint): string
   const { name, stallSeconds, open, surprising, phases } = window;
   if (stallSeconds === null) return ['', `${printable(name)}: no stall measured`];
   const [head = '', stall = '', ...rest] = aligned([
-    [printable(name), 'runs', 'median', 'worst', 'spread', 'best'],
+    [name, 'runs', 'median', 'worst', 'spread', 'best'],
     ['stall', ...cells(stallSeconds)],
     ...phases.map((phase) => [
       `  ${phaseLabel(phase.name)}`,
-      ...(phase.seconds === null ? ['0', 'not observed', '', '', ''] : cells(phase.seconds)),
+      ...(phase.seconds === null ? ['0', 'not observed'] : cells(phase.seconds)),
     ]),
   ]);
   const notes = [

@@ -24,6 +24,7 @@ export function excerptLines(record: RunRecord, scripts: Script[], height: numbe
     ...story.flatMap(({ quotes = [] }) => quotes.map(({ program }) => program.replace(/\(.*/, ''))),
     ...[...triggers.flatMap(({ quotes = [] }) => quotes), ...definitions].flatMap(namesIn),
     ...resources,
+    // The names of the files in citations such as `(start.sh:12)`.
     ...phases.flatMap(({ governedBy = '' }) => governedBy.match(/[\w.-]+(?=:\d+\))/g) ?? []),
   ];
   const scriptsNamed = (name: string): Script[] =>
@@ -48,13 +49,14 @@ const namesIn = ({ text }: { text: string }): string[] =>
  * If there is no such line, shows the start of the script, or nothing if less than half of it fits.
  */
 function renderExcerpt(code: Script, story: readonly StoryLine[], height: number, width: number): string[] {
-  const notes = story.map(({ setting }) => setting).join();
+  const citations = story.map(({ setting }) => setting).join();
   // Search the code for the first and last 15 characters of each logged message, because the middle is often a variable.
-  const ends = story
+  const fragments = story
     .flatMap(({ quotes = [], category }) => (category === 'trigger' ? [] : quotes))
     .flatMap(({ text }) => (text.length > 15 ? [text.slice(0, 15), text.slice(-15)] : []));
   const centre = code.findIndex(
-    ({ text, file, line }) => notes.includes(`(${file}:${line})`) || ends.some((end) => text.includes(end)),
+    ({ text, file, line }) =>
+      citations.includes(`(${file}:${line})`) || fragments.some((each) => text.includes(each)),
   );
   const minLength = centre < 0 ? code.length / 2 : 1;
   for (let length = Math.min(code.length, 10 * height); length >= minLength; length--) {

@@ -42,7 +42,7 @@ export function factsOf(record: RunRecord) {
   const during = (...kinds: EventKind[]) => all(...kinds).filter(({ atMs }) => atMs > fromMs && atMs < toMs);
   return {
     ...{ record, history, all, held, split, isLost, moves, sole, during, crashed },
-    isFenced: all('fence-asked', 'fence-failed', 'fenced', 'fence-confirmed').length > 0,
+    wasFencingTried: all('fence-asked', 'fence-failed', 'fenced', 'fence-confirmed').length > 0,
     /** Set if a server took over with old data, and writes were lost. `bootedWithoutPeer` is true if it had not seen its peer since booting. */
     stale: stale && {
       node: promoted,
@@ -131,7 +131,7 @@ function addressWithoutData({ held, split }: Facts): HoldingPeriod | undefined {
 export const evidence: Partial<Record<FindingId, Evidence>> = {
   'no-fencing': (facts, about) =>
     facts.split !== undefined
-      ? !facts.isFenced && !isOverridden(facts, /-enabled=/) && 'both servers were active'
+      ? !facts.wasFencingTried && !isOverridden(facts, /-enabled=/) && 'both servers were active'
       : facts.all('fence-asked').length === 0 && notFenced(facts, about),
   'fence-delay-eats-timeout': notFenced,
   // Count it as a race if the servers fence each other within 2 s, because neither can have rebooted in between.

@@ -40,7 +40,7 @@ export function confirmedFindings(record: RunRecord): ConfirmedFinding[] {
     twin.path,
     ...(limit === undefined ? [] : ['--max-stall', String(limit)]),
     ...[...settings].flatMap((each) => ['--set', each]),
-    // Keep the timing of the fault, so that a pass is due to the remedy and not to luck.
+    // Keep the timing of the fault, so that the two runs are comparable.
     ...(seed === undefined ? [] : ['--seed', String(seed)]),
     ...(runCount === 1 ? [] : ['--repeat', String(runCount)]),
   ];
@@ -66,7 +66,7 @@ export function findingLines(found: readonly ConfirmedFinding[], width: number):
 /** Returns advice if two servers were active or one took over with old data, unless a confirmed finding already gives it. */
 export function splitBrainAdvice(record: RunRecord): string {
   const { twin, settings } = record;
-  const { split, isFenced, stale } = factsOf(record);
+  const { split, wasFencingTried, stale } = factsOf(record);
   if (split !== undefined && isFrozenUnderSbd(record))
     return "The twin's software watchdog cannot reset a paused server. With a hardware watchdog, your result may differ.";
   const idsWithSameAdvice =
@@ -74,8 +74,9 @@ export function splitBrainAdvice(record: RunRecord): string {
   if (confirmedFindings(record).some(({ id }) => idsWithSameAdvice.test(id))) return '';
   // Give no advice on pacemaker-nfs itself, because the advice would be to switch to it.
   if (twin === undefined && record.stack === 'pacemaker-nfs') return '';
+  // `managerOf` does not recognise a keepalived twin that leaves advert_int unset.
   const advice = preventionAdvice[twin === undefined ? 'builtIn' : (managerOf(record) ?? 'keepalived')];
-  if (split !== undefined) return isFenced ? '' : advice.split;
+  if (split !== undefined) return wasFencingTried ? '' : advice.split;
   if (stale === undefined) return '';
   const hasPolicy = (settings['drbd.fencing'] ?? 'dont-care') !== 'dont-care';
   return hasPolicy || (twin !== undefined && stale.bootedWithoutPeer) ? '' : advice.stale;

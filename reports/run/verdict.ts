@@ -5,7 +5,7 @@ import {
   unreadReplicas,
   whyUnchecked,
 } from '../../lab/results/missing-writes.ts';
-import { overlapsOf } from '../../lab/results/overlaps.ts';
+import { splitsOf } from '../../lab/results/overlaps.ts';
 import { longestLockWait } from '../../lab/results/lock-wait.ts';
 import {
   hasLoss,
@@ -17,6 +17,7 @@ import {
   type Window,
 } from '../../lab/results/record.ts';
 import { historyOf, promotesOldData, secondsWithoutSafeServer } from '../../lab/results/state/history.ts';
+import { isLostInSplitBrain } from '../../lab/results/state/split-brain.ts';
 import { isTrouble } from '../../lab/results/state/story/story-line.ts';
 import { storyLinesOf } from '../../lab/results/state/story/story-lines.ts';
 import { outagesOf } from '../../lab/results/state/story/outages.ts';
@@ -169,8 +170,8 @@ function harmSentences(record: RunRecord): string[] {
     ...were(sum(record.clients.map(({ damaged }) => damaged ?? 0)), 'damaged'),
   ].join(', and ');
   const seconds = twoPrimariesSeconds(record);
-  const isFenced = record.events.some(({ kind }) => kind.startsWith('fence'));
-  const split = `both servers were active for ${shortSeconds(seconds)}${isFenced ? '' : ', and neither was fenced'}`;
+  const wasFencingTried = record.events.some(({ kind }) => kind.startsWith('fence'));
+  const split = `both servers were active for ${shortSeconds(seconds)}${wasFencingTried ? '' : ', and neither was fenced'}`;
   const holder = replicaWithLostWrites(record.clients);
   const staleNodes = historyOf(record)
     .filter((each) => promotesOldData(each) && each.event.node !== holder)
@@ -184,8 +185,9 @@ function harmSentences(record: RunRecord): string[] {
       ? confirmedFindings(record).filter(({ id }) => id !== 'fails-back' || wasFailbackHarmful(record))
       : [];
   const asyncCause = findings.find(({ id }) => id === 'async-export' || id === 'async-replication')?.harm;
+  const isSplitToBlame = loss === '' ? seconds > 0 : isLostInSplitBrain(record);
   const cause =
-    seconds > 0 && (stale === undefined || wroteDuringSplit(record)) ? split : (stale ?? asyncCause);
+    isSplitToBlame && (stale === undefined || wroteDuringSplit(record)) ? split : (stale ?? asyncCause);
   const why =
     cause === undefined ? (findings.length > 0 ? '' : `; ${lossHint(record)}`) : `, because ${cause}`;
   // `harm` is the consequence of an audit finding that this run showed. Skip a failed fencing, which has its own sentence.
@@ -271,9 +273,6 @@ function failedWritesSentence(clients: readonly ClientResult[]): string {
   const failed = sum(Object.values(errors));
   return failed === 0 ? '' : `${counted(failed, 'write')} failed with ${Object.keys(errors).join(', ')}.`;
 }
-
-const splitsOf = ({ tenures }: RunRecord): ReturnType<typeof overlapsOf> =>
-  overlapsOf(tenures.filter(({ of }) => of === 'replica'));
 
 function twoPrimariesSeconds(record: RunRecord): number {
   return Math.max(0, ...splitsOf(record).map(({ fromMs, toMs }) => toMs - fromMs)) / 1000;

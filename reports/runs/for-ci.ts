@@ -13,7 +13,8 @@ import {
 import { shownVerdict, verdictSentence } from '../run/verdict.ts';
 import { escapeMarkdown, tableLine } from '../shared/markdown.ts';
 import { sum } from '../../lab/results/figures.ts';
-import { assignments, verdictSigns } from '../shared/figures.ts';
+import { verdictSigns } from '../shared/figures.ts';
+import { namedValues } from '../../lab/util/counted.ts';
 
 /** The CSV columns. They have the same names as in the CSV that `lab nightly` writes. */
 const columns: readonly Column<RunSummary>[] = [
@@ -29,7 +30,7 @@ const columns: readonly Column<RunSummary>[] = [
   ['seed', ({ seed }) => seed],
   ['provider', ({ provider }) => provider],
   ['host_class', ({ hostClass }) => hostClass],
-  ['settings', ({ settings }) => assignments(settings, ';')],
+  ['settings', ({ settings }) => namedValues(settings, ';')],
 ];
 
 /** Renders a row for each run (RFC 4180). */
@@ -87,16 +88,17 @@ const maxRuns = 500;
 /** Renders runs as the summary of a CI job, in GitHub's Markdown. */
 export function renderRunsMarkdown(runs: readonly ListedRun[], missing = 0): string {
   const verdict = worstVerdict(runs, missing);
-  const shown = runs.slice(0, maxRuns);
-  const rows = shown.map(({ record }) => [
-    escapeMarkdown(record.scenario),
-    escapeMarkdown(record.stack),
-    `${verdictSigns[shownVerdict(record)]} ${shownVerdict(record)}`,
-    escapeMarkdown(stallText(record)),
-    escapeMarkdown(record.id),
-  ]);
+  const rows = runs
+    .slice(0, maxRuns)
+    .map(({ record }) => [
+      escapeMarkdown(record.scenario),
+      escapeMarkdown(record.stack),
+      `${verdictSigns[shownVerdict(record)]} ${shownVerdict(record)}`,
+      escapeMarkdown(stallText(record)),
+      escapeMarkdown(record.id),
+    ]);
   const head = ['Scenario', 'Stack', 'Verdict', 'Longest stall', 'Run'];
-  const notPassed = shown.filter(({ record }) => shownVerdict(record) !== 'pass');
+  const notPassed = runs.filter(({ record }) => shownVerdict(record) !== 'pass').slice(0, maxRuns);
   const reasons = notPassed.flatMap(({ record }) => [
     `- **${escapeMarkdown(`${record.scenario} on ${record.stack}`)}**`,
     ...reasonsOf(record).map((reason) => `  - ${escapeMarkdown(reason)}`),

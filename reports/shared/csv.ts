@@ -1,5 +1,5 @@
 import type { RunSummary } from '../../lab/results/run-summary.ts';
-import { assignments } from './figures.ts';
+import { namedValues } from '../../lab/util/counted.ts';
 
 type Value = string | number | null;
 export type Column<Item> = readonly [name: string, value: (item: Item) => Value];
@@ -11,7 +11,7 @@ export const summaryColumns: readonly Column<RunSummary>[] = [
     'other_stalls_seconds',
     ({ windows }) => windows.map(({ name, stallSeconds }) => `${name}=${stallSeconds ?? ''}`).join(';'),
   ],
-  ['errors', ({ errors }) => assignments(errors, ';')],
+  ['errors', ({ errors }) => namedValues(errors, ';')],
   ['lost', ({ lost }) => lost],
   ['damaged', ({ damaged }) => damaged],
   ['lock', ({ lock }) => lock],

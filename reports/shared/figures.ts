@@ -71,10 +71,3 @@ export function listed(words: readonly string[]): string {
 export function times(n: number): string {
   return n === 1 ? 'once' : n === 2 ? 'twice' : `${n} times`;
 }
-
-/** `deadtime=5 keepalive=1`. */
-export function assignments(values: Readonly<Record<string, unknown>>, separator: string): string {
-  return Object.entries(values)
-    .map(([name, value]) => `${name}=${String(value)}`)
-    .join(separator);
-}

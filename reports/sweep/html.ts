@@ -1,9 +1,9 @@
-import { count, counted } from '../../lab/util/counted.ts';
+import { count, counted, namedValues } from '../../lab/util/counted.ts';
 import { isUnexpected } from '../run/explain/prediction.ts';
 import { sweepTitle, type Sweep, type SweptCell, type SweptWindow } from './sweep.ts';
 import { figureCells } from './text.ts';
 import { h, type Content, type Html } from '../shared/html.ts';
-import { assignments, roundSeconds, shortSeconds } from '../shared/figures.ts';
+import { roundSeconds, shortSeconds } from '../shared/figures.ts';
 import { timeTicks } from '../shared/chart-axis.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { chartHeight, chartWidth, renderPage, table, valueAxis, valueTable } from '../shared/page.ts';
@@ -58,7 +58,7 @@ function brokenSection(cells: readonly SweptCell[]): Html {
   const broken = cells.filter((cell) => cell.broken.length > 0);
   if (broken.length === 0) return h``;
   const rows = broken.map((cell) => [
-    assignments(cell.at, ' '),
+    namedValues(cell.at, ' '),
     h`<ul>${[...new Set(cell.broken)].map((why) => h`<li>${why}</li>`)}</ul>`,
   ]);
   return h`<section aria-labelledby="broken"><h2 id="broken">Infrastructure failures</h2>${table('Infrastructure failures', ['Combination', 'Why'], rows)}</section>`;

@@ -1,10 +1,11 @@
 import { printable } from '../../lab/util/printable.ts';
 import { sum } from '../../lab/results/figures.ts';
-import { assignments, shortSeconds } from '../shared/figures.ts';
+import { shortSeconds } from '../shared/figures.ts';
 import { isUnexpected } from '../run/explain/prediction.ts';
 import { sweepTitle, type Sweep, type SweptWindow } from './sweep.ts';
 import { aligned, paragraphs, screenOf, wrap, type Layout, type Paint } from '../shared/terminal-text.ts';
 import { seriesTitle } from '../repeats/text.ts';
+import { namedValues } from '../../lab/util/counted.ts';
 
 /** Renders a sweep for a terminal: a table for each window, with a row for each combination of settings. */
 export function renderSweep(sweep: Sweep, options: Layout): string {
@@ -12,7 +13,7 @@ export function renderSweep(sweep: Sweep, options: Layout): string {
   const head = paint('bold', seriesTitle(sweep, sum(sweep.cells.map(({ runs }) => runs.length))));
   const broken = sweep.cells.flatMap((cell) =>
     [...new Set(cell.broken)].flatMap((why) =>
-      wrap(`${assignments(cell.at, ' ')}: infrastructure failure: ${why}`, width),
+      wrap(`${namedValues(cell.at, ' ')}: infrastructure failure: ${why}`, width),
     ),
   );
   const tables = sweep.windows.map((name) => windowTable(name, sweep, paint));

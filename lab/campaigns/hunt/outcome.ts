@@ -6,6 +6,8 @@ import { violationKinds, type Violation, type Moment, type Outcome } from '../..
 import { lossOf, type RunRecord } from '../../results/record.ts';
 import {
   defectOf,
+  hasPrimary,
+  isActive,
   isBehind,
   isCurrent,
   isPrimary,
@@ -18,6 +20,7 @@ import {
   type ServerState,
 } from '../../results/state/cluster-state.ts';
 import { historyOf, promotesOldData, type StateChange } from '../../results/state/history.ts';
+import { isLostInSplitBrain } from '../../results/state/split-brain.ts';
 import { faultsWindow, servedWhenOwed, skippedStep, stepsEndedMs, stepsTaken } from './checks.ts';
 import { wasUnavoidable } from './unavoidable.ts';
 import { becauseIn } from '../../results/state/story/outages.ts';
@@ -50,12 +53,15 @@ const divergeSeconds = 5;
 /** Summarises a run for the hunt: its violation, if any, and the moments at which another step could be added. */
 export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
   const history = historyOf(record);
-  const eventNeverCame = record.events.some(({ shows }) => shows === 'event-missed');
-  const isMissed = record.broken === null && stepsEndedMs(record) === undefined && eventNeverCame;
+  const eventNeverCame =
+    record.broken === null &&
+    stepsEndedMs(record) === undefined &&
+    record.events.some(({ shows }) => shows === 'event-missed');
   const violation = record.broken === null ? violationOf(record, history, steps) : undefined;
   const inconclusiveReason =
-    record.broken ?? (violation === undefined ? whyInconclusive(record, isMissed) : undefined);
-  const unavoidable = (['failed-writes', 'lost-lock'] as const)
+    record.broken ?? (violation === undefined ? whyInconclusive(record, eventNeverCame) : undefined);
+  // If these failures are not reported as a violation, they were unavoidable, and the outcome lists them as excused.
+  const excused = (['failed-writes', 'lost-lock'] as const)
     .flatMap((kind) => failureIn(record, kind) ?? [])
     .join('; ');
   const zeroMs = record.windows[0]?.startMs ?? 0;
@@ -74,17 +80,17 @@ export function outcomeOf(record: RunRecord, steps: readonly Step[]): Outcome {
     recordSchema: record.schema,
     ...(violation && { harm: violation }),
     ...(inconclusiveReason !== undefined && { doubt: inconclusiveReason }),
-    ...((violation ?? inconclusiveReason) === undefined && unavoidable !== '' && { excused: unavoidable }),
-    isMissed: isMissed || skippedStep(record),
+    ...((violation ?? inconclusiveReason) === undefined && excused !== '' && { excused }),
+    isMissed: eventNeverCame || skippedStep(record), // A step was not executed.
     moments: violation === undefined && !skippedStep(record) ? momentsOf(record, history) : [],
     timeline: violation === undefined ? [] : lines.slice(0, 60),
   };
 }
 
 /** Returns why a run that found no violation is inconclusive; undefined if it is conclusive. */
-function whyInconclusive(record: RunRecord, isMissed: boolean): string | undefined {
+function whyInconclusive(record: RunRecord, eventNeverCame: boolean): string | undefined {
   const { checks, events } = record;
-  const mayBeUnknown = isMissed
+  const mayBeUnknown = eventNeverCame
     ? [stepsTaken, servedWhenOwed]
     : skippedStep(record)
       ? [stepsTaken, faultsProven]
@@ -95,7 +101,7 @@ function whyInconclusive(record: RunRecord, isMissed: boolean): string | undefin
       : verdict === 'unknown' && !mayBeUnknown.some((check) => check.name === name),
   );
   if (inconclusiveCheck !== undefined) return `${inconclusiveCheck.name}: ${inconclusiveCheck.message}`;
-  return isMissed ? undefined : events.find(({ kind }) => kind === 'not-recovered')?.text;
+  return eventNeverCame ? undefined : events.find(({ kind }) => kind === 'not-recovered')?.text;
 }
 
 function violationOf(
@@ -116,18 +122,24 @@ function violationOf(
   );
   if (kind === undefined) return undefined;
   const repairMs = record.windows.find(({ name }) => name === faultsWindow)?.endMs ?? 0;
-  // What happened during the repair cannot be why nothing took over before it.
-  const relevant = history.filter(({ event }) => kind !== 'no-service' || event.atMs <= repairMs);
-  const causeId = failure('two-active') === undefined ? causeOf(record, relevant, kind) : 'both-active';
-  const because = kind === 'no-service' ? becauseIn(record, repairMs - 1, repairMs) : '';
+  // If nothing took over, look for the cause only between the cluster's last recovery and the repair.
+  const untilRepair = history.filter(({ event }) => event.atMs <= repairMs);
+  const lastRecovery = untilRepair.findLastIndex(({ before, state }) => !isServed(before) && isServed(state));
+  const relevant = kind === 'no-service' ? untilRepair.slice(lastRecovery + 1) : history;
+  const isSplitBrain = kind === 'two-active' || (kind === 'lost-writes' && isLostInSplitBrain(record));
+  const causeId = isSplitBrain ? 'both-active' : causeOf(record, relevant, kind);
+  const reasonSuffix = kind === 'no-service' ? becauseIn(record, repairMs - 1, repairMs) : '';
   // If the cause is unknown, list the actions instead, so that only runs with the same actions are merged into one finding.
   return {
     kind,
     cause: causeId ? causes[causeId] : `after ${[...new Set(steps.map((step) => step.do))].join(' and ')}`,
     ...(causeId && { causeId }),
-    message: ((kind === 'lost-writes' ? lossInWords(record) : undefined) ?? failure(kind) ?? '') + because,
+    message:
+      ((kind === 'lost-writes' ? lossInWords(record) : undefined) ?? failure(kind) ?? '') + reasonSuffix,
   };
 }
+
+const isServed = (state: ClusterState): boolean => runningServers(state, isActive).length > 0;
 
 function lossInWords({ clients }: RunRecord): string | undefined {
   const losses = clients.filter(lossOf).map((client) => `${lossOf(client)} from ${client.name}`);
@@ -153,13 +165,16 @@ function causeOf(
       if (kind === 'lost-writes') return lastBoot > lastContact ? 'booted-alone' : 'stale-takeover';
     }
     if (kind !== 'no-service' && kind !== 'needs-operator') return [];
-    if (what === 'fence-failed') return 'fencing-failed';
-    if (what === 'resource-failed') return 'resource-failed';
-    if (what === 'quorum-lost' && runningServers(state, isPrimary).length === 0) return 'no-quorum';
+    // An operator is needed only for a failure that is still in effect at the end.
+    const lasts = (test: (server: ServerState) => boolean): boolean =>
+      kind === 'no-service' || Object.values(history.at(-1)?.state.servers ?? {}).some(test);
+    if (what === 'fence-failed' && lasts(({ fencing }) => fencing !== null)) return 'fencing-failed';
+    if (what === 'resource-failed' && lasts(({ failed }) => failed)) return 'resource-failed';
+    if (what === 'quorum-lost' && !hasPrimary(state) && lasts((each) => each.lostQuorum)) return 'no-quorum';
     return [];
   });
-  const logged = loggedCauses.find(([sign]) =>
-    events.some(({ kind: each, shows }) => (shows ?? each) === sign),
+  const logged = loggedCauses.find(([label]) =>
+    events.some((event) => (event.shows ?? event.kind) === label),
   );
   return (kind === 'needs-operator' ? logged?.[1] : undefined) ?? causesFromStates[0];
 }
@@ -174,11 +189,12 @@ const loggedCauses = [
 
 /** Returns the moments for a next step: just before and after each state change that followed the last step, and after the last change. */
 function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[] {
-  const [fromMs, window] = [stepsEndedMs(record), record.windows.find(({ name }) => name === faultsWindow)];
+  const stepEndMs = stepsEndedMs(record);
+  const window = record.windows.find(({ name }) => name === faultsWindow);
   const changes = history.filter(({ event }) => event.atMs <= (window?.endMs ?? 0));
   const last = changes.at(-1)?.state;
   const active = history.flatMap(({ state }) => runningServers(state, isPrimary))[0];
-  if (fromMs === undefined || last === undefined || active === undefined) return [];
+  if (stepEndMs === undefined || last === undefined || active === undefined) return [];
   const names = { active, standby: Object.keys(last.servers).find((name) => name !== active) ?? '' };
   const pairIn = ({ servers }: ClusterState) => roles.flatMap((role) => servers[names[role]] ?? []);
   const describePair = (state: ClusterState): string => pairIn(state).map(describeServer).join(' | ');
@@ -194,26 +210,25 @@ function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[]
       servers: { words, situations: situationsOf(pairIn(state)), diskless: rolesWhere(lacksDisk) },
       isAtRest,
       down: rolesWhere(({ power }) => power !== 'up'),
-      behind: rolesWhere((server) => !isCurrent(server, Infinity)),
+      behind: rolesWhere((server) => !isCurrent(server)),
     };
   };
   const later = changes.filter(
-    ({ event, before, state }) => event.atMs > fromMs && describePair(before) !== describePair(state),
+    ({ event, before, state }) => event.atMs > stepEndMs && describePair(before) !== describePair(state),
   );
-  // The time of the last step. An `order` event records an operator's command, e.g. a move.
-  const stepMs = Math.max(
-    0,
-    ...record.events
-      .filter(({ kind, atMs }) => /^(?:fault-injected|fault-lifted|order)$/.test(kind) && atMs <= fromMs)
-      .map(({ atMs }) => atMs),
+  // When the last step's fault or command (`order`) was recorded. The step itself returned later.
+  const steps = record.events.filter(({ kind }) =>
+    ['fault-injected', 'fault-lifted', 'order'].includes(kind),
   );
+  const recordedMs = steps.findLast(({ atMs }) => atMs <= stepEndMs)?.atMs ?? 0;
   const seconds = (atMs: number, plus: number): number =>
-    Math.max(0, Math.round(atMs - fromMs + 1000 * plus) / 1000);
+    Math.max(0, Math.round(atMs - stepEndMs + 1000 * plus) / 1000);
   return [
-    moment(last, { wait: Math.ceil(seconds(later.at(-1)?.event.atMs ?? fromMs, divergeSeconds)) }, true),
+    moment(last, { wait: Math.ceil(seconds(later.at(-1)?.event.atMs ?? stepEndMs, divergeSeconds)) }, true),
     ...later.flatMap(({ event, before, state }) => {
       const isFirstOfItsKind =
-        record.events.find(({ kind, atMs }) => kind === event.kind && atMs >= stepMs)?.atMs === event.atMs;
+        record.events.find(({ kind, atMs }) => kind === event.kind && atMs >= recordedMs)?.atMs ===
+        event.atMs;
       return [
         moment(
           state,
@@ -237,15 +252,16 @@ function situationsOf(pair: readonly ServerState[]): Situation[] {
   const up = pair.filter(({ power }) => power === 'up');
   const [serverRoles, defects] = [up.map(roleOf), up.map(defectOf)];
   const holds: Record<Situation, boolean> = {
+    // `whole` is the stored name for a cluster with its original roles and a healthy active server.
     whole: serverRoles[0] === 'active' && serverRoles[1] === 'standby' && up.slice(0, 1).every(isUntroubled),
-    takeover: serverRoles.includes('primary'),
+    takeover: serverRoles.includes('primary'), // Promoted, but not yet serving, unlike `active`.
     resync: defects.includes('resyncing'),
     fencing: pair.some(({ fencing }) => fencing !== null),
     boot: serverRoles.includes('joining') || pair.some(({ power }) => power === 'booting'),
     'old-data':
       defects.includes('old data') ||
       defects.includes('no disk') ||
-      pair.some((each) => each.power !== 'up' && isBehind(each, Infinity)),
+      pair.some((each) => each.power !== 'up' && isBehind(each)),
     'both-down': pair.every(({ power }) => power === 'down'),
   };
   return Situation.options.filter((each) => holds[each]);
@@ -258,8 +274,8 @@ function describeServer(server: ServerState): string {
   const { power, joining, declaredDead, fencing, lostQuorum } = server;
   return [
     stateInWords(server),
-    power !== 'up' && isBehind(server, Infinity) && 'old data',
-    // List `declared dead` separately, because fencing begins then. With a slow fence device, `being fenced` comes much later.
+    power !== 'up' && isBehind(server) && 'old data',
+    // A server can be declared dead long before a slow fence device reacts. List both states, so that the hunt can aim at the gap.
     power === 'up' && joining === null && declaredDead && 'declared dead',
     fencing !== null && 'being fenced',
     lostQuorum && 'no quorum',

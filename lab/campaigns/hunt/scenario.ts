@@ -42,7 +42,10 @@ interface NamedSteps {
   steps: readonly Step[];
 }
 
-/** Returns the scenario that takes these steps, waits until the cluster has settled, and repairs everything. */
+/**
+ * Returns the scenario that takes these steps, waits until the cluster has settled, and repairs everything. Every try starts from the
+ * healthy cluster: a snapshot in the middle would save time, but it flushes the disks, which changes the run.
+ */
 export function scenarioOf({ name, title, steps }: NamedSteps): Scenario {
   return {
     name,

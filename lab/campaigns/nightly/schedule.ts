@@ -79,12 +79,11 @@ export function forecast(
       continue;
     }
     pending.splice(pending.indexOf(step.task), 1);
-    if (step.kind === 'skip') {
-      result.leftOut.push({ task: step.task, why: step.why });
-      continue;
+    if (step.kind === 'skip') result.leftOut.push({ task: step.task, why: step.why });
+    else {
+      result.starts.push({ task: step.task, atSeconds: now });
+      running.set(step.task, now + secondsOf(step.task, provisioned));
     }
-    result.starts.push({ task: step.task, atSeconds: now });
-    running.set(step.task, now + secondsOf(step.task, provisioned));
   }
 }
 

@@ -23,11 +23,11 @@ export interface Job {
   isFirst: boolean;
 }
 
-/** A message from a worker to the command. Steps are numbered from 1. `inside` is the enclosing step, or 0 at the top level. */
+/** A message from a worker to the command. Steps are numbered from 1. `parentId` is the enclosing step, or 0 at the top level. */
 export type Report =
-  | { kind: 'step'; id: number; inside: number; title: string; stepId?: StepId | undefined }
+  | { kind: 'step'; id: number; parentId: number; title: string; stepId?: StepId | undefined }
   | { kind: 'step-ended'; id: number; failed: boolean }
-  | { kind: 'note'; inside: number; text: string }
+  | { kind: 'note'; parentId: number; text: string }
   | { kind: 'shared' }
   | { kind: 'finished'; run: FinishedRun }
   | { kind: 'failed'; error: SentError };

@@ -98,7 +98,7 @@ function relaySteps(progress: Progress): { show: (report: StepReport) => void; e
         openSteps.get(report.id)?.end(report.failed);
         return;
       }
-      const outer = openSteps.get(report.inside)?.inner ?? progress;
+      const outer = openSteps.get(report.parentId)?.inner ?? progress;
       if (report.kind === 'note') outer.note(report.text);
       else
         shown.push(

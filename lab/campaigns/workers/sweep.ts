@@ -1,10 +1,11 @@
 import { InterruptedError, messageOf } from '../../util/errors.ts';
-import { cellName, type Cell } from '../../stack/settings-grid.ts';
+import type { Cell } from '../../stack/settings-grid.ts';
 import type { Progress } from '../../util/progress.ts';
 import type { RunRecord } from '../../results/record.ts';
 import type { Repeat } from '../../run/fault-delay.ts';
 import { cannotComeUp } from '../../run/run-once.ts';
 import { runInParallel } from './side-by-side.ts';
+import { namedValues } from '../../util/counted.ts';
 
 /** The parameters and callbacks of a sweep. A "cell" is one combination of settings. */
 export interface SweepWork {
@@ -29,7 +30,7 @@ export interface SweepWork {
 export async function runSweep(work: SweepWork, progress: Progress, signal: AbortSignal): Promise<boolean> {
   const { cells, repeat, seed, jobs } = work;
   const labs = cells.map((cell, i) => {
-    const title = `${cellName(cell.at)} (${i + 1} of ${cells.length})`;
+    const title = `${namedValues(cell.at)} (${i + 1} of ${cells.length})`;
     return { cell, title, runsLeft: repeat, running: 0, state: 'new' };
   });
   const removeLab = async (lab: (typeof labs)[number], labProgress: Progress): Promise<void> => {

@@ -24,11 +24,12 @@ export async function work(load: Load): Promise<void> {
   if (job === undefined) return;
   const stopTimedOut = once(signal, 'abort').then(() => pause(stopLimitMs / 2, undefined, { ref: false }));
   const provider = qemuProvider({ ...job.provider, home: job.spec.home });
-  /** While this is 0, another command may hold the cluster's lock, so the cleanup below must not destroy the cluster. */
+  /** Above 0, this worker may destroy the cluster, because `runOnce` takes the cluster's lock before its first progress step. */
   let stepsStarted = 0;
   const run = async (): Promise<void> => {
     const { home, name } = job.spec;
     const { stack, scenario } = await load(job, signal);
+    // The first job for a cluster builds it, and shares its snapshot. Later jobs copy that.
     if (!job.isFirst) await copyFrozen(name, job.shared, home);
     const share = async (): Promise<void> => {
       await copyFrozen(name, home, job.shared);
@@ -72,15 +73,15 @@ function sendFailure(error: unknown): Promise<unknown> {
   });
 }
 
-function progressSentToParent(nextId: () => number, inside = 0): Progress {
+function progressSentToParent(nextId: () => number, parentId = 0): Progress {
   return {
-    note: (text) => void send({ kind: 'note', inside, text }),
-    step: async (title, inner, stepId) => {
-      const id = nextId();
+    note: (text) => void send({ kind: 'note', parentId, text }),
+    step: async (title, body, stepId) => {
+      const id = nextId(); // Numbers this step, whereas the optional `stepId` names its kind.
       let failed = true;
-      void send({ kind: 'step', id, inside, title, stepId });
+      void send({ kind: 'step', id, parentId, title, stepId });
       try {
-        const value = await inner(progressSentToParent(nextId, id));
+        const value = await body(progressSentToParent(nextId, id));
         failed = false;
         return value;
       } finally {

@@ -96,8 +96,7 @@ async function reset(context: CliContext, { folder, name, options }: BaselineReq
 function chosenCells(name: string | undefined, { cells }: Baseline): [string, Baseline['cells'][string]][] {
   const all = Object.entries(cells);
   if (name === undefined) return all;
-  const chosen = all.filter(([cell]) => cell === name);
-  if (chosen.length > 0) return chosen;
+  if (Object.hasOwn(cells, name)) return all.filter(([cell]) => cell === name);
   throw new UsageError(
     `no runs of cell ${inQuotes(name)} are accepted`,
     all.length === 0

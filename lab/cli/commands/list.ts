@@ -56,10 +56,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         );
       // LAB_STACK is a default for commands; it does not filter the list of runs.
       const named = stackArg ?? (command.getOptionValueSource('stack') === 'cli' ? options.stack : undefined);
-      const ownStack =
-        topic === 'runs' && named !== undefined && isPath(named)
-          ? (await (await import('../load/own-stack.ts')).stackFrom(named, context)).stack.name
-          : undefined;
+      const isOwn = topic === 'runs' && named !== undefined && isPath(named);
+      const ownStack = isOwn ? (await loadStack(context, named)).name : undefined;
       const { scenario, night } = options;
       if (topic !== 'runs' && (scenario !== undefined || night !== undefined || options.rebuild === true))
         throw new UsageError(

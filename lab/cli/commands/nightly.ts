@@ -59,7 +59,7 @@ function nightlyCommand(subcommand: Subcommand) {
         .choices(listFormats)
         .default('text' as const),
     )
-    .option('--shards <n>', 'number of jobs for --format github or gitlab (default: one for each stack)')
+    .option('--shards <n>', 'number of jobs for --format github or gitlab (default: one for each cluster)')
     .addOption(notifyOption)
     .addOption(configuredOutOption);
 }

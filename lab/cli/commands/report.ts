@@ -1,5 +1,6 @@
 import { Option } from '@commander-js/extra-typings';
 import { resolve } from 'node:path';
+import { z } from 'zod';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import { counted } from '../../util/counted.ts';
@@ -12,6 +13,8 @@ import { isNonRunEntry, latestRun, readRuns, runsIn, noRuns, judgedAgain } from 
 import { writeSweepReports, printSweep, writeReports } from '../results/run-reports.ts';
 import { regenerateNightReports, mergeAndPrint } from '../nights/print-night.ts';
 import { checkedUrl, readNightConfig } from '../../campaigns/nightly/config.ts';
+import { readOrEmpty } from '../../util/files.ts';
+import { validJson } from '../../util/strict-schema.ts';
 import { examplesText } from '../help.ts';
 import type { FinishedRun } from '../../run/run-once.ts';
 
@@ -138,13 +141,14 @@ async function reportSweep(
   const readable = await readRuns(context, folder, runs[at] ?? []);
   const judgedRuns = readable.map(({ record, directory }) => ({ record: judgedAgain(record), directory }));
   const records = judgedRuns.map(({ record }) => record);
-  // Expect the planned number of repeats (`blow.of`) for each combination of settings. A combination without any record goes unnoticed.
+  // An older sweep.json lacks `plannedRuns`. Then expect the planned repeats (`blow.of`) for each combination that has a record.
+  const stored = validJson(z.object({ plannedRuns: z.int() }), readOrEmpty(resolve(folder, 'sweep.json')));
   const combinations = new Set(records.map(({ settings }) => JSON.stringify(settings))).size;
-  const missing =
-    Math.max(runs[at]?.length ?? 0, combinations * (records[0]?.blow?.of ?? 1)) - records.length;
+  const planned = stored?.plannedRuns ?? combinations * (records[0]?.blow?.of ?? 1);
+  const missing = Math.max(runs[at]?.length ?? 0, planned) - records.length;
   if (missing > 0) printNote(context, `note: the sweep lacks at least ${counted(missing, 'run')}`);
-  printSweep(context, options, folder, records);
-  await writeSweepReports(context, folder, records);
+  printSweep(context, options, folder, records, planned);
+  await writeSweepReports(context, folder, records, planned);
   if (options.reports !== undefined)
     await writeReports(context, { ...options, out: folder }, judgedRuns, missing);
   return exitCodeOf(records, missing);

@@ -108,7 +108,9 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           );
           finished[cells.indexOf(cell) * repeat + timing.run - 1] = record;
           earlier.push(record);
-          await (reportWritten = reportWritten.then(() => writeSweepReports(context, folder, records())));
+          await (reportWritten = reportWritten.then(() =>
+            writeSweepReports(context, folder, records(), runs),
+          ));
           return record;
         },
         shouldKeepLab: options.keepFailed === true ? isWorthKeeping : undefined,
@@ -126,7 +128,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
           if (isKept && options.quiet !== true) note(keptClusterHelp(spec));
         });
       } finally {
-        if (records().length > 0) printSweep(context, options, folder, records());
+        if (records().length > 0) printSweep(context, options, folder, records(), runs);
       }
       context.exitWith(exitCodeOf(records()));
     });

@@ -118,7 +118,7 @@ export async function loadStack(file: string, exported?: OwnExports): Promise<St
   const stack = checkedExport(file, 'stack', exported ?? (await ownExports(file)), StackShape) as Stack;
   rememberStackFile(stack.name, file);
   for (const each of stack.editions) {
-    const problems = problemsOf(file, stack, each);
+    const problems = problemsOf(stack, each);
     if (problems.length > 0)
       throw invalidFile(file, `the ${each} edition of ${stack.name} is not valid`, problems);
   }
@@ -126,7 +126,7 @@ export async function loadStack(file: string, exported?: OwnExports): Promise<St
 }
 
 /** Returns the contradictions in an edition of a stack. */
-function problemsOf(file: string, stack: Stack, edition: Edition): string[] {
+function problemsOf(stack: Stack, edition: Edition): string[] {
   let currentCall = 'settings';
   try {
     const defaults = Object.fromEntries(stack.settings.map((each) => [each.name, each.defaults[edition]]));
@@ -149,7 +149,7 @@ function problemsOf(file: string, stack: Stack, edition: Edition): string[] {
     return problems;
   } catch (error) {
     const place = error instanceof LabError ? undefined : placeOf(error);
-    const where = place === undefined || place === file ? '' : ` (${place})`;
+    const where = place === undefined ? '' : ` (${place})`;
     return [`${currentCall}: ${messageOf(error)}${where}`];
   }
 }

@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { combinedHostError } from '../../machines/host/candidates.ts';
@@ -19,6 +18,7 @@ import { vagrantCandidates } from '../labs/candidates.ts';
 import { providerSettings, type LabConfig } from '../labs/config.ts';
 import { openProvider } from '../registry.ts';
 import { withProgress } from '../terminal/progress.ts';
+import { shortHash } from '../../util/short-hash.ts';
 
 const name = 'lab-audit';
 const cacheLifetimeMs = 30 * 86_400_000;
@@ -78,7 +78,7 @@ export async function withMachineTools<T>(
     });
   const tools = toolsThrough(async (command, input) => {
     const key = JSON.stringify([twinSystem.image.suite, command, input]);
-    const file = join(folder, `${createHash('sha256').update(key).digest('hex')}.json`);
+    const file = join(folder, `${shortHash(key, 64)}.json`);
     const line = ['unshare', ...inNamespaces('/mnt', command)].map(shellQuote).join(' ');
     return await (queue = queue.then(async () => {
       const cached = await readIfExists(file);

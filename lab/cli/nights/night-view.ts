@@ -45,7 +45,15 @@ export function nightView(options: NightViewOptions): NightDisplay {
     };
   const screen = openScreen({ ...options, style }, () => head());
   const { line, paint, nowMs } = screen;
-  const states = statesOf(night);
+  const states = new Map(
+    night.cells.map(({ key, repeats }) => [key, new Array<RepeatState>(repeats).fill('pending')]),
+  );
+  const mark = (key: string, repeat: number, state: RepeatState): void => {
+    const row = states.get(key);
+    if (row !== undefined) row[repeat - 1] = state;
+  };
+  // In a resumed night, show earlier runs as `measured` rather than pass or fail, because `attempts` stores no verdicts.
+  for (const { cell, repeat, outcome } of night.attempts) mark(cell, repeat, outcome);
   const running = new Map<Task, Row>();
   let pending: readonly Task[] = [];
   const timeLeft = (): string => {
@@ -66,17 +74,13 @@ export function nightView(options: NightViewOptions): NightDisplay {
     ...matrixLines(night.cells, (cell) => states.get(cell.key) ?? [], stream.columns ?? 80),
     '',
   ];
-  const mark = ({ cell, repeat }: Task, state: RepeatState): void => {
-    const row = states.get(cell.key);
-    if (row !== undefined) row[repeat - 1] = state;
-  };
 
   return {
     pending: (tasks) => {
       pending = tasks;
     },
     begun: (task, attempt) => {
-      mark(task, 'running');
+      mark(task.cell.key, task.repeat, 'running');
       const { runSeconds } = task.cell.estimate;
       const row = { text: titleOf(task, attempt), startedMs: nowMs(), expectedMs: runSeconds * 1000 };
       running.set(task, row);
@@ -101,7 +105,7 @@ export function nightView(options: NightViewOptions): NightDisplay {
       ),
     ended: (task, attempt, result) => {
       const state = result.outcome === 'infrastructure' ? 'infrastructure' : result.verdict;
-      mark(task, state);
+      mark(task.cell.key, task.repeat, state);
       const row = running.get(task);
       const tookMs = nowMs() - (row?.startedMs ?? nowMs());
       running.delete(task);
@@ -113,7 +117,7 @@ export function nightView(options: NightViewOptions): NightDisplay {
       line(style === 'plain' ? text : `${symbol} ${text}`);
     },
     leftOut: (task, why) => {
-      mark(task, 'left-out');
+      mark(task.cell.key, task.repeat, 'left-out');
       line(printable(`${titleOf(task, 1)}: skipped: ${why}`));
     },
     note: (text) => {
@@ -121,18 +125,6 @@ export function nightView(options: NightViewOptions): NightDisplay {
     },
     end: screen.end,
   };
-}
-
-function statesOf({ cells, attempts }: Pick<Night, 'cells' | 'attempts'>): Map<string, RepeatState[]> {
-  const states = new Map(
-    cells.map(({ key, repeats }) => [key, new Array<RepeatState>(repeats).fill('pending')]),
-  );
-  // In a resumed night, show earlier runs as `measured` rather than pass or fail, because `attempts` stores no verdicts.
-  for (const { cell, repeat, outcome } of attempts) {
-    const row = states.get(cell);
-    if (row !== undefined) row[repeat - 1] = outcome;
-  }
-  return states;
 }
 
 function titleOf({ cell, repeat }: Task, attempt: number): string {

@@ -51,8 +51,7 @@ export function newestSeries<Run extends Series>(runs: readonly Run[]): Run[][] 
     const key = [run.stack, run.edition, run.scenario].join(' ');
     const series = newest.get(key) ?? [];
     const [first] = series;
-    const isRepeat =
-      first !== undefined && run.seed !== null && first.seed === run.seed && sameLab(first, run);
+    const isRepeat = run.seed !== null && first?.seed === run.seed && sameLab(first, run);
     newest.set(key, isRepeat ? [...series, run] : [run]);
   }
   return [...newest.values()];

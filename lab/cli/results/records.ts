@@ -28,8 +28,8 @@ export async function runsIn(results: string): Promise<string[]> {
  * @throws UsageError for an unknown run, suggesting similar ids; InfrastructureError if the record is invalid
  */
 export async function readRun(cwd: string, results: string, run: string): Promise<FinishedRun> {
-  const candidates = [resolve(results, run), resolve(cwd, run)].flatMap((path) =>
-    path.endsWith('.json') ? [path] : [join(path, 'record.json')],
+  const candidates = [resolve(results, run), resolve(cwd, run)].map((path) =>
+    path.endsWith('.json') ? path : join(path, 'record.json'),
   );
   for (const file of candidates)
     if ((await stat(file).catch(() => undefined))?.isFile() === true) {

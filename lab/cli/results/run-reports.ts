@@ -44,15 +44,17 @@ export async function writeReports(
       record,
       page: relative(folder, join(directory, 'report.html')).split(sep).join('/'),
     }));
-    try {
-      await makeFolder(folder);
-      for (const { file, render } of formats)
+    let isComplete = true;
+    // Try every format, so that one failure does not leave the reports of an earlier command in place.
+    for (const { file, render } of formats)
+      try {
+        await makeFolder(folder);
         await replaceOwnFile(join(folder, file), render(listed, missing), isLabReport);
-      return true;
-    } catch (error) {
-      printNote(context, `note: the reports could not be written to ${folder}: ${messageOf(error)}`);
-      return false;
-    }
+      } catch (error) {
+        printNote(context, `note: ${file} could not be written to ${folder}: ${messageOf(error)}`);
+        isComplete = false;
+      }
+    return isComplete;
   };
   const results = resolve(context.cwd, options.out);
   const hasPage = runs.length > 1 && (await write(results, allFormats.slice(0, 1)));
@@ -66,11 +68,12 @@ export async function writeSweepReports(
   context: CliContext,
   folder: string,
   records: readonly RunRecord[],
+  plannedRuns: number,
 ): Promise<void> {
   try {
     const sweep = sweepOf(records);
     await replaceFile(join(folder, 'sweep.html'), renderSweepHtml(sweep));
-    await replaceFile(join(folder, 'sweep.json'), `${JSON.stringify(sweep, null, 2)}\n`);
+    await replaceFile(join(folder, 'sweep.json'), `${JSON.stringify({ ...sweep, plannedRuns }, null, 2)}\n`);
   } catch (error) {
     printNote(context, `note: cannot write the report of the sweep: ${messageOf(error)}`);
   }
@@ -81,9 +84,10 @@ export function printSweep(
   options: GlobalOptions,
   folder: string,
   records: readonly RunRecord[],
+  plannedRuns: number,
 ): void {
   const sweep = sweepOf(records);
-  if (options.json === true) printJson(context, sweep);
+  if (options.json === true) printJson(context, { ...sweep, plannedRuns });
   else {
     printColoured(context, renderSweep(sweep, layoutOf(context, options)));
     print(context, `Report: ${displayPath(context, join(folder, 'sweep.html'))}`);

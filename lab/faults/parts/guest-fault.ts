@@ -1,4 +1,4 @@
-import { defaultTtlMs, type Fault, type FaultContext, type FaultTimeLimits } from '../../fault.ts';
+import { defaultTtlMs, type Fault, type FaultTimeLimits } from '../../fault.ts';
 import { InfrastructureError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { untilOutput, type OutputCheck } from './node-polling.ts';
@@ -51,9 +51,12 @@ export function guestFault(
     ttlMs,
     healsInside: true, // Healing runs commands on the node, so a node that is off must be booted first.
 
-    inject: async (context) => {
-      const { lab, node, signal } = context;
-      if (mustRun !== undefined) await ensureRunning(context, mustRun);
+    inject: async ({ lab, node, signal }) => {
+      if (mustRun !== undefined) {
+        const { status } = await lab.machine(node).exec(mustRun.command, { signal, allowFailure: true });
+        const hint = 'lab status --health shows what runs where';
+        if (status !== 0) throw new InfrastructureError(`${mustRun.what} is not running on ${node}`, hint);
+      }
       const script = `${readBootId}; echo "$boot"\n${injectScript({ id, inject, heal, ttlMs })}`;
       const { stdout } = await lab.machine(node).exec(script, { timeoutMs: 60_000, signal });
       bootIds.set(node, stdout.split('\n')[0] ?? '');
@@ -86,16 +89,4 @@ export function guestFault(
       await untilOutput(context, healedOrRebooted(context.node));
     },
   };
-}
-
-async function ensureRunning(
-  { lab, node, signal }: FaultContext,
-  { what, command }: NonNullable<GuestFault['mustRun']>,
-): Promise<void> {
-  const { status } = await lab.machine(node).exec(command, { signal, allowFailure: true });
-  if (status !== 0)
-    throw new InfrastructureError(
-      `${what} is not running on ${node}`,
-      'lab status --health shows what runs where',
-    );
 }

@@ -50,12 +50,8 @@ async function resumeOrBoot(lab: Lab, node: string, signal: AbortSignal): Promis
     return [`resumed ${node}`];
   }
   if (state === 'running') {
-    const answers = await lab
-      .machine(node)
-      .exec('true', { timeoutMs: 10_000, signal })
-      .then(() => true)
-      .catch(() => false);
-    if (answers) return [];
+    const answer = lab.machine(node).exec('true', { timeoutMs: 10_000, signal });
+    if (await answer.catch(() => false)) return [];
   }
   const halted = state === 'running' && (await lab.console(node, 1)).trimEnd().endsWith('System halted');
   // Powering on resets a running node, so do not do that to a node that may simply be booting.

@@ -135,12 +135,10 @@ function connectCommands(node: string, path: string, onClose: () => void): Conne
     return entry.channel;
   };
   return {
-    ready: ready.then(() => ({
-      run: (command, attach) => {
-        attach(start(command));
-        return Promise.resolve();
-      },
-    })),
+    ready,
+    run: (command, attach) => {
+      attach(start(command));
+    },
     end: () => {
       cause = 'the connection was closed';
       socket.destroy();

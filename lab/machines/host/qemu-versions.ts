@@ -37,7 +37,11 @@ const requiredFeatures = {
 export async function ensureQemuParts(): Promise<void> {
   const missing = await Promise.all(
     Object.entries(requiredFeatures).map(async ([option, names]) => {
-      const { output } = await runProgram(qemuProgram(), [option, 'help'], { timeoutMs: 20_000 });
+      const { output, succeeded, how } = await runProgram(qemuProgram(), [option, 'help'], {
+        timeoutMs: 20_000,
+      });
+      if (!succeeded)
+        throw new HostError(`${qemuProgram()} ${option} help ${how}: ${output}`, 'reinstall QEMU');
       return names
         .filter((name) => !new RegExp(`^(?:name ")?${name}(?:["\\s]|$)`, 'm').test(output))
         .map((name) => `${option} ${name}`);

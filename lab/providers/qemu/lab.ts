@@ -16,7 +16,7 @@ import { acceleratorName } from './arguments.ts';
 import { continueLoaded, createOverlay, quitMachine, saveState, sshPort, startMachine } from './machine.ts';
 import { fabricSockets, machineSockets, nodeFiles } from './paths.ts';
 import { machineSpec, type LabPlace } from './place.ts';
-import { endMachine, killNow, processesIn, runningPid } from './process.ts';
+import { endMachine, killNow, processesIn, runningMachinePid } from './process.ts';
 import { connectQmp, runState, type Qmp } from '../../machines/qmp.ts';
 import { makeFolder } from '../../util/make-folder.ts';
 import { nodeNamed } from '../../machines/topology.ts';
@@ -62,6 +62,7 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
       reportBroken(`${node} ended unexpectedly; last lines of its console:\n${await lastLines(node, 15)}`);
     });
   };
+  const pidOf = (node: string) => runningMachinePid(runtime, nodeNamed(topology.nodes, node).name);
   const connecting = new Map<string, Promise<Qmp>>();
   const monitorOf = async (node: string): Promise<Qmp> => {
     const connected = monitors.get(node);
@@ -71,10 +72,9 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
     return await opening;
   };
   const connectMonitor = async (node: string): Promise<Qmp> => {
-    const spec = machineSpec(place, node);
-    if ((await runningPid(spec.files.pidFile, spec.files.qmp)) === undefined)
+    if ((await pidOf(node)) === undefined)
       throw new InfrastructureError(`${node} is not running`, 'run lab up');
-    const qmp = await connectQmp(spec.files.qmp, node);
+    const qmp = await connectQmp(machineSockets(runtime, node).qmp, node);
     watch(node, qmp);
     return qmp;
   };
@@ -94,13 +94,12 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
   const machine = (node: string): RemoteMachine => nodeNamed(machines, node);
   const powerOff = async (node: string): Promise<void> => {
     mayBeDown.add(node);
-    const spec = machineSpec(place, node);
-    const pid = await runningPid(spec.files.pidFile, spec.files.qmp);
+    const pid = await pidOf(node);
     if (pid !== undefined) await killNow(pid);
     const qmp = monitors.get(node);
     monitors.delete(node);
     qmp?.close();
-    await endMachine(spec.files);
+    await endMachine(machineSockets(runtime, node));
     machine(node).setAway('its power is off');
   };
   /** Returns the current date on another machine. `node` boots with this date, so that its clock is not behind the others. */
@@ -142,8 +141,7 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
       watch(node, qmp);
     },
     powerState: async (node) => {
-      const spec = machineSpec(place, node);
-      if ((await runningPid(spec.files.pidFile, spec.files.qmp)) === undefined) return 'off';
+      if ((await pidOf(node)) === undefined) return 'off';
       const status = await runState(await monitorOf(node));
       if (status === 'running') return 'running';
       // QEMU reports `prelaunch` for a node that was powered off by fencing.

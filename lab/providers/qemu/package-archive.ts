@@ -75,7 +75,7 @@ export async function packageArchive(
       (each) => `deb [signed-by=${keyring}] ${withoutLogin(each.url)} ${each.suite} main`,
     ),
     configuration,
-    logins: [...[...servers.values()].flatMap(loginOf), ...(await hostLogins(fsRoot))],
+    logins: [...new Set(repositories.flatMap(({ url }) => loginOf(url))), ...(await hostLogins(fsRoot))],
   };
 }
 
@@ -139,10 +139,8 @@ async function hostProxy(url: string, host: Host): Promise<string | undefined> {
 
 async function aptSetting(name: string, host: Host): Promise<string | undefined> {
   const output = await apt('apt-config', ['dump', '--format', '%f=%v%n', name], host);
-  const value = output
-    .split('\n')
-    .find((line) => line.startsWith(`${name}=`))
-    ?.slice(name.length + 1);
+  const line = output.split('\n').find((each) => each.startsWith(`${name}=`));
+  const value = line?.slice(name.length + 1);
   return value === '' ? undefined : value;
 }
 

@@ -135,10 +135,7 @@ export function openVagrantLab(setup: VagrantSetup, { checkEveryMs }: { checkEve
     reachable,
     console: lastLines,
     consoleBytes: (node) => consoleBytes(consoleFile(directory, node)),
-    shellAccess: (node) => {
-      const { host, port, user, privateKey, hostKey } = endpointOf(setup, node);
-      return Promise.resolve({ host, port, user, privateKey, hostKey });
-    },
+    shellAccess: (node) => Promise.resolve(accessTo(state, node)),
     snapshot: async (name, progress, signal) => {
       await progress.step('take a snapshot of all nodes', async () => {
         for (const each of machines) each.disconnect();
@@ -173,19 +170,14 @@ export function fenceConfigOf(setup: VagrantSetup): FenceConfig {
   };
 }
 
-function endpointOf(
-  { state, platform }: VagrantSetup,
-  node: string,
-): ShellAccess & Pick<SshEndpoint, 'algorithms'> {
-  const stored = state.nodes[node];
+function accessTo({ nodes, privateKey }: VagrantState, node: string): ShellAccess {
+  const stored = nodes[node];
   if (stored === undefined) throw new InfrastructureError(`vagrant.json does not list ${node}`);
-  return {
-    ...stored.ssh,
-    user: 'root',
-    privateKey: state.privateKey,
-    hostKey: stored.hostKey,
-    ...(platform.ssh === undefined ? {} : { algorithms: platform.ssh }),
-  };
+  return { ...stored.ssh, user: 'root', privateKey, hostKey: stored.hostKey };
+}
+
+function endpointOf({ state, platform }: VagrantSetup, node: string): ShellAccess & SshEndpoint {
+  return { ...accessTo(state, node), ...(platform.ssh && { algorithms: platform.ssh }) };
 }
 
 /** The file to which the hypervisor writes the serial console of a node. */

@@ -24,6 +24,7 @@ import { machineDefinitions } from './standalone/machines.ts';
 import { scriptsOf } from './standalone/scripts.ts';
 import { stagesOf, type Stage } from './standalone/stages.ts';
 import { variablesOf, withPlaceholders, type Variable } from './standalone/variables.ts';
+import { UsageError } from '../../util/errors.ts';
 import { shortHash } from '../../util/short-hash.ts';
 
 export interface StandaloneCluster {
@@ -49,6 +50,9 @@ export function standaloneFolder(
   cluster: StandaloneCluster,
 ): VagrantFolderFile[] {
   const { targets, secretNames } = cluster;
+  const helper = machines.topology.nodes.find(({ role }) => role === 'helper')?.name;
+  if (helper !== undefined)
+    throw new UsageError(`a standalone cluster cannot have the helper ${helper}`, 'start it with lab up');
   // Dummy secrets in the format that plans require. In the finished scripts, they are replaced with {{placeholders}}.
   const markers = secretNames.map((name) => [name, shortHash(name, 32)] as const);
   const original = withLifeCycle(cluster.plan(Object.fromEntries(markers)), targets);

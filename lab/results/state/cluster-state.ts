@@ -132,12 +132,12 @@ export function isResyncing({ replicas }: ServerState): boolean {
   );
 }
 
-/** Returns true if a server's replicas may lack a write that was acknowledged before `atMs`. */
-export function isBehind({ replicas }: ServerState, atMs: number): boolean {
+/** Returns true if a server's replicas may lack a write that was acknowledged before `atMs` (default: any write). */
+export function isBehind({ replicas }: ServerState, atMs = Infinity): boolean {
   return Object.values(replicas).some(({ behindSinceMs }) => behindSinceMs !== null && behindSinceMs < atMs);
 }
 
-export function isCurrent(server: ServerState, atMs: number): boolean {
+export function isCurrent(server: ServerState, atMs?: number): boolean {
   return !isBehind(server, atMs) && Object.values(server.replicas).every(hasUsableDisk);
 }
 
@@ -162,7 +162,7 @@ export function roleOf(server: ServerState): 'active' | 'primary' | 'standby' | 
 export function defectOf(server: ServerState): 'resyncing' | 'no disk' | 'old data' | undefined {
   if (isResyncing(server)) return 'resyncing';
   if (lacksDisk(server)) return 'no disk';
-  return roleOf(server) === 'standby' && !isCurrent(server, Infinity) ? 'old data' : undefined;
+  return roleOf(server) === 'standby' && !isCurrent(server) ? 'old data' : undefined;
 }
 
 export function stateInWords(server: ServerState): string {

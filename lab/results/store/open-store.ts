@@ -97,20 +97,19 @@ function contentsOf({ entries, unreadable }: Reconciled, notes: string[] = []): 
 async function add(folder: string, record: RunRecord, night: string | null): Promise<void> {
   await withIndexLock(folder, `adding ${record.id}`, async () => {
     const index = await readIndex(folder);
-    let { entries } = index;
+    let entries = [...index.entries.values()];
     if (index.damaged) {
       // Rebuild the index without this run first, so that this run gets the highest sequence number.
       const found = await reconcile(folder, { except: record.id });
       await persist(folder, found, { whole: true });
-      entries = new Map(found.entries.map((entry) => [entry.id, entry]));
+      entries = found.entries;
     }
-    let last = 0;
-    for (const { sequence } of entries.values()) last = Math.max(last, sequence);
+    const last = entries.reduce((max, { sequence }) => Math.max(max, sequence), 0);
     // If another process has already indexed this run's folder, reuse its sequence number.
-    const found = entries.get(record.id);
+    const found = entries.find(({ id }) => id === record.id);
     const entry = { sequence: found?.sequence ?? last + 1, ...summaryOf(record, night) };
     await writeSummaryFile(folder, entry);
-    if (found === undefined || found.night !== night) await appendToIndex(folder, [entry]);
+    if (found?.night !== night) await appendToIndex(folder, [entry]);
   });
 }
 

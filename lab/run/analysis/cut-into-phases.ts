@@ -118,7 +118,9 @@ function endingOf(
 
   if (next !== undefined && next.atMs <= stall.endMs) {
     const again = earlier === undefined ? '' : `; also seen ${formatGap(from.atMs - first.atMs)} earlier`;
-    return { boundary: boundaryAt(next, stall), evidence: asEvidence(next) + again };
+    const offsetMs = Math.min(Math.round(next.atMs - stall.startMs), endOf(stall).offsetMs);
+    const boundary = { offsetMs, atMs: next.atMs, uncertaintyMs: next.uncertaintyMs };
+    return { boundary, evidence: asEvidence(next) + again };
   }
   if (earlier !== undefined) {
     const since =
@@ -137,11 +139,6 @@ function endingOf(
     boundary: null,
     evidence: `${asEvidence(first)}, but ${formatGap(first.atMs - stall.endMs)} after the stall`,
   };
-}
-
-function boundaryAt(event: TimelineEvent, stall: Stall): Boundary {
-  const offsetMs = Math.min(Math.round(event.atMs - stall.startMs), endOf(stall).offsetMs);
-  return { offsetMs, atMs: event.atMs, uncertaintyMs: event.uncertaintyMs };
 }
 
 export function asEvidence(event: TimelineEvent): string {

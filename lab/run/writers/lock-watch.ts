@@ -22,7 +22,7 @@ export type StartLockWatch = (
   at: { runStartMs: number; signal: AbortSignal },
 ) => Promise<LockWatch>;
 
-/** Long enough to outlast the grace period of a newly started server, which is 50 s by default for lockd. */
+/** How long to wait for the first lock, which a server delays while it is in its grace period. */
 const lockTimeoutMs = 75_000;
 const stopTimeoutMs = 3000;
 
@@ -41,7 +41,7 @@ export const startLockWatch: StartLockWatch = async (lab, workload, { runStartMs
     holder: first.name,
     contender: second?.name ?? null,
     takenMs: taken?.error === null ? taken.atMs : null,
-    refusal: taken?.error ?? null,
+    takeError: taken?.error ?? null,
     lastTry: null,
     released: null,
     tryAfterRelease: null,

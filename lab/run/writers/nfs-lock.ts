@@ -12,7 +12,7 @@ export interface LockFacts {
   mountOptions: string | null;
   takenMs: number | null;
   /** The errno name if taking the lock failed; null if it succeeded, or if there was no answer. */
-  refusal: string | null;
+  takeError: string | null;
   /** When the holder's program exited unexpectedly. */
   holderEndedMs: number | null;
   /** When the contender's program exited unexpectedly, e.g. because its client lost power. */
@@ -64,13 +64,13 @@ function grantedWhileHeld({ tries, takenMs, holderEndedMs, mountOptions }: LockF
 }
 
 function outcomeOf(facts: LockFacts, stolen: LockTry | undefined): Pick<NfsLock, 'outcome' | 'reason'> {
-  const { holder, takenMs, refusal, holderEndedMs, tries, lastTry, released, tryAfterRelease } = facts;
+  const { holder, takenMs, takeError, holderEndedMs, tries, lastTry, released, tryAfterRelease } = facts;
   const contender = facts.contender ?? 'another client';
   const unknown = (reason: string): Pick<NfsLock, 'outcome' | 'reason'> => ({ outcome: 'unknown', reason });
   const local = localLockOption(facts.mountOptions);
   if (local !== undefined)
     return { outcome: 'local', reason: `not held on the server: ${holder} mounts the export with ${local}` };
-  if (takenMs === null) return unknown(`${holder} did not get it: ${refusal ?? 'no answer came'}`);
+  if (takenMs === null) return unknown(`${holder} did not get it: ${takeError ?? 'no answer came'}`);
   if (stolen !== undefined)
     return {
       outcome: 'lost',

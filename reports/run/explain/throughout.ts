@@ -32,23 +32,18 @@ function holderSentences({ tenures: periods, durationMs, checks }: RunRecord): s
   if (watched.length === 0) return [];
   // ARP announcements add nothing to the row for the address, so they are shown only if two servers announce it at once.
   const shown = watched.filter((of) => of !== 'announcement' || overlaps.some((each) => each.of === of));
-  return [
-    ...shown.map((of) => {
-      const held = periods.filter((period) => period.of === of);
-      const several = new Set(held.map((each) => each.subject)).size > 1;
-      return `${holdingWords[of].title}: ${held.map((each) => spanOf(each, durationMs, several)).join(', ')}.`;
-    }),
-    ...(overlaps.length === 0
-      ? [
-          hasGaps
-            ? 'It is unknown whether the servers were ever active at the same time.'
-            : 'The servers were never active at the same time.',
-        ]
-      : overlaps.map(
-          ({ of, holders, fromMs, toMs }) =>
-            `${listed(holders)} both ${holdingWords[of].byTwo} for ${shortSeconds((toMs - fromMs) / 1000)}, from ${moment(fromMs)}.`,
-        )),
-  ];
+  const holdings = shown.map((of) => {
+    const held = periods.filter((period) => period.of === of);
+    const several = new Set(held.map((each) => each.subject)).size > 1;
+    return `${holdingWords[of].title}: ${held.map((each) => spanOf(each, durationMs, several)).join(', ')}.`;
+  });
+  const conflicts = overlaps.map(
+    ({ of, holders, fromMs, toMs }) =>
+      `${listed(holders)} both ${holdingWords[of].byTwo} for ${shortSeconds((toMs - fromMs) / 1000)}, from ${moment(fromMs)}.`,
+  );
+  if (conflicts.length > 0) return [...holdings, ...conflicts];
+  if (hasGaps) return [...holdings, 'It is unknown whether the servers were ever active at the same time.'];
+  return [...holdings, 'The servers were never active at the same time.'];
 }
 
 function spanOf({ node, subject, fromMs, toMs }: HoldingPeriod, endMs: number, several: boolean): string {
@@ -62,10 +57,7 @@ function lockSentences({ locks, events }: RunRecord): string[] {
   const words = { kept: 'was kept', lost: 'was lost', local: 'was local', unknown: 'could not be checked' };
   const since = takenMs === null ? '' : ` since ${moment(takenMs)}`;
   const refused = events.find((event) => event.kind === 'lock-not-reclaimed');
-  return [
-    `The file lock that ${holder ?? 'a client'} held${since} ${words[outcome]}: ${reason}.`,
-    ...(refused === undefined
-      ? []
-      : [`The kernel of ${refused.node ?? 'a client'} logged “${refused.text}”.`]),
-  ];
+  const result = `The file lock that ${holder ?? 'a client'} held${since} ${words[outcome]}: ${reason}.`;
+  if (refused === undefined) return [result];
+  return [result, `The kernel of ${refused.node ?? 'a client'} logged “${refused.text}”.`];
 }

@@ -61,6 +61,14 @@ describe('a fault that is injected by hand', () => {
     expect(life).to.deep.equal(['inject', 'heal', 'healed']);
   });
 
+  it('reports both errors if it can be neither proven nor healed', async () => {
+    const fails = (text: string) => () => Promise.reject(new Error(text));
+    const { fault } = rig({ proven: fails('no proof'), heal: fails('no answer') });
+    const options = { progress: heardProgress(), signal: never };
+    const error = await failureOf(injectManually(fakeLab().lab, fault, 'nfs01', options));
+    expect(error).to.include({ message: 'no proof; then: no answer', hint: 'run lab heal' });
+  });
+
   it('is healed if the command is interrupted, with a signal that has not fired', async () => {
     const controller = new AbortController();
     const signals: boolean[] = [];

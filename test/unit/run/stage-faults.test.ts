@@ -77,7 +77,7 @@ describe('the faults of the stage', () => {
 
   it('counts a fault as healed that something else has ended, and no other one', async () => {
     const told: string[] = [];
-    const { stage, result, noteCleared, texts } = await rig();
+    const { stage, result, noteEndedFaults, texts } = await rig();
     const ends = {
       rebooted: { ended: () => Promise.resolve('it rebooted') },
       fenced: { liftedByCluster: () => Promise.resolve('it was fenced') },
@@ -86,7 +86,7 @@ describe('the faults of the stage', () => {
       unknown: {},
     };
     for (const [name, end] of Object.entries(ends)) await stage.inject(toldFault(name, told, end), 'nfs01');
-    await noteCleared();
+    await noteEndedFaults();
     expect(result.faults.filter(({ healedAt }) => healedAt !== null).map(({ name }) => name)).to.deep.equal([
       'rebooted',
       'fenced',

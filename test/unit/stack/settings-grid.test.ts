@@ -1,8 +1,9 @@
 import { expect } from 'chai';
 import { UsageError } from '../../../lab/util/errors.ts';
-import { axesOf, cellName, cellsOf } from '../../../lab/stack/settings-grid.ts';
+import { axesOf, cellsOf } from '../../../lab/stack/settings-grid.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
+import { namedValues } from '../../../lab/util/counted.ts';
 
 const base = resolveSettings(heartbeatSarge, 'current', {});
 const cells = (...texts: string[]) => cellsOf(heartbeatSarge, 'current', {}, axesOf(heartbeatSarge, texts));
@@ -10,7 +11,7 @@ const cells = (...texts: string[]) => cellsOf(heartbeatSarge, 'current', {}, axe
 describe('a grid of settings', () => {
   it('has every combination once, the last setting changing first', () => {
     const grid = cells('deadtime=10,30', 'keepalive=1,2');
-    expect(grid.map((cell) => cellName(cell.at))).to.deep.equal([
+    expect(grid.map((cell) => namedValues(cell.at))).to.deep.equal([
       'deadtime=10 keepalive=1',
       'deadtime=10 keepalive=2',
       'deadtime=30 keepalive=1',

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { z } from 'zod';
 import { CellJudgement, Judgement, Rules } from '../../../results/judgement.ts';
 import type { RunRecord } from '../../../results/record.ts';
@@ -70,7 +70,7 @@ export async function readSources(store: Store): Promise<ReadSources> {
     ...unreadable,
     ...brokenNights.map(({ night, problem: why }) => ({ run: `nights/${night}`, problem: why })),
     ...(problem === null ? [] : [{ run: 'baseline.json', problem }]),
-  ].map((each) => ({ run: each.run, problem: each.problem.replaceAll(`${folder}/`, '') }));
+  ].map((each) => ({ run: each.run, problem: each.problem.replaceAll(folder + sep, '') }));
   const hasReport = (id: string): boolean => existsSync(join(folder, id, 'report.html'));
   const runsWithReport = new Set(runs.map(({ id }) => id).filter(hasReport));
   const sources = { runs, nights, baseline, unreadable: problems, earlierVerdicts: judged, runsWithReport };

@@ -6,6 +6,7 @@ import { isComparable, counterpart, stallsOf, type CellFigures } from './night-f
 import { median } from '../../../util/statistics.ts';
 import { counted } from '../../../util/counted.ts';
 import { changeText, secondsText } from './words.ts';
+import { highest } from '../../../results/figures.ts';
 
 type Phase = NonNullable<CellJudgement['phase']>;
 
@@ -46,19 +47,16 @@ function phaseText({ name, beforeSeconds, nowSeconds, governedBy }: Phase): stri
 
 /** The phase whose median grew or shrank most; null if none did. */
 function phaseThatChanged({ runs: now, history: before }: CellFigures, grew: boolean): Phase | null {
-  let most: Phase | null = null;
-  let largestChange = 0;
   const names = [...now, ...before].flatMap(({ phases }) => phases.map(({ name }) => name));
-  for (const name of new Set(names)) {
+  const phases = [...new Set(names)].flatMap((name) => {
     const [nowValues, beforeValues] = [secondsOf(now, name), secondsOf(before, name)];
-    if (nowValues.length === 0 || beforeValues.length === 0) continue;
+    if (nowValues.length === 0 || beforeValues.length === 0) return [];
     const [nowSeconds, beforeSeconds] = [median(nowValues), median(beforeValues)];
-    const moved = grew ? nowSeconds - beforeSeconds : beforeSeconds - nowSeconds;
-    if (moved <= largestChange) continue;
-    largestChange = moved;
-    most = { name, beforeSeconds, nowSeconds, governedBy: governedBy(now, name) };
-  }
-  return most;
+    return { name, beforeSeconds, nowSeconds, governedBy: governedBy(now, name) };
+  });
+  const moved = (phase: Phase): number => (grew ? 1 : -1) * (phase.nowSeconds - phase.beforeSeconds);
+  const most = highest(phases, moved);
+  return most !== undefined && moved(most) > 0 ? most : null;
 }
 
 /** A phase that did not occur in a run took no time. One that was not observed is left out. */
@@ -182,8 +180,7 @@ function differencesOf(now: RunSummary, before: RunSummary | undefined, rules: R
   return timesOf(now).flatMap(({ name, isStall, seconds }) => {
     const was = earlier.get(name) ?? null;
     if (inMs(seconds) === inMs(was)) return [];
-    const way =
-      isStall && seconds !== null && was !== null ? changeOf([seconds], [was], rules).way : ('same' as const);
+    const way = isStall && seconds !== null && was !== null ? changeOf([seconds], [was], rules).way : 'same';
     return [{ name, isStall, now: seconds, before: was, way }];
   });
 }

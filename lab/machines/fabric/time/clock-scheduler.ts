@@ -131,15 +131,15 @@ export function startClockScheduler({ quantumNs, clockUsers, collect, log }: Opt
   };
   const readyGuests = (): GuestClock[] => [...guests.values()].filter(({ state }) => state === 'at gate');
   /**
-   * The value of `changes` in the last round; undefined if a guest has just sent something or a timer has fired. Solo rounds are
-   * allowed only while this equals `changes`, because otherwise a `lab` command may be about to stop the clock.
+   * A lone busy machine may run ahead ("solo rounds") only if nothing has just happened that could make `lab` stop the clock.
+   * So remember `changes` after each round without guest output or timers, and check later that it is still the same.
    */
   let changesAtQuietRound: number | undefined;
 
   /**
-   * Runs one round: every machine that has work before `endNs` runs until one quantum after the earliest such work.
+   * Runs one round: skips to the earliest pending work, and runs the busy machines for one quantum, at most until `endNs`.
    * @param seen the value of `changes` at the time when `endNs` was determined
-   * @param paceNs the latest time at which a round may begin. This limit depends on the host's speed, so it must not shorten a round.
+   * @param paceNs the latest time at which a round may begin. It never shortens a round, or runs would depend on the host's speed.
    */
   const step = async (endNs: number, seen: number, paceNs = Infinity): Promise<void> => {
     for (let timer = timers.first(); timer !== undefined && timer.atNs <= nowNs; timer = timers.first()) {
@@ -197,8 +197,7 @@ export function startClockScheduler({ quantumNs, clockUsers, collect, log }: Opt
       if (endNs === undefined) {
         pace = undefined;
         if (!(await changeSince(seen, serveAfterMs))) await serve(seen);
-        // Poll all sockets again, to read any data that was sent before the change but arrived after its socket was polled.
-        // Repeat if another change arrives meanwhile.
+        // Before the clock restarts, drain all sockets, so that earlier data is handled first. Repeat after any further change.
         for (let last; last !== changes;) {
           last = changes;
           await pollAgain();

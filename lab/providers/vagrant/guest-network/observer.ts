@@ -32,7 +32,7 @@ export function guestObserver(
 ): Pick<LabNetwork, 'observe' | 'lastFrameFromMs'> & { close(): void } {
   /** The time of the last frame, under the keys `<node>` and `<node> <network>`. */
   const lastFrames = new Map<string, number>();
-  const observations = new Set<{ stop(): Promise<void> }>();
+  const observations = new Set<() => Promise<void>>();
   let startingCapture: Promise<unknown> | undefined;
 
   const noteFrame = (node: string, network: string, atMs: number): void => {
@@ -43,14 +43,12 @@ export function guestObserver(
     const filter = filterSchema.safeParse(given);
     if (!filter.success) throw new UsageError(`invalid filter: ${schemaProblems(filter.error).join('; ')}`);
     const captures = await startCaptures(requestsFor(guests, filter.data, report, noteFrame));
-    const listening = {
-      stop: async () => {
-        observations.delete(listening);
-        await awaitAll(captures.map((capture) => capture.stop()));
-      },
+    const stop = async (): Promise<void> => {
+      observations.delete(stop);
+      await awaitAll(captures.map((capture) => capture.stop()));
     };
-    observations.add(listening);
-    return listening;
+    observations.add(stop);
+    return { stop };
   };
 
   return {
@@ -65,7 +63,7 @@ export function guestObserver(
       return lastFrames.get(network === undefined ? node : `${node} ${network}`) ?? null;
     },
     close: () => {
-      for (const listening of observations) listening.stop().catch(() => undefined);
+      for (const stop of observations) stop().catch(() => undefined);
     },
   };
 }

@@ -32,49 +32,55 @@ const becameMaster: Describer = ({ node, atMs }, run) => {
   const isPreempting = nextMs(run, atMs - 100, { shows: 'outranked' }) < atMs + 100;
   // If the twin's clients only connect and do not write, treat an accepted connection as proof that the service is up.
   const servedKind = run.twin?.writes === false ? 'connection-accepted' : 'service-holder';
+  // The clients wait until `toMs`, when the new master serves them or steps down.
   const toMs = nextMs(run, atMs, { kind: servedKind }, { kind: ['became-backup', 'first-reply'], node });
   const timer = hasTimedOut && !isPreempting ? settingOf(run, ['advert_int'], '1') : undefined;
   const setting = timer && inFilesOf(run, node, timer);
-  const later = stateAt(run, Math.min(toMs, atMs + longWaitMs));
-  const own = later.servers[node]?.addresses ?? [];
-  const otherMaster = runningServers(later, ({ addresses }) =>
+  const afterWait = stateAt(run, Math.min(toMs, atMs + longWaitMs));
+  const own = afterWait.servers[node]?.addresses ?? [];
+  const otherMaster = runningServers(afterWait, ({ addresses }) =>
     addresses.some((each) => own.includes(each)),
   ).find((name) => name !== node);
   if (otherMaster !== undefined && toMs - atMs > 1000) {
-    const text = `${node} accepts no advertisements from ${otherMaster} and becomes a second master`;
+    const text = `${node} gets no valid advertisements from ${otherMaster} and becomes a second master`;
     const quotes = quotesOf(run, undefined, [lastTriggerMs(run, atMs), atMs + 1000]);
     const otherAnnounces: Pattern = { kind: 'address-announcer', node: otherMaster };
     const untilMs = nextMs(run, atMs + 1000, { kind: 'address-removed' }, otherAnnounces);
     const waits = [{ fromMs: atMs, toMs: untilMs, because: text }];
-    const hint = `check the network, the firewall, virtual_router_id, version, authentication and ${setting ?? 'advert_int'}`;
-    return [{ text, category: 'serious', setting: hint, quotes, waits }];
+    const settingsToCheck = `check that keepalived runs there, the network, the firewall, virtual_router_id, version, authentication and ${setting ?? 'advert_int'}`;
+    return [{ text, category: 'serious', setting: settingsToCheck, quotes, waits }];
   }
   const master = { text: `${node} becomes master`, category: 'step', setting } as const;
   // Blame the service only if it refuses connections or its disk is not mounted. Otherwise the network may be at fault.
   const isUnready =
     nextMs(run, atMs, { kind: 'connection-refused', node }) < toMs ||
-    (run.twin?.noDisk !== true && later.servers[node]?.mounted === false);
+    (run.twin?.noDisk !== true && afterWait.servers[node]?.mounted === false);
   if (toMs - atMs < longWaitMs || !isUnready) return [master];
-  const holder = runningServers(later, isPrimary).find((name) => name !== node);
+  const oldPrimary = runningServers(afterWait, isPrimary).find((name) => name !== node);
   const text =
-    holder === undefined
+    oldPrimary === undefined
       ? `${node} serves no client ${toMs === Infinity ? 'although it is' : `for ${inSeconds(toMs - atMs)} after it becomes`} master`
-      : `DRBD on ${holder} stays primary, so ${node} cannot promote it`;
+      : `DRBD on ${oldPrimary} stays primary, so ${node} cannot promote it`;
   // If DRBD was promoted quickly, quote only what was logged afterwards. `resource: 'any'` includes messages that are not errors.
   const promotedMs = nextMs(run, atMs, { kind: 'promoted', node });
   const fromMs = promotedMs < atMs + longWaitMs ? promotedMs : atMs - 2 * longWaitMs;
-  const quotes = quotesOf(run, holder ?? node, [fromMs, toMs - 100], holder ? {} : { resource: 'any' });
-  const category = toMs - atMs > 3 * longWaitMs || holder !== undefined ? 'trouble' : 'step';
+  const quotes = quotesOf(
+    run,
+    oldPrimary ?? node,
+    [fromMs, toMs - 100],
+    oldPrimary ? {} : { resource: 'any' },
+  );
+  const category = toMs - atMs > 3 * longWaitMs || oldPrimary !== undefined ? 'trouble' : 'step';
   const startScript = citeLines(run, /^notify(?:_master)? /, node) ?? 'the notify_master script';
-  const likelyCause =
-    holder === undefined
+  const suspectSetting =
+    oldPrimary === undefined
       ? (matchingTimers(run, atMs, toMs, node) ?? startScript)
-      : stopScriptOf(run, holder, atMs);
+      : stopScriptOf(run, oldPrimary, atMs);
   const demoted = after(run, atMs + 1000, (each) => each.kind === 'demoted' && each.node !== node);
   // Count only real demotions: `drbdsetup events2` prints `change` for those, and `exists` for the initial state.
-  const isNewRole = demoted?.drbd?.['change'] === 'change';
-  const isLate =
-    demoted !== undefined && demoted.atMs < Math.min(toMs, nextMs(run, atMs, { kind: 'promoted' }));
+  const delayedPromotion =
+    demoted?.drbd?.['change'] === 'change' &&
+    demoted.atMs < Math.min(toMs, nextMs(run, atMs, { kind: 'promoted' }));
   const demotionText = `DRBD on ${demoted?.node ?? ''} becomes secondary; until now, ${node} could not promote it`;
   // Show the mount, so that users see whether the script hung before or after it.
   const mountedMs = nextMs(run, atMs, { kind: 'mounted', node });
@@ -83,12 +89,12 @@ const becameMaster: Describer = ({ node, atMs }, run) => {
     ...(mountedMs < toMs
       ? [{ atMs: mountedMs, text: `${node} mounts the disk`, category: 'step' } as const]
       : []),
-    ...(isLate && isNewRole ? [{ atMs: demoted.atMs, text: demotionText, category } as const] : []),
+    ...(delayedPromotion ? [{ atMs: demoted.atMs, text: demotionText, category } as const] : []),
     {
       atMs: atMs + 1,
       text,
       category,
-      setting: likelyCause,
+      setting: suspectSetting,
       quotes,
       waits: [{ fromMs: atMs, toMs, because: text }],
     },
@@ -105,9 +111,9 @@ function stopScriptOf(run: Run, node: string, atMs: number): string {
   );
   const hook = stepDown?.shows === 'fault-state' ? 'notify_fault' : 'notify_backup';
   if (stepDown !== undefined && stepDown.atMs > atMs - longWaitMs)
-    return citeLines(run, new RegExp(`^(?:${hook}|notify) `), node) ?? `a script in ${hook} has to demote it`;
+    return citeLines(run, new RegExp(`^(?:${hook}|notify) `), node) ?? `add a ${hook} script that demotes it`;
   const cited = citeLines(run, /^(?:notify_stop|shutdown_script) /, node);
-  return cited ?? 'when keepalived is stopped, it runs only notify_stop and shutdown_script';
+  return cited ?? 'if keepalived is stopped, it runs only notify_stop and shutdown_script';
 }
 
 /** Reports the FAULT state. If no script failed, the log gives no cause, so the `track_*` lines of keepalived.conf are cited. */
@@ -123,11 +129,14 @@ const faultState: Describer = ({ node, atMs }, run) => {
   // If this server is the standby, its FAULT state does not affect the clients until the master drops the address.
   const peerDropsAddress: Pattern = (each) => each.kind === 'address-removed' && each.node !== node;
   const releasedMs = nextMs(run, atMs + 1000, peerDropsAddress);
+  const addressStaysUnused = [1000, longWaitMs].every(
+    (ms) => runningServers(stateAt(run, atMs + ms), hasAddress).length === 0,
+  );
+  const peerBecomesMaster = (after(run, atMs, { kind: 'became-master' })?.node ?? node) !== node;
+  const anotherFaultFollows = nextMs(run, atMs, { shows: 'fault-state' }) <= atMs + longWaitMs;
+  // Say that no other server takes over only if this one was not serving. Otherwise the FAULT state itself began the outage.
   const noTakeover =
-    [1000, longWaitMs].every((ms) => runningServers(stateAt(run, atMs + ms), hasAddress).length === 0) &&
-    !hadService(run, node, atMs) &&
-    (after(run, atMs, { kind: 'became-master' })?.node ?? node) === node &&
-    nextMs(run, atMs, { shows: 'fault-state' }) > atMs + longWaitMs; // No other server enters FAULT soon afterwards.
+    addressStaysUnused && !peerBecomesMaster && !anotherFaultFollows && !hadService(run, node, atMs);
   const [fromMs, because] =
     peerEvent?.shows === 'fault-state'
       ? [atMs, 'keepalived is in the FAULT state on both servers']

@@ -54,14 +54,13 @@ const replicationLost: Describer = (event, run) => {
     ? 100 * value('timeout', 60) * (value('ko-count', 7) + 1)
     : 1000 * (value('ping-int', 10) + 1) + 100 * (value('ping-timeout', 5) - 5);
   const fromMs = Math.max(atMs - limitMs, lastEventMs(run, atMs, { kind, node, subject }));
+  const pingTimeout = isSlow ? undefined : settingOf(run, ['drbd.ping-timeout']);
   const because = `${who} waits for its peer, which ${isSlow ? 'does not complete a write' : 'is silent'}`;
   return [
     {
       text: `${who} gives up on its peer`,
       category: isSlow ? 'trouble' : 'step',
-      setting: [names.join(' × '), isSlow ? [] : (settingOf(run, ['drbd.ping-timeout']) ?? [])]
-        .flat()
-        .join(' + '),
+      setting: names.join(' × ') + (pingTimeout === undefined ? '' : ` + ${pingTimeout}`),
       quotes: quotesOf(run, node, [atMs - 100, atMs + 100]),
       waits: [{ fromMs, toMs: atMs, because, ...(isSlow && { phase: 'replica' }) }],
     },
@@ -71,7 +70,7 @@ const replicationLost: Describer = (event, run) => {
 const diskFailed: Describer = ({ node, subject, atMs }, run) => {
   // DRBD also detaches its disk when it is stopped, which is not a failure.
   const isStop = (each: TimelineEvent): boolean =>
-    each.node === node && each.subject === subject && each.drbd?.['change'] === 'destroy';
+    matches(each, { node, subject }) && each.drbd?.['change'] === 'destroy';
   if (nextMs(run, atMs, isStop) - atMs < sameMs) return [];
   const text = `${drbdOn(run, node, subject)} loses its disk`;
   // Blame the lost disk only for periods in which no server had usable data (`no-data`).

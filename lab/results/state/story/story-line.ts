@@ -14,7 +14,7 @@ export interface StoryLine {
    * `serious`: trouble worth reporting even if the run passes. `step` and `detail`: normal; details are omitted first.
    */
   category: 'trigger' | 'repair' | 'serious' | 'trouble' | 'step' | 'detail';
-  /** The timer or setting responsible, with its location in the user's files. */
+  /** The note printed beside the line: the responsible setting with its place in the user's files, or the settings to check. */
   setting?: string | undefined;
   /** The resource that was slow or has failed. */
   resource?: string | undefined;

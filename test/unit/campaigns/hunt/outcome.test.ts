@@ -13,6 +13,7 @@ import type { TimelineEvent } from '../../../../lab/results/timeline.ts';
 import { TimeoutError } from '../../../../lab/util/errors.ts';
 import { parseKernelLine } from '../../../../provisioners/parts/guest/kernel-log.ts';
 import { parsePacemakerLine } from '../../../../provisioners/parts/pacemaker/pacemaker-log.ts';
+import { verdictSentence } from '../../../../reports/run/verdict.ts';
 import { drbd, event, healthy } from '../../../fakes/cluster-events.ts';
 import { smallRecord } from '../../../fixtures/runs.ts';
 
@@ -233,9 +234,53 @@ describe('the outcome of a try', () => {
       causeId: 'stale-takeover',
       message: 'missing or damaged writes: 3 from sv01',
     });
-    expect(outcome([rests], [59], { failed: [...failed, 'never-two-active'] }).harm?.cause).to.equal(
-      'both servers were active',
+  });
+
+  it('blames two active servers only for writes that were lost while the replicas diverged', () => {
+    const causeOfLosing = (write: number) => {
+      const events = [rests, drbd(18, 'nfs01', 'connection:Connecting'), ...takeover];
+      const record = recordOf(events, [5, 19, 25, 59], {
+        failed: ['no-acknowledged-write-lost', 'never-two-active'],
+      });
+      record.tenures = [
+        { of: 'replica', node: 'nfs01', fromMs: 0, toMs: 30_000 },
+        { of: 'replica', node: 'nfs02', fromMs: 20_000, toMs: 60_000 },
+      ];
+      for (const client of record.clients)
+        client.readBacks = [{ reader: 'replica nfs02', records: 3, lost: 1, damaged: 0, examples: [write] }];
+      return [
+        outcomeOf(record, []).harm?.causeId === 'both-active',
+        verdictSentence(record).includes('because both servers'),
+      ];
+    };
+    expect([0, 1, 2].map(causeOfLosing)).to.deep.equal([
+      [false, false],
+      [true, true],
+      [true, true],
+    ]);
+  });
+
+  it('does not blame a missing takeover on a failure that the cluster had recovered from', () => {
+    const recovered = [
+      event(2, 'nfs01', 'resource-failed', 'fs'),
+      drbd(3, 'nfs01', 'role:Secondary'),
+      drbd(4, 'nfs01', 'role:Primary'),
+      event(5, 'nfs01', 'serving'),
+    ];
+    const fencing = [event(15, 'nfs02', 'peer-dead', 'nfs01'), event(30, 'nfs02', 'fence-failed', 'nfs01')];
+    expect(outcome([...recovered, ...crash], [9]).harm?.cause).to.equal('after power-off');
+    expect(outcome([...recovered, ...crash, ...fencing], [9]).harm?.cause).to.equal('fencing failed');
+  });
+
+  it('needs an operator because of a failed resource only if no reboot has cleared the failure', () => {
+    const reboot = (['fault-injected', 'fault-lifted', 'fault-healed'] as const).map((kind, n) =>
+      event(30 + n, 'nfs02', kind, 'reset'),
     );
+    const causeWith = (later: TimelineEvent[]) =>
+      outcome([rests, event(20, 'nfs02', 'resource-failed', 'fs'), ...later], [59], {
+        failed: ['redundancy-restored'],
+      }).harm?.cause;
+    expect([[], reboot].map(causeWith)).to.deep.equal(['a resource failed', 'after power-off']);
   });
 
   it('finds in the logs why a cluster needs an operator', () => {

@@ -8,7 +8,7 @@ const tell = (report: Report) => new Promise((resolve) => process.send?.(report,
 async function act({ scenario: { name }, options: { outDirectory }, isFirst, spec }: Job) {
   const refused = join(outDirectory, 'refused');
   appendFileSync(join(outDirectory, 'jobs'), `${JSON.stringify({ name, isFirst, home: spec.home })}\n`);
-  await tell({ kind: 'step', id: 1, inside: 0, title: 'restore' });
+  await tell({ kind: 'step', id: 1, parentId: 0, title: 'restore' });
   if (name === 'dies') process.kill(process.pid, 'SIGKILL');
   if (isFirst) await tell({ kind: 'shared' });
   if (name === 'lacks-memory' && !existsSync(refused)) {

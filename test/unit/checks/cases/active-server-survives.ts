@@ -17,6 +17,10 @@ const race = (...fenced: string[]) =>
 export const cases: CheckCases = {
   passes: [{ what: 'a fenced standby', record: race('nfs02') }],
   condemns: [
+    {
+      what: 'an active server that resets itself',
+      record: { ...race(), events: race('nfs01').events.map((each) => ({ ...each, kind: 'reset-itself' })) },
+    },
     { what: 'a fenced active server', record: race('nfs01') },
     { what: 'servers that fence each other', record: race('nfs02', 'nfs01') },
   ],

@@ -98,13 +98,17 @@ export const cases: CheckCases = {
       }),
     },
     {
-      what: 'a lab that nobody watched',
+      what: 'a lab in which only the host was watched',
       record: watched({ watchdogs: [] }),
     },
   ],
   // What this check condemns is the measurement, not the cluster: its worst word is `unknown`.
   condemns: [],
   leavesUnknown: [
+    {
+      what: 'a lab in which nothing was watched',
+      record: watched({ watchdogs: [], steal: [], others: null }),
+    },
     {
       what: 'a host from which its hypervisor kept the processor',
       record: exampleRecord({ host: { ...exampleRecord().host, steal: '14.2 %' } }),

@@ -57,6 +57,25 @@ describe('missing runs', () => {
       expect(read(folder, 'junit.xml')).to.include(error);
     }));
 
+  it('include the combinations of a sweep that never began, each time it is reported', () =>
+    inFolder(async (folder) => {
+      keep(folder, 'sweep-1/a', JSON.stringify(exampleRecord({ id: 'a' })));
+      writeFileSync(join(folder, 'lab-results/sweep-1/sweep.json'), '{ "plannedRuns": 3 }');
+      for (const time of ['first', 'second']) {
+        const { code, stderr } = await runLab(folder, ['report', '--sweep']);
+        expect([code, stderr], time).to.deep.equal([2, 'note: the sweep lacks at least 2 runs\n']);
+      }
+    }));
+
+  it('replace a passing junit.xml even if another report cannot be written', () =>
+    withDamagedRun(async (folder) => {
+      await runLab(folder, ['report', 'a', '--reports', 'ci']);
+      writeFileSync(join(folder, 'ci/runs.html'), 'mine');
+      await runLab(folder, ['report', 'a', 'b', '--reports', 'ci']);
+      expect(read(folder, 'junit.xml')).to.include(error);
+      expect(read(folder, 'runs.html')).to.equal('mine');
+    }));
+
   it('are an error in the JUnit of a night, until its last shard is merged', () =>
     inFolder(async (folder) => {
       await keepSharded([join(folder, '1'), join(folder, '2')], nightOf(runs), (cell) =>

@@ -68,6 +68,15 @@ describe('the time of new machines', () => {
     expect((await failureOf(ensureQemuParts())).message).to.match(/without -machine pc, -device vmgenid$/);
   });
 
+  it('does not blame missing devices if QEMU cannot start', async () => {
+    writeFileSync(join(folder, 'qemu-system-x86_64'), '#!/bin/sh\necho no libslirp >&2; exit 127', {
+      mode: 0o755,
+    });
+    expect((await failureOf(ensureQemuParts())).message)
+      .to.include('no libslirp')
+      .and.not.include('built');
+  });
+
   it('is real if QEMU does not load the plugin, which one line explains', async () => {
     install('7.2.22');
     expect(await chooseAccelerator({}, 'vmlinuz', progress)).not.to.have.property('gateVersion');

@@ -121,6 +121,17 @@ describe('the archive of the system image', () => {
     ]);
   });
 
+  it('gets a login for each archive on one server', async () => {
+    const repositories = companyMirror.map(([url, suite]): [string, string] => [
+      url.replace('//', '//ci:pw@'),
+      suite,
+    ]);
+    expect((await archiveOf({ repositories })).logins).to.deep.equal([
+      'machine http://mirror.corp.example/debian login ci password pw',
+      'machine http://mirror.corp.example/debian-security login ci password pw',
+    ]);
+  });
+
   it('is opened with the logins that apt has on this host', async () => {
     const found = await inFakeHost(async (host) => {
       await mkdir(join(host.folder, 'etc/apt/auth.conf.d'), { recursive: true });

@@ -10,6 +10,7 @@ import type { Plan, PlanStep } from '../../../../lab/stack/plans/plan.ts';
 import { scriptsOf } from '../../../../lab/providers/vagrantfile/standalone/scripts.ts';
 import { stagesOf } from '../../../../lab/providers/vagrantfile/standalone/stages.ts';
 import { file, run, wait } from '../../../../provisioners/parts/guest/steps.ts';
+import { heartbeatSarge } from '../../../../provisioners/heartbeat-sarge.ts';
 import { standaloneFiles, vagrantProviders } from '../../../fixtures/vagrant-labs.ts';
 import { inFolder } from '../../cli/run-lab.ts';
 import { hostile } from './hostile.ts';
@@ -53,6 +54,15 @@ describe('install_packages of a standalone cluster', () => {
       ].join('\n');
       return execFileSync('bash', ['-e'], { input, cwd, encoding: 'utf8', stdio: 'pipe' });
     });
+
+  it('refuses a helper machine instead of leaving it out', () => {
+    const usual = heartbeatSarge.topology('current');
+    const nodes = usual.nodes.map((each) =>
+      each.name === 'sv02' ? { ...each, role: 'helper' as const } : each,
+    );
+    const stack = { ...heartbeatSarge, topology: () => ({ ...usual, nodes }) };
+    expect(() => standaloneFiles(stack, 'current', 'virtualbox')).to.throw('cannot have the helper sv02');
+  });
 
   it('keeps daemons from starting, and no longer afterwards', async () => {
     expect(await policies('')).to.equal('exit 101\nexit 101\nnone\n');

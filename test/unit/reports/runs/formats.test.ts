@@ -30,6 +30,11 @@ const hostile = listed(
 );
 
 describe('reports of several runs', () => {
+  it('name a failed run in Markdown even if it is beyond the end of the table', () => {
+    const many = listed(...new Array<ListedRun['record']>(500).fill(exampleRecord()), recordWithLoss());
+    expect(renderRunsMarkdown(many)).to.include('### Not passed');
+  });
+
   it('read like the golden files', () => {
     expectGolden('runs/page.txt', pageWords(renderRunsHtml(runs)));
     expectGolden('runs/junit.xml', renderRunsJunit(runs));

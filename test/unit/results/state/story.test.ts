@@ -406,7 +406,7 @@ describe('the cause of an outage', () => {
   it('is a second master of keepalived', () => {
     const second = [event(10, 'nfs02', 'address-added', 'vip'), event(10.1, 'nfs02', 'became-master')];
     expect(outage([...second, event(48, 'nfs02', 'address-removed', 'vip')], {}).causes[0]).to.contain(
-      'nfs02 accepts no advertisements from nfs01',
+      'nfs02 gets no valid advertisements from nfs01',
     );
     expect(outage([unplugged, ...second], {}).causes.join()).not.to.contain('still is');
   });

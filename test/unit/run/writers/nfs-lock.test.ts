@@ -53,7 +53,7 @@ describe('a lock', () => {
 
   for (const [what, facts, reason] of [
     ['nobody was asked', { takenMs: null }, 'sv01 did not get it: no answer came'],
-    ['it was refused at first', { takenMs: null, refusal: 'ENOLCK' }, 'sv01 did not get it: ENOLCK'],
+    ['it was refused at first', { takenMs: null, takeError: 'ENOLCK' }, 'sv01 did not get it: ENOLCK'],
     ['there is one client', { contender: null }, 'there is no other client that could try to get it'],
     [
       'the one that tried is gone',
