@@ -95,8 +95,8 @@ const cases: Record<string, [Files, ...string[]]> = {
   ],
   'a pcs command in one branch of a case': [
     { 'corosync.conf': corosync, 'a.sh': `${off}\n${address}\ncase $1 in\nweb) ${web} ;;\nesac` },
-    'no-fencing a.sh:1',
     'not-checked a.sh:4',
+    'no-fencing a.sh:1',
   ],
   'a script that installs a file that the audit has': [
     withScript(`${writesRes()}cp corosync.conf /etc/corosync/\n`),
