@@ -50,7 +50,7 @@ export function partsOf(
       return '';
     }
     if (/^\s*#/.test(line)) return line;
-    if (unfinished === '') read(line);
+    if (!line.endsWith('\\')) read(`${unfinished} ${line}`.replaceAll('\\ ', ' '));
     const [whole = '', quote, delimiter] = hereDocumentStart.exec(line) ?? [];
     const [, catAppends, teeAppends, target] = outputFile.exec(line.replace(whole, ' ')) ?? [];
     if (delimiter === undefined || target === undefined) {
@@ -61,6 +61,7 @@ export function partsOf(
       unfinished = '';
       return line;
     }
+    if (unfinished !== '') unfinished += ';'; // The here-document ends the continued command.
     const path = expandInText(target, variables);
     if ((catAppends ?? teeAppends) === undefined) {
       // This overwrites the file, so forget earlier edits. But report it if it replaces a here-document, which may be for another server.

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 import { execaSync } from 'execa';
+import { partsOf } from '../../../lab/own-cluster/input/shell-scripts.ts';
 import { scriptReader } from '../../../lab/own-cluster/input/shell-variables.ts';
 
 /** Returns what `echo $P` would print according to the reader. */
@@ -49,6 +50,14 @@ describe('the variables of a shell script', () => {
     it(`are unknown after ${JSON.stringify(script)}`, () => {
       expect(printedBy(`${script}\necho $P`)).to.equal('$P');
     });
+
+  it('are followed across continued lines, for the files that a script writes', () => {
+    const writtenAfter = (script: string) =>
+      partsOf(`${script}\ncat >b <<EOF\n$P\nEOF`).parts.at(-1)?.text.trim();
+    expect(writtenAfter('P=C\nslow || \\\n  P=A')).to.equal('$P');
+    expect(writtenAfter('P=C\nexport Q=1 \\\n  P=A')).to.equal('A');
+    expect(writtenAfter('P=C\nsudo \\\n  tee a <<EOF\nEOF\nP=A')).to.equal('A');
+  });
 
   it('are known inside the branch that sets them, but not in the next one', () => {
     expect(printedBy('if a; then P=A; echo $P; fi')).to.equal('A');
