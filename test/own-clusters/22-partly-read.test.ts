@@ -98,6 +98,14 @@ const cases: Record<string, [Files, ...string[]]> = {
     'not-checked a.sh:4',
     'no-fencing a.sh:1',
   ],
+  'a pcs command for another CIB': [
+    {
+      'corosync.conf': corosync,
+      'a.sh': `${off}\n${address}\nCIB_file=/tmp/x pcs property set stonith-enabled=true`,
+    },
+    'not-checked a.sh:3',
+    'no-fencing a.sh:1',
+  ],
   'a script that installs a file that the audit has': [
     withScript(`${writesRes()}cp corosync.conf /etc/corosync/\n`),
   ],

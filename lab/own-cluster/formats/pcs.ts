@@ -46,7 +46,7 @@ export function readPcsScript(source: Source): PcsScript {
         ),
       );
       const command = words.join(' ');
-      const isForPcs = /(?:^|\/)pcs$/.test(program);
+      const isForPcs = /(?:^|\/)pcs$/.test(program) && !/\bCIB_(?:file|shadow)=/.test(text);
       const [unknown] = given.join(' ').match(unexpandedVariable) ?? [];
       if (isForPcs && unknown !== undefined && !changesNothing.test(command))
         script.placeholders.push({ text: unknown, at });
