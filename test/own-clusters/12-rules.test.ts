@@ -56,6 +56,10 @@ const cases: Record<string, [Files, ...string[]]> = {
     ),
   ],
   'an order without the promotion': [crm('disks:promote', 'disks:start'), 'not-tied-to-data! crm.txt:4'],
+  'a group without an order': [
+    crm('files database address', '$& meta ordered=false'),
+    'not-tied-to-data! crm.txt:5',
+  ],
   'a database outside its group': [
     crm('files database address', 'files address'),
     'not-tied-to-data! crm.txt:6',

@@ -106,6 +106,11 @@ const cases: Record<string, [Files, ...string[]]> = {
     'not-checked a.sh:3',
     'no-fencing a.sh:1',
   ],
+  'a pcs script that switches to another CIB': [
+    { 'corosync.conf': corosync, 'a.sh': `${address}\nexport CIB_file=/tmp/x\n${off}` },
+    'not-checked a.sh:2',
+    'no-fencing a.sh:3',
+  ],
   'a script that installs a file that the audit has': [
     withScript(`${writesRes()}cp corosync.conf /etc/corosync/\n`),
   ],

@@ -123,12 +123,17 @@ export async function collect(path: string): Promise<Collected> {
 function unevaluatedLines(file: string, text: string, isSupplied: (name: string) => boolean): Line[] {
   const tasks = 'These are Ansible tasks. Their conditions, loops and modules were not evaluated';
   if (isTaskFile(file, text)) return [{ text: tasks, at: { file, line: 1 } }];
+  const exportLine = text
+    .split('\n')
+    .findIndex((line) => /^[^#]{0,200}\bexport [^#;]{0,200}\bCIB_(?:file|shadow)\b/.test(line));
+  const otherCib = 'The commands after this line may change a copy of the CIB instead of the cluster';
   const auditedKinds = [...clusterKinds, 'exports', 'nfs.conf', 'sbd'];
-  return partsOf(text, isSupplied).otherChanges.flatMap(({ path, line }) => {
+  const edits = partsOf(text, isSupplied).otherChanges.flatMap(({ path, line }) => {
     const mayBeAudited = auditedKinds.includes(kindByPath(path) ?? '') || /^\$\{?\w+\}?$/.test(path);
     const message = `This command changes ${path}, so lab cannot tell what that file contains`;
     return mayBeAudited ? { text: message, at: { file, line } } : [];
   });
+  return exportLine < 0 ? edits : [{ text: otherCib, at: { file, line: exportLine + 1 } }, ...edits];
 }
 
 /**

@@ -27,14 +27,20 @@ const assignment = /(\w+)=((?:"[^"]*"|'[^']*'|[^\s"'])*)\s*/gy;
 /**
  * Follows the variables of a script without running it. `read` takes the next line, and returns its commands, expanded and without
  * plain assignments. A value that is set in a branch, a loop or a function is known only until that block ends.
+ * A variable that a function sets stays unknown outside of functions, because any later call can change it.
  */
 export function scriptReader(): { variables: Variables; read: (line: string) => string[] } {
   const variables = new Map<string, string>();
   const changedInBlock: string[][] = [];
+  const setByFunctions = new Set<string>();
+  let functionDepth = Infinity; // The number of blocks around the function that is being defined, if any.
   let separator = ''; // What precedes the next command, e.g. `&&`. It may be on an earlier line.
   const followKeyword = (keyword: string): void => {
-    if (/^(?:elif|else|fi|done|esac|[})]|;;)$/.test(keyword))
+    if (/^(?:elif|else|fi|done|esac|[})]|;;)$/.test(keyword)) {
       for (const name of changedInBlock.pop() ?? []) variables.delete(name);
+      if (changedInBlock.length <= functionDepth) functionDepth = Infinity;
+    }
+    if (/^function$|\(\)/.test(keyword)) functionDepth = Math.min(functionDepth, changedInBlock.length);
     if (/^(?:if|elif|else|do|case|.*\{|\(|;;)$/.test(keyword)) changedInBlock.push([]);
   };
   const readCommand = ([, text = '', end = '']: RegExpMatchArray): string[] => {
@@ -50,7 +56,10 @@ export function scriptReader(): { variables: Variables; read: (line: string) => 
       const value = expandInCommand(written, variables).replace(/"([^"]*)"|'([^']*)'/g, '$1$2');
       if (value !== variables.get(name)) changedInBlock.at(-1)?.push(name);
       const isCertain = command === '' && !/&&|\|/.test(separator) && !/[$`\\(]/.test(value);
-      if (isCertain && value.length <= 1000) variables.set(name, value);
+      const isInFunction = functionDepth < Infinity;
+      if (isInFunction && !text.startsWith('local ', start.length)) setByFunctions.add(name);
+      if (isCertain && value.length <= 1000 && (isInFunction || !setByFunctions.has(name)))
+        variables.set(name, value);
       else variables.delete(name);
     }
     separator = end;

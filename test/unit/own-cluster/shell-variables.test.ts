@@ -22,6 +22,8 @@ describe('the variables of a shell script', () => {
     'P=C\nfor n in 1 2; do Q=$n; done',
     'P=C\ntrue "please read P first"',
     'P=C\ntrue P=A',
+    'fast() { local P=A; }\nP=C; fast',
+    'fast() { Q=A; }\nif true; then P=A; fi\nP=C; fast',
   ])
     it(`have the value that bash gives them after ${JSON.stringify(script)}`, () => {
       const whole = `${script}\necho $P`;
@@ -39,6 +41,9 @@ describe('the variables of a shell script', () => {
     'P=C\nfast &&\nP=A',
     'P=A; fast || { P=C; }',
     'P=A\nsafe() {\nP=C\n}',
+    'fast() { P=A; }\nP=C\nfast',
+    'function fast\n{\nif true; then P=A; fi\n}\nP=C; fast',
+    'fast () {\nif true; then :; fi\nP=A\n}\nP=C; fast',
     'P=A\n(\nP=C\n)',
     'P=C; for P in A B; do :; done',
     'P=C; read -r Q P',
@@ -61,6 +66,7 @@ describe('the variables of a shell script', () => {
 
   it('are known inside the branch that sets them, but not in the next one', () => {
     expect(printedBy('if a; then P=A; echo $P; fi')).to.equal('A');
+    expect(printedBy('fast() { P=A; echo $P; }')).to.equal('A');
     expect(printedBy('if a; then P=A; else echo $P; fi')).to.equal('$P');
     expect(printedBy('case $1 in\na) P=A ;;\nb) echo $P ;;\nesac')).to.equal('$P');
   });
