@@ -212,7 +212,8 @@ function acceleratorRow({ accelerator }: Findings): Diagnosed {
 
 function virtualTimeRow({ virtualTimeRefusal: why, accelerator }: Findings): Diagnosed {
   if (why !== undefined) return row('virtual time', 'not possible', 'note', why);
-  return row('virtual time', 'possible', 'ok', accelerator.name === 'kvm' ? 'with --time virtual' : 'used');
+  const used = accelerator.name === null ? 'used unless KVM works' : 'used';
+  return row('virtual time', 'possible', 'ok', accelerator.name === 'kvm' ? 'with --time virtual' : used);
 }
 
 function startupTimeText({ accelerator, imageIsBuilt, capacity }: Findings): string {

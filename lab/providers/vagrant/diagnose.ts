@@ -22,7 +22,7 @@ export async function diagnoseVagrant(path: string): Promise<VagrantDiagnosis & 
   const unusable = (why: string, hint: string): VagrantDiagnosis => ({ usable: false, found: [], why, hint });
   if (program === undefined)
     return unusable('Vagrant is not installed', vagrantInstallHint(process.platform));
-  const version = await queryVersion(program, ['--version'], /^Vagrant (\S+)/m);
+  const version = (await outputOf(program, ['--version']))?.match(/^Vagrant (\S+)/m)?.[1];
   if (version === undefined)
     return unusable(`${program} --version prints no version`, 'run vagrant --version to see the error');
   if (!isAtLeast(version, oldestTested))
@@ -60,7 +60,7 @@ export async function diagnoseLibvirt(
   if (!vagrant.usable) return { ...vagrant, further: obstacles };
   const found = [...vagrant.found];
   const uri = process.env['LIBVIRT_DEFAULT_URI'] ?? 'qemu:///system';
-  const daemon = virsh && (await queryVersion(virsh, ['-c', uri, 'version'], /libvirt (\d\S*)/));
+  const daemon = virsh && (await outputOf(virsh, ['-c', uri, 'version']))?.match(/libvirt (\d\S*)/)?.[1];
   if (daemon !== undefined) found.push(`libvirt ${daemon}`);
   else if (virsh !== undefined)
     obstacles.push({
@@ -69,23 +69,23 @@ export async function diagnoseLibvirt(
     });
   // Unless `thorough` is set, skip `vagrant plugin list`, which takes seconds, if libvirt is unusable anyway.
   if (!thorough && obstacles[0] !== undefined) return { usable: false, found, ...obstacles[0] };
-  const plugin = await queryVersion(program, ['plugin', 'list'], /^vagrant-libvirt \(([^,)\s]+)/m);
-  if (plugin === undefined) obstacles.push(noPlugin);
+  const plugins = await outputOf(program, ['plugin', 'list']);
+  const plugin = plugins?.match(/^vagrant-libvirt \(([^,)\s]+)/m)?.[1];
+  if (plugins === undefined)
+    obstacles.push({ why: 'vagrant plugin list failed', hint: 'run it to see the error' });
+  else if (plugin === undefined) obstacles.push(noPlugin);
   else found.push(`vagrant-libvirt ${plugin}`);
   const [first = { why: 'Vagrant, its plugin and libvirt answer', hint: '' }, ...further] = obstacles;
   return { usable: obstacles.length === 0, found, ...first, further };
 }
 
-async function queryVersion(
-  program: string,
-  args: readonly string[],
-  pattern: RegExp,
-): Promise<string | undefined> {
+/** Returns what a program prints; undefined if it fails or times out. */
+async function outputOf(program: string, args: readonly string[]): Promise<string | undefined> {
   const result = await runProgram(program, args, {
     cwd: tmpdir(),
     timeoutMs: 30_000,
     graceMs: 500,
     env: { VAGRANT_CHECKPOINT_DISABLE: '1', VAGRANT_NO_COLOR: '1', LC_ALL: 'C' },
   }).catch(() => undefined);
-  return result?.succeeded === true ? pattern.exec(result.stdout)?.[1] : undefined;
+  return result?.succeeded === true ? result.stdout : undefined;
 }

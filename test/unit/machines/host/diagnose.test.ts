@@ -62,6 +62,8 @@ describe('the diagnosis of a host', () => {
 
   it('tells whether virtual time is possible, and why not', () => {
     expect(rowOf(healthy, 'virtual time')).to.include({ found: 'possible', verdict: 'ok' });
+    const untested = { ...healthy, accelerator: { name: null, why: 'no cluster has started yet' } };
+    expect(rowOf(untested, 'virtual time')).to.include({ follows: 'used unless KVM works' });
     const refused = rowOf({ ...healthy, virtualTimeRefusal: 'QEMU does not load it' }, 'virtual time');
     expect(refused).to.include({ found: 'not possible', verdict: 'note', follows: 'QEMU does not load it' });
   });

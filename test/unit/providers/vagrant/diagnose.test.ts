@@ -125,6 +125,12 @@ describe('the diagnosis of libvirt', () => {
       /apt-get install vagrant-libvirt/,
     ],
     [
+      'Vagrant cannot list its plugins',
+      { vagrant: vagrantWith({ list: 'exit 1' }), virsh: virshVersion },
+      /^vagrant plugin list failed$/,
+      /run it to see the error/,
+    ],
+    [
       'Vagrant has only a plugin of a similar name',
       { vagrant: vagrantWith({ list: "echo 'my-vagrant-libvirt (1.0, global)'" }), virsh: virshVersion },
       /plugin vagrant-libvirt is not installed/,
