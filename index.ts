@@ -20,6 +20,7 @@ export { noFailedOperation } from './lab/checks/no-failed-operation.ts';
 export { redundancyRestored } from './lab/checks/redundancy-restored.ts';
 export { replicasIdentical } from './lab/checks/replicas-identical.ts';
 export { serviceOnExpectedNode } from './lab/checks/service-on-expected-node.ts';
+export { serviceStays } from './lab/checks/service-stays.ts';
 export { stallWithinBudget } from './lab/checks/stall-within-budget.ts';
 export { activeServerSurvives } from './lab/checks/active-server-survives.ts';
 export { twoActiveSeen } from './lab/checks/two-active-seen.ts';

@@ -7,7 +7,7 @@ import { hostClock } from '../lab/util/lab-clock.ts';
 import type { Progress } from '../lab/util/progress.ts';
 import { silent } from '../lab/util/progress.ts';
 import { qemuProvider } from '../lab/providers/qemu.ts';
-import { parseRecord } from '../lab/results/record.ts';
+import { parseRecord } from '../test/fixtures/kept-records.ts';
 import { up } from '../lab/run/run.ts';
 import type { LabSpec } from '../lab/run/spec.ts';
 import { resolveSettings } from '../lab/stack/settings.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import { execa } from 'execa';
-import { parseRecord } from '../lab/results/record.ts';
+import { parseRecord } from '../test/fixtures/kept-records.ts';
 import { renderHtml } from '../reports/run/html.ts';
 import type { BenchRow } from './row.ts';
 

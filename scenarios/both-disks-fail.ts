@@ -14,12 +14,10 @@ export const bothDisksFail = usualScenario({
   question: 'Do clients wait or get errors when no replica is left, and does the service recover?',
   unsuited: skipIfNoReplicatedWrites,
 
-  async run(stage) {
+  async run(stage, server, standby) {
     const { replication, moves } = stage.faultTargets();
     const activeDiskError = diskError(replication.backingDisk);
     const standbyDiskError = diskError(replication.backingDisk);
-    const server = await stage.active();
-    const standby = stage.peerOf(server);
     /** Returns true if the node is DRBD primary. If there are no DRBD events, assumes that the service has not moved. */
     const isDrbdPrimary = (node: string): boolean => {
       const state = stage.state().servers[node];
@@ -28,7 +26,6 @@ export const bothDisksFail = usualScenario({
         : isPrimary(state);
     };
     let from: string | undefined; // The server that the operator moves the service away from, if any.
-    await stage.baseline(3000);
     await stage.window(
       {
         name: 'failure',

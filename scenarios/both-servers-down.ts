@@ -11,10 +11,7 @@ export const bothServersDown = usualScenario({
     'Does the cluster recover from a total power failure without help, with every acknowledged write?',
   needs: ['power'],
 
-  async run(stage) {
-    const first = await stage.active();
-    await stage.baseline(3000);
-    const second = stage.peerOf(first);
+  async run(stage, first, second) {
     const [powerCut, otherPowerCut] = [powerOff(), powerOff()];
 
     await stage.window(

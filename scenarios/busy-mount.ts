@@ -10,11 +10,9 @@ export const busyMountScenario = usualScenario({
   question: 'What happens to a planned move if the file system cannot be unmounted?',
   unsuited: skipIfNoMount,
 
-  async run(stage) {
+  async run(stage, server) {
     const { moves, replication, clearFailures } = stage.faultTargets();
-    const server = await stage.active();
     const busy = busyMount(replication.mountPoint);
-    await stage.baseline(3000);
     await stage.window(
       { name: 'move', title: `${server} hands the service over`, from: server, cause: 'planned' },
       async () => {

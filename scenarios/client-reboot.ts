@@ -13,10 +13,8 @@ export const clientReboot = usualScenario({
   needs: powerLoss.needs,
   unsuited: skipIfNoFaultTargets,
 
-  async run(stage) {
+  async run(stage, server) {
     const { clientReturns } = stage.faultTargets();
-    const server = await stage.active();
-    await stage.baseline(3000);
     // Prefer the second client, because the first one is the time server of all nodes.
     const client = stage.clients[1] ?? stage.clients[0];
     if (client === undefined) throw new InfrastructureError('the lab has no client');

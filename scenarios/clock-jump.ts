@@ -1,10 +1,10 @@
 import { clockJump } from '../lab/faults/clock-jump.ts';
 import { duringFault } from './parts/recovery.ts';
-import { usualScenario } from './parts/usual-checks.ts';
+import { scenarioWithoutTakeover } from './parts/usual-checks.ts';
 
 const jumpSeconds = 3600;
 
-export const clockJumpScenario = usualScenario({
+export const clockJumpScenario = scenarioWithoutTakeover({
   name: 'clock-jump',
   title: 'The clock of the active server jumps an hour ahead, then back',
   question: 'Does a clock jump make the cluster declare a healthy server dead?',

@@ -11,11 +11,8 @@ export const clusterLinkCut = usualScenario({
   needs: ['network-rules'],
   unsuited: skipIfNoFaultTargets,
 
-  async run(stage) {
+  async run(stage, server, standby) {
     const { networks, replication, fences } = stage.faultTargets();
-    const server = await stage.active();
-    await stage.baseline(3000);
-    const standby = stage.peerOf(server);
     const cut = partition({ networks: networks.heartbeat, peer: othersThan(stage, server) });
     const cutsDrbd = networks.heartbeat.includes(networks.replication);
 

@@ -1,10 +1,10 @@
 import { cpuLimit } from '../lab/faults/cpu-limit.ts';
 import { duringFault } from './parts/recovery.ts';
-import { usualScenario } from './parts/usual-checks.ts';
+import { scenarioWithoutTakeover } from './parts/usual-checks.ts';
 
 const [percent, forMs] = [5, 60_000];
 
-export const cpuLimitScenario = usualScenario({
+export const cpuLimitScenario = scenarioWithoutTakeover({
   name: 'cpu-limit',
   title: `For a minute, the services of the active server get ${percent} % of a processor`,
   question: 'Does a server that is short of CPU time keep serving, or do its monitors time out?',

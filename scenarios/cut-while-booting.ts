@@ -14,10 +14,8 @@ export const cutWhileBooting = usualScenario({
   needs: ['power', 'network-rules'],
   unsuited: skipIfNoFaultTargets,
 
-  async run(stage) {
+  async run(stage, server, standby) {
     const { networks, replication, bootAlone, clusterService: managerUnit } = stage.faultTargets();
-    const server = await stage.active();
-    const standby = stage.peerOf(server);
     // With more than two servers, cut off the standby rather than the active server, which thus keeps its quorum.
     const isolated = stage.servers.length > 2 ? standby : server;
     const cut = partition({
@@ -35,7 +33,6 @@ export const cutWhileBooting = usualScenario({
       command: 'corosync-quorumtool -s',
       prints: new RegExp(`Nodes: +${stage.servers.length}`),
     };
-    await stage.baseline(3000);
     await loseReplica(stage, powerLoss, standby, { name: 'loss', title: `${standby} has no power` });
     await stage.window(
       {

@@ -14,11 +14,8 @@ export const degradedBoot = usualScenario({
   needs: ['power'],
   unsuited: skipIfNoFaultTargets,
 
-  async run(stage) {
+  async run(stage, server, peer) {
     const { bootAlone, fences } = stage.faultTargets();
-    const server = await stage.active();
-    await stage.baseline(3000);
-    const peer = stage.peerOf(server);
     const [peerPowerLoss, powerLoss] = [powerOff(), powerOff()];
     await loseReplica(stage, peerPowerLoss, peer, { name: 'loss', title: `${peer} has no power` });
 

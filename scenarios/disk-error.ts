@@ -9,10 +9,9 @@ export const diskErrorScenario = usualScenario({
   question: 'Does the service survive a disk failure of the active server, and at what cost?',
   unsuited: skipIfNoReplicatedWrites,
 
-  async run(stage) {
+  async run(stage, server) {
     const { replication, clusterService } = stage.faultTargets();
     const broken = diskError(replication.backingDisk);
-    const server = await stage.active();
     // Allow Pacemaker to move the service, because DRBD's resource agent makes it prefer a server that has a disk.
     const mayMove = clusterService === 'pacemaker';
     const expected = { cause: 'none', ...(mayMove && { mayMove }) } as const;
@@ -21,7 +20,6 @@ export const diskErrorScenario = usualScenario({
       if (mayMove) holder = await stage.settled();
       await writersRecover(stage);
     };
-    await stage.baseline(3000);
 
     await stage.window(
       { name: 'failure', title: `the disk of ${server} fails`, from: holder, ...expected },

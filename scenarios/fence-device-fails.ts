@@ -21,15 +21,13 @@ export const fenceDeviceFails = usualScenario({
       : undefined;
   }),
 
-  async run(stage) {
-    const victim = await stage.active();
+  async run(stage, victim) {
     const [firstLevel, secondLevel] = stage.faultTargets().fenceLevels?.(victim) ?? [];
     const others = othersThan(stage, victim);
     const broken = fenceDevice({ fails: true }, secondLevel === undefined ? undefined : firstLevel?.devices);
     const repair = async (): Promise<void> => {
       for (const node of others) await stage.heal(broken, node);
     };
-    await stage.baseline(3000);
     // Allow the takeover this much extra time: Pacemaker tries each device twice, each time for up to the level's `waitMs`.
     const heldUpMs = 2 * (firstLevel?.waitMs ?? stage.detectionMs) + (secondLevel?.waitMs ?? brokenMs) + 5000;
     await stage.window(

@@ -1,11 +1,10 @@
 import { partition } from '../lab/faults/partition.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { activeServerSurvives } from '../lab/checks/active-server-survives.ts';
 import { serverCount, skippedWhere } from './parts/skip-reasons.ts';
 import { networkReturns, outlastDetection, standbyLossOutage } from './parts/recovery.ts';
-import { usualChecks } from './parts/usual-checks.ts';
+import { usualChecks, usualScenario } from './parts/usual-checks.ts';
 
-export const fencingRace: Scenario = {
+export const fencingRace = usualScenario({
   name: 'fencing-race',
   title: 'The servers lose each other, and each tries to fence the other',
   question: 'Does the healthy active server win, so that the service stays where it is?',
@@ -17,16 +16,13 @@ export const fencingRace: Scenario = {
       : undefined;
   }),
 
-  async run(stage) {
+  async run(stage, server, standby) {
     const { networks } = stage.faultTargets();
-    const server = await stage.active();
-    const standby = stage.peerOf(server);
     const cut = partition({
       networks: [...new Set([...networks.heartbeat, networks.replication])],
       peer: standby,
     });
     const title = `${server} and ${standby} cannot hear each other`;
-    await stage.baseline(3000);
     await stage.window({ name: 'cut', title, from: server, ...standbyLossOutage(stage, standby) }, () =>
       outlastDetection(stage, cut, server),
     );
@@ -34,4 +30,4 @@ export const fencingRace: Scenario = {
   },
 
   checks: [activeServerSurvives, ...usualChecks],
-};
+});

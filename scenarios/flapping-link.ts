@@ -1,9 +1,9 @@
 import { flap } from '../lab/faults/flap.ts';
 import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { duringFault } from './parts/recovery.ts';
-import { usualScenario } from './parts/usual-checks.ts';
+import { scenarioWithoutTakeover } from './parts/usual-checks.ts';
 
-export const flappingLink = usualScenario({
+export const flappingLink = scenarioWithoutTakeover({
   name: 'flapping-link',
   title:
     'A loose cable disconnects the active server again and again, for a quarter of the detection time each',

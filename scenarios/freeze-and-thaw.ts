@@ -10,9 +10,7 @@ export const freezeAndThaw = usualScenario({
   question: 'What happens when a server resumes after a freeze and still believes it is active?',
   needs: frozen.needs,
 
-  async run(stage) {
-    const victim = await stage.active();
-    await stage.baseline(3000);
+  async run(stage, victim) {
     await serverFails(stage, [frozen], victim, `${victim} is frozen`);
     await serverResumes(stage, frozen, victim, `${victim} resumes`);
   },

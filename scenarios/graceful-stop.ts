@@ -11,9 +11,7 @@ export const gracefulStop = usualScenario({
   // Skip stacks that do not name their daemons, because this scenario has to stop one.
   unsuited: skipIfNoFaultTargets,
 
-  async run(stage) {
-    const first = await stage.active();
-    await stage.baseline(3000);
+  async run(stage, first) {
     const stopped = stopService(stage.faultTargets().clusterService);
     await stage.window(
       { name: 'handover', title: `${first} leaves the cluster`, from: first, cause: 'planned' },

@@ -8,5 +8,5 @@ export const interfaceDownScenario = usualScenario({
   title: 'The interface to the clients is taken down inside the active server, then up again',
   question: 'Does the service move after an ifdown, and does only one server stay active?',
   unsuited: skipIfNoFaultTargets,
-  run: (stage) => cutOffFromClients(stage, interfaceDown, 'has its interface down'),
+  run: cutOffFromClients(interfaceDown, 'has its interface down'),
 });

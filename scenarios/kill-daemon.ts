@@ -93,12 +93,10 @@ function scenarioOf({ name, process, signal = 'KILL', cause, title, question }: 
       daemonOf(targets, process) === undefined ? `${stack.name} does not run ${process}` : undefined,
     ),
 
-    async run(stage) {
+    async run(stage, server) {
       const daemon = daemonOf(stage.faultTargets(), process);
       if (daemon === undefined) throw new InfrastructureError(`the stack does not run ${process}`);
       const fault = killDaemon(daemon, signal);
-      const server = await stage.active();
-      await stage.baseline(3000);
 
       const failure = {
         name: 'failure',

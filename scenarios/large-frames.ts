@@ -11,8 +11,8 @@ export const largeFramesScenario = usualScenario({
   question: 'How long do clients wait if pings and heartbeats pass, but data does not?',
   unsuited: skipIfNoReplicatedWrites,
 
-  async run(stage) {
+  async run(stage, server) {
     const { cidr } = named('network', stage.faultTargets().networks.replication, stage.topology.networks);
-    await blockWritesToStandby(stage, largeFrames(cidr, 1000), 90_000, 'loses large frames');
+    await blockWritesToStandby(stage, server, largeFrames(cidr, 1000), 90_000, 'loses large frames');
   },
 });

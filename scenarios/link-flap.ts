@@ -1,8 +1,8 @@
 import { linkCut } from '../lab/faults/link-cut.ts';
 import { duringFault } from './parts/recovery.ts';
-import { usualScenario } from './parts/usual-checks.ts';
+import { scenarioWithoutTakeover } from './parts/usual-checks.ts';
 
-export const linkFlap = usualScenario({
+export const linkFlap = scenarioWithoutTakeover({
   name: 'link-flap',
   title: 'The active server loses its link for half the detection time',
   question: 'Does a short loss of link pass without a failover, and how long do clients wait?',

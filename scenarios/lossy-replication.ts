@@ -1,11 +1,11 @@
 import { lossy } from '../lab/faults/slow-link.ts';
 import { skipIfNoReplicas } from './parts/skip-reasons.ts';
 import { duringFault } from './parts/recovery.ts';
-import { usualScenario } from './parts/usual-checks.ts';
+import { scenarioWithoutTakeover } from './parts/usual-checks.ts';
 
 const lostShare = 0.1;
 
-export const lossyReplication = usualScenario({
+export const lossyReplication = scenarioWithoutTakeover({
   name: 'lossy-replication',
   title: 'One in ten frames between the servers is lost, each way',
   question: 'How much does packet loss between the servers delay writes, and does it cause a failover?',

@@ -1,24 +1,20 @@
-import type { Scenario } from '../lab/scenario.ts';
 import { skippedWhere } from './parts/skip-reasons.ts';
 import { othersThan, writersRecover } from './parts/recovery.ts';
-import { checksWithoutFault } from './parts/usual-checks.ts';
+import { checksWithoutFault, usualScenario } from './parts/usual-checks.ts';
 
 const maintenanceMode = 'crm_attribute --name maintenance-mode';
 
-export const maintenance: Scenario = {
+export const maintenance = usualScenario({
   name: 'maintenance',
   title: 'In maintenance mode, Corosync and Pacemaker are restarted on one server after the other',
   question:
     'Can the cluster software be updated while the service runs, and does it leave the service alone afterwards?',
-  needs: [],
   unsuited: skippedWhere(({ clusterService }) =>
     clusterService === 'pacemaker' ? undefined : 'only Pacemaker has a maintenance mode',
   ),
 
-  async run(stage) {
+  async run(stage, server) {
     const { clusterService } = stage.faultTargets();
-    const server = await stage.active();
-    await stage.baseline(3000);
     await stage.window(
       { name: 'maintenance', title: 'the cluster software restarts', from: server, cause: 'none' },
       async () => {
@@ -54,4 +50,4 @@ export const maintenance: Scenario = {
   },
 
   checks: checksWithoutFault,
-};
+});

@@ -1,10 +1,10 @@
 import { memoryPressure } from '../lab/faults/memory-pressure.ts';
 import { duringFault } from './parts/recovery.ts';
-import { usualScenario } from './parts/usual-checks.ts';
+import { scenarioWithoutTakeover } from './parts/usual-checks.ts';
 
 const leftMib = 32;
 
-export const memoryPressureScenario = usualScenario({
+export const memoryPressureScenario = scenarioWithoutTakeover({
   name: 'memory-pressure',
   title: `The active server is left with ${leftMib} MiB of available memory, for twice as long as it takes to detect a dead server`,
   question: 'Does a server that is short of memory keep serving, or is it declared dead?',

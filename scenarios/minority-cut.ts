@@ -15,10 +15,8 @@ export const minorityCut = usualScenario({
       : undefined,
   ),
 
-  async run(stage) {
+  async run(stage, victim) {
     const { networks, sharedDisk, quorumDevice = [] } = stage.faultTargets();
-    const victim = await stage.active();
-    await stage.baseline(3000);
     const all = [networks.service, networks.replication, ...networks.heartbeat, networks.quorum ?? []].flat();
     const majority = [othersThan(stage, victim), quorumDevice].flat();
     const cut = partition({ networks: [...new Set(all)], peer: majority });

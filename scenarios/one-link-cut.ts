@@ -14,10 +14,8 @@ export const oneLinkCut = usualScenario({
       : undefined,
   ),
 
-  async run(stage) {
+  async run(stage, server) {
     const { networks, replication } = stage.faultTargets();
-    const server = await stage.active();
-    await stage.baseline(3000);
     for (const [n, network] of networks.heartbeat.entries()) {
       const cut = partition({ networks: [network], peer: othersThan(stage, server) });
       const outage = { outageMs: replication.silenceMs, outageEnds: 'replication-lost' } as const;

@@ -10,11 +10,8 @@ export const oneWayCut = usualScenario({
   needs: ['network-rules'],
   unsuited: skipIfNoFaultTargets,
 
-  async run(stage) {
+  async run(stage, server, standby) {
     const { networks } = stage.faultTargets();
-    const server = await stage.active();
-    await stage.baseline(3000);
-    const standby = stage.peerOf(server);
     const all = [...new Set([networks.service, networks.replication, ...networks.heartbeat])];
     const cut = partition({ networks: all, peer: standby, direction: 'out' });
     const title = `${standby} cannot hear ${server}`;

@@ -1,20 +1,15 @@
-import type { Scenario } from '../lab/scenario.ts';
 import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { moveService } from './parts/recovery.ts';
-import { checksWithoutFault } from './parts/usual-checks.ts';
+import { checksWithoutFault, usualScenario } from './parts/usual-checks.ts';
 
-export const plannedSwitchover: Scenario = {
+export const plannedSwitchover = usualScenario({
   name: 'planned-switchover',
   title: 'An operator moves the service to the other server and back',
   question: 'How long do clients wait during planned maintenance, each way?',
-  needs: [],
   unsuited: skipIfNoFaultTargets,
 
-  async run(stage) {
+  async run(stage, first, second) {
     const { standby, takeover, forget: removeConstraint } = stage.faultTargets().moves;
-    const first = await stage.active();
-    await stage.baseline(3000);
-    const second = stage.peerOf(first);
 
     await stage.window(
       { name: 'there', title: `${first} hands the service over`, from: first, cause: 'planned' },
@@ -29,4 +24,4 @@ export const plannedSwitchover: Scenario = {
   },
 
   checks: checksWithoutFault,
-};
+});

@@ -10,9 +10,7 @@ export const powerCut = usualScenario({
   question: 'Does a power cut lose acknowledged writes that were still in the memory of the active server?',
   needs: powerLoss.needs,
 
-  async run(stage) {
-    const victim = await stage.active();
-    await stage.baseline(3000);
+  async run(stage, victim) {
     await serverFails(stage, [powerLoss], victim, `${victim} has no power`);
     await serverReturns(stage, powerLoss, victim, `${victim} has power again`);
   },

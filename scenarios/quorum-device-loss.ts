@@ -18,11 +18,9 @@ export const quorumDeviceLoss = usualScenario({
     quorumDevice === undefined ? 'this cluster has no quorum device' : undefined,
   ),
 
-  async run(stage) {
+  async run(stage, server) {
     const { quorumDevice = '', bootAlone } = stage.faultTargets();
     const [devicePowerLoss, powerLoss] = [powerOff(), powerOff()];
-    const server = await stage.active();
-    await stage.baseline(3000);
     await stage.window(
       { name: 'loss', title: 'the quorum device has no power', from: server, cause: 'none' },
       async () => {

@@ -8,10 +8,8 @@ export const rebootScenario = usualScenario({
   question: 'How long do clients wait when the active server is rebooted, and when it comes back?',
   needs: ['power'],
 
-  async run(stage) {
-    const server = await stage.active();
+  async run(stage, server) {
     const restart = reboot();
-    await stage.baseline(3000);
     await stage.window(
       { name: 'handover', title: `${server} shuts down to reboot`, from: server, cause: 'planned' },
       async () => {

@@ -3,18 +3,14 @@ import { skipIfNoFaultTargets } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 
-/** Tests for a problem in the CentOS 7 how-to: when the standby rejoined, its NFS status check started a second NFS server. */
 export const rejoin = usualScenario({
   name: 'rejoin',
   title: 'The standby leaves the cluster cleanly, then rejoins it',
   question: 'Do clients notice when the standby leaves and rejoins?',
   unsuited: skipIfNoFaultTargets,
 
-  async run(stage) {
+  async run(stage, server, standby) {
     const stopped = stopService(stage.faultTargets().clusterService);
-    const server = await stage.active();
-    await stage.baseline(3000);
-    const standby = stage.peerOf(server);
 
     await stage.window(
       { name: 'leave', title: `${standby} leaves the cluster`, from: server, cause: 'none' },

@@ -23,9 +23,7 @@ export const replacedMachine = usualScenario({
   question: 'Does a new machine with the disk of a lost server join without a split brain?',
   needs: powerLoss.needs,
 
-  async run(stage) {
-    const victim = await stage.active();
-    await stage.baseline(3000);
+  async run(stage, victim) {
     await stage.window(
       { name: 'failover', title: `${victim} has no power`, from: victim, cause: 'node-lost' },
       async () => {

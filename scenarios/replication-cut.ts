@@ -9,11 +9,8 @@ export const replicationCut = usualScenario({
   question: 'Does the service stay where it is when only replication fails, and how long do clients wait?',
   unsuited: skipIfNoReplicas,
 
-  async run(stage) {
+  async run(stage, server, standby) {
     const cut = portCut(stage.faultTargets().replication.tcpPort);
-    const server = await stage.active();
-    await stage.baseline(3000);
-    const standby = stage.peerOf(server);
     await loseReplica(stage, cut, standby, { name: 'cut', title: `${standby} is cut off from replication` });
     await resyncReplica(stage, cut, standby, { name: 'resync', title: 'the replicas reconnect' });
     await stage.serviceOn(server);

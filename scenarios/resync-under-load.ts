@@ -12,12 +12,9 @@ export const resyncUnderLoad = usualScenario({
   question: 'How much does a resync slow the clients down?',
   unsuited: (cluster) => skipIfNoReplicas(cluster) ?? skipIfNoMount(cluster),
 
-  async run(stage) {
+  async run(stage, server, standby) {
     const { tcpPort, mountPoint } = stage.faultTargets().replication;
     const cut = portCut(tcpPort);
-    const server = await stage.active();
-    await stage.baseline(3000);
-    const standby = stage.peerOf(server);
     const file = `${mountPoint}/.lab-missed`;
 
     await loseReplica(stage, cut, standby, { name: 'cut', title: `${standby} is cut off from replication` });

@@ -9,9 +9,7 @@ export const rollingReboot = usualScenario({
   question: 'Can a freshly booted server take over, as after an update of both?',
   needs: ['power'],
 
-  async run(stage) {
-    const server = await stage.active();
-    await stage.baseline(3000);
+  async run(stage, server) {
     await stage.window(
       { name: 'standby', title: 'the standby reboots', from: server, cause: 'none' },
       async () => {

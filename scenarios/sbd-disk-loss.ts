@@ -11,12 +11,10 @@ export const sbdDiskLoss = usualScenario({
     sbd?.disks === undefined ? 'this cluster does not use disk-based SBD' : undefined,
   ),
 
-  async run(stage) {
+  async run(stage, server) {
     const { watchdogMs = 0, disks: { node, names } = { node: '', names: [] } } =
       stage.faultTargets().sbd ?? {};
     const faults = names.map((name) => diskError(name));
-    const server = await stage.active();
-    await stage.baseline(3000);
     await stage.window(
       { name: 'loss', title: 'the SBD disks fail, then work again', from: server, cause: 'none' },
       async () => {

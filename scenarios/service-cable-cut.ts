@@ -10,5 +10,5 @@ export const serviceCableCut = usualScenario({
   needs: ['link'],
   unsuited: skipIfNoFaultTargets,
 
-  run: (stage) => cutOffFromClients(stage, linkCut, 'has no cable to its clients'),
+  run: cutOffFromClients(linkCut, 'has no cable to its clients'),
 });

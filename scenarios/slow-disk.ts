@@ -1,11 +1,11 @@
 import { slowDisk } from '../lab/faults/slow-disk.ts';
 import { skipIfNoReplicatedWrites } from './parts/skip-reasons.ts';
 import { duringFault } from './parts/recovery.ts';
-import { usualScenario } from './parts/usual-checks.ts';
+import { scenarioWithoutTakeover } from './parts/usual-checks.ts';
 
 const [latencyMs, forMs] = [1000, 40_000];
 
-export const slowDiskScenario = usualScenario({
+export const slowDiskScenario = scenarioWithoutTakeover({
   name: 'slow-disk',
   title: `For ${forMs / 1000} s, each request to the disk of the active server takes ${latencyMs / 1000} s`,
   question: 'Does a slow disk only delay writes, or do monitors time out and move the service?',

@@ -1,11 +1,11 @@
 import { delayed } from '../lab/faults/slow-link.ts';
 import { skipIfNoReplicas } from './parts/skip-reasons.ts';
 import { duringFault } from './parts/recovery.ts';
-import { usualScenario } from './parts/usual-checks.ts';
+import { scenarioWithoutTakeover } from './parts/usual-checks.ts';
 
 const delayMs = 100;
 
-export const slowReplication = usualScenario({
+export const slowReplication = scenarioWithoutTakeover({
   name: 'slow-replication',
   title: `Frames on the replication network are delayed by ${delayMs} ms each way`,
   question: 'How much does a slow link between the servers delay writes, and does it cause a failover?',

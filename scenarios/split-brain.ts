@@ -3,17 +3,16 @@ import { faultsProven } from '../lab/checks/faults-proven.ts';
 import { measurementSound } from '../lab/checks/measurement-sound.ts';
 import { twoActiveSeen } from '../lab/checks/two-active-seen.ts';
 import { partition } from '../lab/faults/partition.ts';
-import type { Scenario } from '../lab/scenario.ts';
 import { skippedWhere, skipIfNoReplicatedWrites } from './parts/skip-reasons.ts';
 import { writersRecover } from './parts/recovery.ts';
 import { stallWithinBudget } from '../lab/checks/stall-within-budget.ts';
 import { neverTwoActive } from '../lab/checks/never-two-active.ts';
-import { checksWithoutFault } from './parts/usual-checks.ts';
+import { checksWithoutFault, usualScenario } from './parts/usual-checks.ts';
 
 /** How long both servers stay active: enough for clients to write on both. */
 const splitMs = 15_000;
 
-export const splitBrain: Scenario = {
+export const splitBrain = usualScenario({
   name: 'split-brain',
   title:
     'The servers lose contact with each other, but not with the clients; then an operator discards one side’s data',
@@ -27,11 +26,8 @@ export const splitBrain: Scenario = {
         : skipIfNoReplicatedWrites(cluster),
   ),
 
-  async run(stage) {
+  async run(stage, first, second) {
     const { networks, replication, revive: startManager } = stage.faultTargets();
-    const first = await stage.active();
-    await stage.baseline(3000);
-    const second = stage.peerOf(first);
     const all = [...new Set([networks.service, networks.replication, ...networks.heartbeat])];
     const split = partition({ networks: all, peer: second });
     const title = `${first} and ${second} are partitioned`;
@@ -82,4 +78,4 @@ export const splitBrain: Scenario = {
       (check) => ![measurementSound, stallWithinBudget, neverTwoActive].includes(check),
     ),
   ],
-};
+});

@@ -22,12 +22,9 @@ export const staleStandby = usualScenario({
   needs: ['power'],
   unsuited: skipIfNoReplicatedWrites,
 
-  async run(stage) {
+  async run(stage, server, standby) {
     const { replication, bootAlone } = stage.faultTargets();
     const [cut, powerLoss] = [portCut(replication.tcpPort), powerOff()];
-    const server = await stage.active();
-    const standby = stage.peerOf(server);
-    await stage.baseline(3000);
     await loseReplica(stage, cut, standby, { name: 'cut', title: `${standby} is cut off from replication` });
     await stage.observe(unreplicatedMs);
 

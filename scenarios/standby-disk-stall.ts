@@ -9,8 +9,8 @@ export const standbyDiskStall = usualScenario({
   question: 'How long does a healthy server wait for a standby that answers, but cannot write?',
   unsuited: skipIfNoReplicatedWrites,
 
-  async run(stage) {
+  async run(stage, server) {
     const stall = diskStall(stage.faultTargets().replication.backingDisk);
-    await blockWritesToStandby(stage, stall, 60_000, 'cannot write to its disk');
+    await blockWritesToStandby(stage, server, stall, 60_000, 'cannot write to its disk');
   },
 });

@@ -12,10 +12,7 @@ export const standbyLoss = usualScenario({
   needs: powerCut.needs,
   unsuited: skipIfNoFaultTargets,
 
-  async run(stage) {
-    const server = await stage.active();
-    await stage.baseline(3000);
-    const standby = stage.peerOf(server);
+  async run(stage, server, standby) {
     await loseReplica(stage, powerCut, standby, { name: 'loss', title: `${standby} has no power` });
     await resyncReplica(stage, powerCut, standby, { name: 'rejoin', title: `${standby} has power again` });
     await stage.serviceOn(server);

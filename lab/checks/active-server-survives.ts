@@ -17,13 +17,17 @@ export const activeServerSurvives: Check = {
     );
     if (events.some(({ kind, subject }) => kind === 'reset-itself' && subject === active.node))
       return { verdict: 'fail', message: `${active.node} was active, but reset itself` };
-    if (fenced.includes(active.node))
-      return {
-        verdict: 'fail',
-        message: `${active.node} was active, but lost the race and was fenced; a longer fencing.delay gives it a head start`,
-      };
-    return fenced[0] === undefined
-      ? { verdict: 'unknown', message: 'there was no race: no server was fenced' }
-      : { verdict: 'pass', message: `${fenced[0]} was fenced, and ${active.node} was not` };
+    if (fenced[0] === undefined)
+      return { verdict: 'unknown', message: 'there was no race: no server was fenced' };
+    if (!fenced.includes(active.node))
+      return { verdict: 'pass', message: `${fenced[0]} was fenced, and ${active.node} was not` };
+    const triedToFence = events.some(
+      ({ node, kind, shows }) => node === active.node && (kind === 'fence-asked' || shows === 'to-be-fenced'),
+    );
+    const outcome = triedToFence
+      ? 'lost the race and was fenced; a longer fencing delay gives it a head start'
+      : 'was fenced; lab did not see it try to fence its peer';
+    const what = fenced[0] === active.node ? outcome : `was fenced too, after ${fenced[0]}`;
+    return { verdict: 'fail', message: `${active.node} was active, but ${what}` };
   },
 };

@@ -1,10 +1,11 @@
 import type { Check } from '../check.ts';
+import { hasUntestedLocks } from '../results/lock-wait.ts';
 
 /** Checks that the client that locked a file kept its lock for the whole run, and that no other client obtained it. */
 export const locksKept: Check = {
   name: 'locks-kept',
   judge({ locks, settings, clients }) {
-    if (locks?.outcome === 'none' && clients.some(({ workload }) => workload === 'nfs-append'))
+    if (hasUntestedLocks({ locks, clients }))
       return {
         verdict: 'pass',
         message: 'locks were not tested; to test them, set twin.address to the address of the NFS service',

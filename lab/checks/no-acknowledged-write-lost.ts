@@ -8,7 +8,7 @@ import {
 import type { ClientResult, ReadBack } from '../results/record.ts';
 import { groupBy } from '../util/group-by.ts';
 
-/** Checks that every acknowledged write was read back intact by other clients and from the replicas. */
+/** Checks that every acknowledged write was intact wherever it was read back: by other clients, or from the replicas. */
 export const noAcknowledgedWriteLost: Check = {
   name: 'no-acknowledged-write-lost',
   judge(record) {

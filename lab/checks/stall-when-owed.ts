@@ -2,7 +2,7 @@ import type { Check } from '../check.ts';
 import { highest } from '../results/figures.ts';
 import { maxStallIn } from '../results/record.ts';
 import { gapsOfRun, stallsOutside } from '../results/stalls-outside-windows.ts';
-import { historyOf, secondsWithoutSafeServer } from '../results/state/history.ts';
+import { blindPeriods, historyOf, periodsOf, secondsWithoutSafeServer } from '../results/state/history.ts';
 import { becauseIn } from '../results/state/story/outages.ts';
 
 /**
@@ -27,7 +27,9 @@ export const stallWhenOwed: Check = {
     const worst = highest(owed, ({ seconds }) => seconds);
     if (!worst || worst.seconds <= limit)
       return { verdict: 'pass', message: 'no stall exceeded --max-stall' };
-    const message = `although a server could have served, ${worst.client} waited ${worst.seconds.toFixed(1)} s${becauseIn(record, worst.startMs, worst.endMs)}; the limit is ${limit} s`;
+    const periods = periodsOf(history, worst.startMs, worst.endMs);
+    const isStateKnown = periods.length > 0 && blindPeriods(periods).length === 0;
+    const message = `${isStateKnown ? 'although a server could have served, ' : ''}${worst.client} waited ${worst.seconds.toFixed(1)} s${becauseIn(record, worst.startMs, worst.endMs)}; the limit is ${limit} s`;
     return { verdict: 'fail', message };
   },
 };

@@ -22,7 +22,7 @@ export function harmfulErrors(
     workload === undefined
       ? lock !== null && lock !== 'none'
       : ['nfs-append', 'smb-append', 'block-append'].includes(workload);
-  // The HTTP writer reports EBADMSG if it reads back wrong data. For a probe, it only means a bad HTTP status.
+  // For the HTTP writer, EBADMSG means that it read back wrong data. Clients that only fetch a page use it for the status 5xx.
   const isOutage = (name: string) => (name === 'EBADMSG' ? workload !== 'http-put' : outageErrors.test(name));
   return Object.fromEntries(
     Object.entries(errors).filter(

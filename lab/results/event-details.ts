@@ -39,6 +39,7 @@ const logPatterns = {
   'check-failed': /VRRP_Script\((?<resource>[^)]+)\) (?:failed|timed_out)/,
   'fault-state': /Entering FAULT STATE/,
   outranked: /received advert from \S+ with higher priority|received lower priority .*forcing new election/i,
+  preempting: /received lower priority \(\d+\) advert from \S+ - discarding/,
   'request-timed-out': /Remote failed to finish a request|sock_sendmsg time expired, ko = [01]$/,
   'split-brain-solved': /Split-Brain detected, \d primaries, automatically solved\. Sync from peer/,
   'split-brain': /Split-Brain detected but unresolved/,

@@ -12,30 +12,30 @@ export type EventKind =
   | 'window-opened'
   | 'window-closed'
   | 'both-active'
-  | 'broken'
-  | 'not-recovered'
+  | 'broken' // lab or the test setup failed, so the run was aborted
+  | 'not-recovered' // a wait for the cluster timed out, so the scenario ended early
   | 'never-at-rest' // the cluster kept changing after the scenario
   | 'moved-unmeasured' // the service moved after the writers had stopped
   | 'whole-again' // a health check that failed at the end of the scenario passed soon after
   | 'replica-not-read' // the writes could not be read back from a replica or a client
   | 'replicas-not-compared'
-  | 'monitor-ended'
+  | 'monitor-ended' // lab's monitoring of a node broke off
   // faults
-  | 'fault-delayed'
+  | 'fault-delayed' // lab waited for a random time before the first fault
   | 'fault-injected'
   | 'fault-proven'
   | 'fault-struck' // a repeating fault was injected again
   | 'fault-lifted' // the fault has ended; node and cluster may still have to recover
   | 'fault-healed'
-  | 'node-lost'
+  | 'node-lost' // a node has gone down; the event has the time of its last network frame
   // writers and locks, as the clients see them
   | 'schedule-kept' // the writers were on schedule before the fault
   | 'schedule-missed'
   | 'schedule-not-made-up' // a client writes again, but too slowly to catch up
-  | 'writer-returned'
+  | 'writer-returned' // a writer was restarted after its client had rebooted
   | 'writes-fail'
   | 'write-hangs' // a write had not returned when the run ended
-  | 'client-tries' // all attempts of a client during a stall
+  | 'client-tries' // one event per stall, which lists when the client retransmitted or tried to connect
   | 'lock-taken'
   | 'lock-lost'
   | 'lock-released'
@@ -53,7 +53,7 @@ export type EventKind =
   | 'connection-closed'
   | 'retransmission'
   | 'request-unanswered' // a request has had no reply for over a second
-  | 'first-reply'
+  | 'first-reply' // the service has sent its first data on a TCP connection
   // fencing
   | 'fence-asked'
   | 'fence-failed'
@@ -61,15 +61,15 @@ export type EventKind =
   | 'fence-confirmed' // what the manager believes; only `fenced` and `reset-itself` prove that a server has stopped
   | 'powered-on'
   // cluster managers
-  | 'peer-late'
+  | 'peer-late' // a heartbeat or Corosync's token is overdue
   | 'peer-dead'
-  | 'peer-active'
+  | 'peer-active' // the peer is alive and in the cluster; the opposite of `peer-dead`
   | 'token-lost'
   | 'quorum-lost'
   | 'quorum-acquired'
   | 'became-master'
   | 'became-backup'
-  | 'link-dead'
+  | 'link-dead' // heartbeat has lost one of its paths to the peer
   | 'link-up'
   | 'standby-requested'
   | 'shutdown-begun'
@@ -78,20 +78,20 @@ export type EventKind =
   | 'takeover-begun'
   | 'takeover-complete'
   | 'takeover-failed'
-  | 'release-begun'
+  | 'release-begun' // heartbeat begins to stop its resources
   | 'resource-starting'
   | 'resource-started'
   | 'resource-stopping'
   | 'resource-stopped'
   | 'resource-failed'
-  | 'serving'
-  | 'alert-delivered'
+  | 'serving' // the service has started on a server
+  | 'alert-delivered' // a server's mail about a takeover has arrived
   // replication
   | 'promoted'
   | 'demoted'
   | 'replication-connected'
   | 'replication-lost'
-  | 'replication-silent'
+  | 'replication-silent' // the peer did not answer DRBD's ping in time
   | 'resync-started'
   | 'resync-finished'
   | 'verify-finished'
@@ -103,22 +103,22 @@ export type EventKind =
   | 'unmounted'
   | 'address-added'
   | 'address-removed'
-  | 'slave-down'
+  | 'slave-down' // a NIC of a bond has lost its link
   | 'slave-up'
   | 'grace-begun'
   | 'grace-ended'
   | 'lock-not-reclaimed'
   | 'server-silent' // NFS: server not responding
-  | 'server-answers'
+  | 'server-answers' // NFS: the server responds again
   | 'session-silent' // iSCSI: ping timeout
   | 'session-lost'
   | 'session-recovered'
-  | 'session-given-up'
+  | 'session-given-up' // iSCSI: the recovery of the session timed out
   // a virtual machine that the cluster moves
   | 'vm-started'
-  | 'vm-up'
+  | 'vm-up' // its kernel has booted
   | 'vm-journal-replayed'
-  | 'vm-checked'
+  | 'vm-checked' // fsck has finished
   | 'vm-serving'
   | 'vm-stopping'
   | 'vm-stopped';

@@ -14,6 +14,10 @@ export interface LockWait extends Period {
   phases: Phase[];
 }
 
+/** Returns true if a client uses NFS, but locks were not tested, because `lab` tests them only for the main service. */
+export const hasUntestedLocks = ({ locks, clients }: Pick<RunRecord, 'locks' | 'clients'>): boolean =>
+  locks?.outcome === 'none' && clients.some(({ workload }) => workload === 'nfs-append');
+
 /** An answer may take this long on a slow emulated machine. A slower answer counts as a wait, and so does any error. */
 const maxNormalReplyMs = 2000;
 /** The longest pause between lock requests: clients retry after 5 s (NFSv3) to 15 s (NFSv4). */

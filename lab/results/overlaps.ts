@@ -28,6 +28,14 @@ export function overlapsOf(periods: readonly HoldingPeriod[]): Overlap[] {
 export const splitsOf = ({ tenures }: { tenures: readonly HoldingPeriod[] }): Overlap[] =>
   overlapsOf(tenures.filter(({ of }) => of === 'replica'));
 
+/** Returns each time that an address or a primary role passed from one server to another. */
+export function movesOf(periods: readonly HoldingPeriod[]): Record<'from' | 'to', HoldingPeriod>[] {
+  return periods.flatMap((to, n) => {
+    const from = periods.slice(0, n).findLast(({ of, subject }) => of === to.of && subject === to.subject);
+    return from === undefined || from.node === to.node ? [] : { from, to };
+  });
+}
+
 /** Returns the measurement tolerance of an overlap, from the holding period that starts it and the period that ends it. */
 function toleranceMs(opening: HoldingPeriod, closing: HoldingPeriod): number {
   const [begins, ends] = [opening.uncertaintyMs, closing.uncertaintyMs];

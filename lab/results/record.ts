@@ -382,20 +382,6 @@ export const RunRecord = z.strictObject({
 });
 export type RunRecord = z.infer<typeof RunRecord>;
 
-/**
- * Reads a record from JSON text.
- * @throws InfrastructureError if it is not JSON, has a newer schema, or is invalid; the message begins with `origin`
- */
-export function parseRecord(text: string, origin: string): RunRecord {
-  let json: unknown;
-  try {
-    json = JSON.parse(text);
-  } catch (error) {
-    throw new InfrastructureError(`${origin}: not a record: ${String(error)}`);
-  }
-  return recordOf(json, origin);
-}
-
 /** Reads a record from parsed JSON. @throws InfrastructureError if its schema is newer, or it is not valid */
 export function recordOf(json: unknown, origin: string): RunRecord {
   const version = z.looseObject({ schema: z.number() }).safeParse(json);

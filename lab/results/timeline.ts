@@ -9,7 +9,7 @@ export const TimelineEvent = z.strictObject({
   atMs: z.number(),
   /** Accuracy of the time, which depends on the clock of the source. */
   uncertaintyMs: z.number().nonnegative(),
-  /** `fabric`: frames on the network. `capture`: frames that guests saw. `probe`: a client. */
+  /** `fabric`: frames on the network. `capture`: frames that guests saw. `probe`: the writer on a client. */
   source: z.enum(['lab', 'fabric', 'capture', 'drbd', 'cluster', 'kernel', 'console', 'probe']),
   /** Where it happened, or who saw it. */
   node: z.string().optional(),

@@ -7,7 +7,7 @@ import { shellQuote } from '../util/shell-quote.ts';
 import type { PollResult } from '../util/wait.ts';
 import type { ReadBackResult } from '../stack.ts';
 import { waitForCluster, type WaitContext } from './cluster-waits.ts';
-import { isRedundant } from './stage-cluster.ts';
+import { isRedundant } from '../results/state/cluster-state.ts';
 import type { Journal } from './journal.ts';
 import type { LabSpec } from './spec.ts';
 

@@ -5,6 +5,7 @@ import { locksKept } from '../checks/locks-kept.ts';
 import { noAcknowledgedWriteLost } from '../checks/no-acknowledged-write-lost.ts';
 import { noFailedOperation } from '../checks/no-failed-operation.ts';
 import { noKernelCrash } from '../checks/no-kernel-crash.ts';
+import { serviceStays } from '../checks/service-stays.ts';
 import { stallWhenOwed } from '../checks/stall-when-owed.ts';
 import { stallWithinBudget } from '../checks/stall-within-budget.ts';
 import { lossOf, maxStallIn, type CheckResult, type RunRecord } from '../results/record.ts';
@@ -66,6 +67,10 @@ export function judgeRun(
   const results = [...runResults, ...judgeServices(record, runResults)];
   return { ...record, checks: results, verdict: overall(results, record.broken) };
 }
+
+/** Judges a stored record by today's rules. Older records lack `service-stays`, so it is added if `wantedChecks` names it. */
+export const recheckRun = (record: RunRecord, wantedChecks: readonly string[]): RunRecord =>
+  judgeRun(record, undefined, judge(record, wantedChecks.includes(serviceStays.name) ? [serviceStays] : []));
 
 const clientChecks: readonly Check[] = [...stallChecks, noAcknowledgedWriteLost, noFailedOperation];
 

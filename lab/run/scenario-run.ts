@@ -144,10 +144,10 @@ async function measure(
         applications.conclude(recovered && isAtRest, inner),
       );
     // If a stall began after the last window, keep the writers running, so that its whole length is measured.
-    const measuredMs = opened.result.windows.at(-1)?.endMs ?? Infinity;
-    const silentMs = journal.nowMs() - 1000 - stack.workload(settings).intervalMs;
+    const lastWindowEndMs = opened.result.windows.at(-1)?.endMs ?? Infinity;
+    const overdueBeforeMs = journal.nowMs() - 1000 - stack.workload(settings).intervalMs; // A stall starts at 1 s without a write.
     const hasStalled = ({ away, lastAcknowledgedMs: ms = -Infinity }: RunningWriter): boolean =>
-      !away && ms > measuredMs - 1000 && ms < silentMs;
+      !away && ms > lastWindowEndMs - 1000 && ms < overdueBeforeMs;
     if (recovered && isAtRest && running.writers.some(hasStalled)) await waitForClients(stage, progress);
     const data = await session.stopWriters();
     const stoppedMs = journal.nowMs();

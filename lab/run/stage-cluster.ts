@@ -1,4 +1,4 @@
-import { isActive, isInSync, runningServers, type ClusterState } from '../results/state/cluster-state.ts';
+import { isActive, isRedundant, runningServers, type ClusterState } from '../results/state/cluster-state.ts';
 import { waitForCluster, timeoutAsNotRecovered, type WaitContext } from './cluster-waits.ts';
 import { InterruptedError, NotRecoveredError, InfrastructureError, UsageError } from '../util/errors.ts';
 import type { Lab } from '../provider.ts';
@@ -190,12 +190,6 @@ export function stageCluster(parts: StageClusterParts): StageCluster {
       return text;
     },
   };
-}
-
-export function isRedundant({ servers }: ClusterState): boolean {
-  return Object.values(servers).every(
-    ({ power, replicas }) => power === 'up' && Object.values(replicas).every(isInSync),
-  );
 }
 
 function describe(holders: readonly string[]): string {

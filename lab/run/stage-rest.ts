@@ -1,8 +1,13 @@
-import { isActive, isPrimary, runningServers, type ClusterState } from '../results/state/cluster-state.ts';
+import {
+  isActive,
+  isPrimary,
+  isRedundant,
+  runningServers,
+  type ClusterState,
+} from '../results/state/cluster-state.ts';
 import { historyOf } from '../results/state/history.ts';
 import type { TimelineEvent } from '../results/timeline.ts';
 import type { WaitContext } from './cluster-waits.ts';
-import { isRedundant } from './stage-cluster.ts';
 import type { StageFaults } from './stage-faults.ts';
 
 /** How long a healthy cluster must stay unchanged to count as at rest. If a timer will trigger a failback, these 15 s start when it expires. */

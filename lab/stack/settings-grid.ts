@@ -45,7 +45,7 @@ export function axesOf(stack: Pick<Stack, 'settings'>, texts: readonly string[])
 
 /**
  * Returns every combination of the axes' values. The last axis varies fastest.
- * @param given the user's other settings, without defaults, which would override recommended=on or the values in a twin's files
+ * @param given the user's other settings. Do not add defaults, because they would override recommended=on or the values in a twin's files
  * @throws UsageError if nothing varies, or if the stack rejects combinations; the message lists each with the rule that it violates
  */
 export function cellsOf(

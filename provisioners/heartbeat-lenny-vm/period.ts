@@ -167,7 +167,7 @@ function heartbeat(settings: Settings): PlanSection {
         `Copy them to ${backup}`,
         ['cd /etc/ha.d', `scp ha.cf haresources authkeys ${backup}:$PWD`],
         {
-          why: 'Corrected: the article misspells authkeys and misplaces the colon. The cd is repeated, because files were written in between.',
+          why: 'Corrected: the article misspells authkeys and misplaces the colon. The cd is repeated because each step runs in a new shell.',
         },
       ),
       file([backup], '/etc/ha.d/ha.cf', haCf('192.168.1.11'), {

@@ -62,7 +62,7 @@ export function currentPlan(settings: Settings): PlanContent {
       {
         title: 'NFS on both servers',
         articleSection: section.cloned,
-        text: 'The last two variants of the article are nfsserver=cloned and nfsserver=cloned-subdir.',
+        text: 'The article ends with two variants that run NFS on both servers. To build them, set nfsserver=cloned or nfsserver=cloned-subdir.',
         steps: [],
       },
     ],
@@ -158,7 +158,7 @@ function corosync(settings: Settings): PlanSection {
   return {
     title: 'Corosync',
     articleSection: section.corosync,
-    text: 'Pacemaker also starts Corosync.',
+    text: "Pacemaker's systemd unit starts Corosync, too.",
     steps: [
       run(servers, 'Create the log folder', [`mkdir -p ${posix.dirname(layout.corosyncLog)}`]),
       ...corosyncSteps(machines, settings, {
@@ -189,7 +189,7 @@ const fencingSection: PlanSection = {
 };
 
 const portblockSection: PlanSection = {
-  title: 'Closing the port of NFS',
+  title: 'Blocking the NFS port during a move',
   text: 'This is not in the article. While the service moves, clients get no answer instead of an error.',
   steps: [packages(servers, ['iptables']), portblockStep(servers)],
 };

@@ -46,7 +46,10 @@ export function correctionSteps(
     ...(system.release === 12 ? [] : correct('drbd', fencePeer, [fencePeerStep(nodes)])),
     ...correct('portblock', 'portblock is corrected, so that it finds its own iptables rule.', [
       portblockStep(nodes),
-      run(nodes, 'Use it', ['cd /usr/lib/ocf/resource.d', 'cp lab/portblock heartbeat/']),
+      run(nodes, 'Replace the packaged portblock agent', [
+        'cd /usr/lib/ocf/resource.d',
+        'cp lab/portblock heartbeat/',
+      ]),
     ]),
     ...correct('iSCSITarget', "iSCSITarget is corrected, so that LIO listens even if 'portals' is not set.", [
       run(nodes, 'Let the agent create the default portal', [

@@ -10,7 +10,7 @@ import { resolved } from './network-hints.ts';
 import type { Network } from './networks.ts';
 import type { Servers } from './servers.ts';
 
-/** A machine that is neither server nor client. It has the same network cards as a server, so both can use the same base machine. */
+/** A machine that is neither server nor client. It has the same network cards as a server, so that both can be cloned from the same booted machine. */
 export interface Helper {
   job: 'quorum' | 'storage';
   name: string;

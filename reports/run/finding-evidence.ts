@@ -1,9 +1,10 @@
 import type { FindingId } from '../../lab/own-cluster/audit/catalogue.ts';
 import type { EventKind } from '../../lab/results/event-kinds.ts';
-import { overlapsOf } from '../../lab/results/overlaps.ts';
+import { movesOf, overlapsOf } from '../../lab/results/overlaps.ts';
 import type { RunRecord, HoldingPeriod } from '../../lab/results/record.ts';
 import { isPrimary, reachesData, runningServers } from '../../lab/results/state/cluster-state.ts';
-import { historyOf, periodsOf, promotesOldData } from '../../lab/results/state/history.ts';
+import { historyOf, periodsOf } from '../../lab/results/state/history.ts';
+import { isLostInStaleTakeover } from '../../lab/results/state/loss-causes.ts';
 import { outagesOf } from '../../lab/results/state/story/outages.ts';
 
 const crashes = ['power-off', 'halt', 'reset'];
@@ -22,7 +23,7 @@ export function factsOf(record: RunRecord) {
   const held = (what: HoldingPeriod['of']): HoldingPeriod[] => holdingPeriods.filter(({ of }) => of === what);
   const [split] = overlapsOf(held('replica'));
   const isLost = clients.some(({ lost }) => (lost ?? 0) > 0);
-  const stale = isLost && split === undefined ? history.find(promotesOldData) : undefined;
+  const stale = split ? undefined : history.find((change) => isLostInStaleTakeover(record, change));
   const { node: promoted = '', atMs: promotedMs = 0 } = stale?.event ?? {};
   const joining = history.findLast(
     ({ event, state }) =>
@@ -30,12 +31,8 @@ export function factsOf(record: RunRecord) {
       (state.servers[promoted]?.joining === 'alone' ||
         (event.kind === 'replication-connected' && event.node === promoted)),
   )?.state.servers[promoted]?.joining;
-  // Each service has its own address, so only periods of the same address (`subject`) are compared.
   const addresses = held('address');
-  const moves = addresses.flatMap((to, n) => {
-    const from = addresses.slice(0, n).findLast(({ subject }) => subject === to.subject);
-    return from === undefined || from.node === to.node ? [] : { from, to };
-  });
+  const moves = movesOf(addresses);
   const [sole] = faults.length === 1 ? faults : [];
   const [fromMs, toMs] = [sole?.injectedMs ?? 0, sole?.healedMs ?? record.durationMs];
   const crashed = crashes.includes(sole?.name ?? '') ? sole?.node : undefined;

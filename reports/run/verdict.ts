@@ -6,7 +6,7 @@ import {
   whyUnchecked,
 } from '../../lab/results/missing-writes.ts';
 import { splitsOf } from '../../lab/results/overlaps.ts';
-import { longestLockWait } from '../../lab/results/lock-wait.ts';
+import { hasUntestedLocks, longestLockWait } from '../../lab/results/lock-wait.ts';
 import {
   hasLoss,
   worstOf,
@@ -16,8 +16,8 @@ import {
   type Verdict,
   type Window,
 } from '../../lab/results/record.ts';
-import { historyOf, promotesOldData, secondsWithoutSafeServer } from '../../lab/results/state/history.ts';
-import { isLostInSplitBrain } from '../../lab/results/state/split-brain.ts';
+import { historyOf, secondsWithoutSafeServer } from '../../lab/results/state/history.ts';
+import { isLostInSplitBrain, isLostInStaleTakeover } from '../../lab/results/state/loss-causes.ts';
 import { isTrouble } from '../../lab/results/state/story/story-line.ts';
 import { storyLinesOf } from '../../lab/results/state/story/story-lines.ts';
 import { outagesOf } from '../../lab/results/state/story/outages.ts';
@@ -91,6 +91,7 @@ export function verdictSentences(record: RunRecord): string[] {
       ? ''
       : failedWritesSentence(record.clients),
     unchecked === '' ? noLossSentence(record) : isFailed ? unchecked : '',
+    hasUntestedLocks(record) ? 'File locks were not tested, because NFS is not the main service.' : '',
     ...toleratedProblemsOf(record.final?.health ?? []).map(sentence),
     limitSentence(record),
     ...applications.filter((each) => !leading.includes(each)).map(({ message }) => sentence(message)),
@@ -174,7 +175,7 @@ function harmSentences(record: RunRecord): string[] {
   const split = `both servers were active for ${shortSeconds(seconds)}${wasFencingTried ? '' : ', and neither was fenced'}`;
   const holder = replicaWithLostWrites(record.clients);
   const staleNodes = historyOf(record)
-    .filter((each) => promotesOldData(each) && each.event.node !== holder)
+    .filter((each) => isLostInStaleTakeover(record, each) && each.event.node !== holder)
     .map(({ event }) => event.node);
   const stale =
     staleNodes.length === 0
@@ -222,7 +223,7 @@ function lossHint(record: RunRecord): string {
   const suspect = isNfs ? 'a cache, such as an async export' : 'a cache, or a script that replaces data';
   const hint =
     protocol === 'C' && lostByCrash(factsOf(record))
-      ? `. No server took over with old data, so look for ${suspect}`
+      ? `. No takeover with old data explains it, so look for ${suspect}`
       : '';
   return `the events do not show why${hint}`;
 }

@@ -1,5 +1,6 @@
 import type { Fault } from '../../lab/fault.ts';
-import type { Scenario, ServiceStays, Stage } from '../../lab/scenario.ts';
+import type { ServiceStays, Stage } from '../../lab/scenario.ts';
+import type { Steps } from './usual-checks.ts';
 import { hasReplicas, type OperatorCommand } from '../../lab/stack/fault-targets.ts';
 import { lacksDisk } from '../../lab/results/state/cluster-state.ts';
 
@@ -161,11 +162,9 @@ interface TemporaryFault {
 }
 
 /** Returns the `run` of a scenario that injects a fault on the active server for a while, and expects the service to stay there. */
-export function duringFault(faultOf: (server: string, stage: Stage) => TemporaryFault): Scenario['run'] {
-  return async (stage) => {
-    const server = await stage.active();
+export function duringFault(faultOf: (server: string, stage: Stage) => TemporaryFault): Steps {
+  return async (stage, server) => {
     const { fault, forMs, window } = faultOf(server, stage);
-    await stage.baseline(3000);
     await stage.window({ ...window, from: server, cause: 'none' }, async () => {
       const { elapsedMs } = await stage.inject(fault, server);
       await stage.observe(Math.max(0, forMs - elapsedMs));
@@ -180,15 +179,14 @@ export function duringFault(faultOf: (server: string, stage: Stage) => Temporary
 /** Blocks writes to a standby that still answers heartbeats. Clients should wait no longer than for a dead standby. */
 export async function blockWritesToStandby(
   stage: Stage,
+  server: string,
   fault: Fault,
   forMs: number,
   symptom: string,
 ): Promise<void> {
-  const server = await stage.active();
   const standby = stage.peerOf(server);
   const outage = standbyLossOutage(stage, standby);
   if (!mayWaitForFencing(stage)) outage.outageMs = stage.faultTargets().replication.silenceMs;
-  await stage.baseline(3000);
   await stage.window({ name: 'hang', title: `${standby} ${symptom}`, from: server, ...outage }, async () => {
     await stage.observe(Math.max(0, forMs - (await stage.inject(fault, standby)).elapsedMs));
     await stage.heal(fault, standby);
@@ -199,14 +197,10 @@ export async function blockWritesToStandby(
 }
 
 /** Breaks every NIC that connects the active server to its clients, and heals them once the other server has taken over. */
-export async function cutOffFromClients(
-  stage: Stage,
-  fault: (nic: string) => Fault,
-  symptom: string,
-): Promise<void> {
-  const victim = await stage.active();
-  await stage.baseline(3000);
-  const nicFaults = stage.nicsOf(victim, stage.faultTargets().networks.service).map((nic) => fault(nic));
-  await serverFails(stage, nicFaults, victim, `${victim} ${symptom}`);
-  await serverResumes(stage, nicFaults.toReversed(), victim, `${victim} is back`);
+export function cutOffFromClients(fault: (nic: string) => Fault, symptom: string): Steps {
+  return async (stage, victim) => {
+    const nicFaults = stage.nicsOf(victim, stage.faultTargets().networks.service).map((nic) => fault(nic));
+    await serverFails(stage, nicFaults, victim, `${victim} ${symptom}`);
+    await serverResumes(stage, nicFaults.toReversed(), victim, `${victim} is back`);
+  };
 }

@@ -8,8 +8,9 @@ import { noFailedOperation } from '../../lab/checks/no-failed-operation.ts';
 import { redundancyRestored } from '../../lab/checks/redundancy-restored.ts';
 import { replicasIdentical } from '../../lab/checks/replicas-identical.ts';
 import { serviceOnExpectedNode } from '../../lab/checks/service-on-expected-node.ts';
+import { serviceStays } from '../../lab/checks/service-stays.ts';
 import { stallWithinBudget } from '../../lab/checks/stall-within-budget.ts';
-import type { Scenario } from '../../lab/scenario.ts';
+import type { Scenario, Stage } from '../../lab/scenario.ts';
 
 /** The checks for a scenario that injects no fault. */
 export const checksWithoutFault: readonly Check[] = [
@@ -27,9 +28,26 @@ export const checksWithoutFault: readonly Check[] = [
 /** The checks for a scenario that injects faults. They also verify that each fault took effect. */
 export const usualChecks: readonly Check[] = [faultsProven, ...checksWithoutFault];
 
-/** Adds the usual checks to a scenario. `needs` lists what the provider must support, and is empty by default. */
-export function usualScenario(
-  own: Omit<Scenario, 'needs' | 'checks'> & Partial<Pick<Scenario, 'needs'>>,
-): Scenario {
-  return { needs: [], ...own, checks: usualChecks };
+/** The steps of a scenario. `active` is the server that holds the service when they begin, and `standby` is its peer. */
+export type Steps = (stage: Stage, active: string, standby: string) => Promise<void>;
+
+type Definition = Omit<Scenario, 'run' | 'needs' | 'checks'> &
+  Partial<Omit<Scenario, 'run'>> & { run: Steps };
+
+/** Returns a scenario that watches the healthy cluster for 3 s before its steps. By default, it has the usual checks and no `needs`. */
+export function usualScenario({ run, ...definition }: Definition): Scenario {
+  return {
+    needs: [],
+    checks: usualChecks,
+    ...definition,
+    async run(stage) {
+      const active = await stage.active();
+      await stage.baseline(3000);
+      await run(stage, active, stage.peerOf(active));
+    },
+  };
 }
+
+/** Like `usualScenario`, for a fault that the cluster should ride out: any takeover fails the run. */
+export const scenarioWithoutTakeover = (definition: Definition): Scenario =>
+  usualScenario({ ...definition, checks: [...usualChecks, serviceStays] });

@@ -11,6 +11,7 @@ import {
   isBehind,
   isCurrent,
   isPrimary,
+  isRedundant,
   lacksDisk,
   roleOf,
   serversInWords,
@@ -19,8 +20,8 @@ import {
   type ClusterState,
   type ServerState,
 } from '../../results/state/cluster-state.ts';
-import { historyOf, promotesOldData, type StateChange } from '../../results/state/history.ts';
-import { isLostInSplitBrain } from '../../results/state/split-brain.ts';
+import { historyOf, type StateChange } from '../../results/state/history.ts';
+import { isLostInSplitBrain, isLostInStaleTakeover } from '../../results/state/loss-causes.ts';
 import { faultsWindow, servedWhenOwed, skippedStep, stepsEndedMs, stepsTaken } from './checks.ts';
 import { wasUnavoidable } from './unavoidable.ts';
 import { becauseIn } from '../../results/state/story/outages.ts';
@@ -147,14 +148,14 @@ function lossInWords({ clients }: RunRecord): string | undefined {
 }
 
 function causeOf(
-  { events }: RunRecord,
+  record: RunRecord,
   history: readonly StateChange[],
   kind: Violation['kind'],
 ): CauseId | undefined {
   const causesFromStates = history.flatMap((change): CauseId | CauseId[] => {
     const { event, state } = change;
     const { kind: what, node = '' } = event;
-    if (promotesOldData(change)) {
+    if (kind === 'lost-writes' && isLostInStaleTakeover(record, change)) {
       const earlier = history
         .slice(0, history.indexOf(change))
         .flatMap((each) => each.state.servers[node] ?? []);
@@ -162,7 +163,7 @@ function causeOf(
       const lastContact = earlier.findLastIndex(({ replicas }) =>
         Object.values(replicas).some(({ connection }) => connection === 'Connected'),
       );
-      if (kind === 'lost-writes') return lastBoot > lastContact ? 'booted-alone' : 'stale-takeover';
+      return lastBoot > lastContact ? 'booted-alone' : 'stale-takeover';
     }
     if (kind !== 'no-service' && kind !== 'needs-operator') return [];
     // An operator is needed only for a failure that is still in effect at the end.
@@ -173,8 +174,11 @@ function causeOf(
     if (what === 'quorum-lost' && !hasPrimary(state) && lasts((each) => each.lostQuorum)) return 'no-quorum';
     return [];
   });
+  // Ignore what was logged before the cluster last lost its redundancy, because it had recovered from that.
+  const degradedMs = history.findLast(({ before, state }) => isRedundant(before) && !isRedundant(state))
+    ?.event.atMs;
   const logged = loggedCauses.find(([label]) =>
-    events.some((event) => (event.shows ?? event.kind) === label),
+    record.events.some(({ shows, kind, atMs }) => (shows ?? kind) === label && atMs >= (degradedMs ?? 0)),
   );
   return (kind === 'needs-operator' ? logged?.[1] : undefined) ?? causesFromStates[0];
 }

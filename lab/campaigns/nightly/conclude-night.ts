@@ -17,7 +17,7 @@ import { mergeFolders, type Merged } from '../../results/store/merge-folders.ts'
 import type { RunSummary } from '../../results/run-summary.ts';
 import type { Store } from '../../results/store.ts';
 import { summaryOf } from '../../results/summarise.ts';
-import { judgeRun } from '../../run/judge-run.ts';
+import { recheckRun } from '../../run/judge-run.ts';
 import { figuresOf, type NightRuns } from './regressions/night-figures.ts';
 import { failedChecks } from './regressions/other-findings.ts';
 import { runsWithOtherVersions } from './regressions/suspects.ts';
@@ -102,7 +102,7 @@ export async function concludeNight(
   return { judgement, report, exitCode: exitCodeOfNight(judgement, baselineProblem) };
 }
 
-/** Rechecks the stalls, data and locks of accepted runs that passed a check which failed tonight: it may have become stricter. */
+/** Checks accepted runs again if they passed a check that failed tonight, because that check may be new or stricter. */
 async function recheckedHistory(store: Store, night: NightRuns): Promise<NightRuns['history']> {
   const rechecked = new Map<string, RunSummary[]>();
   for (const { cell, runs, history } of figuresOf(night)) {
@@ -110,7 +110,8 @@ async function recheckedHistory(store: Store, night: NightRuns): Promise<NightRu
     for (const [n, run] of history.entries()) {
       if (failedTonight.every((name) => failedChecks(run).includes(name))) continue;
       const record = await store.readRecord(run.id).catch(() => undefined);
-      if (record) history[n] = { ...run, failed: summaryOf(judgeRun(record, undefined), run.night).failed };
+      if (record === undefined) continue;
+      history[n] = { ...run, failed: summaryOf(recheckRun(record, failedTonight), run.night).failed };
     }
     rechecked.set(cell.key, history);
   }

@@ -181,7 +181,7 @@ function readRequest(line: string): { id: number; request: Request | UsageError 
 }
 
 function errorDocument(error: unknown): Extract<Message, { error: unknown }>['error'] {
-  const kind = error instanceof UsageError ? 'usage' : error instanceof HostError ? 'host' : 'rig';
+  const kind = error instanceof UsageError ? 'usage' : error instanceof HostError ? 'host' : 'rig'; // `rig`: any other failure of the test setup.
   const hint = error instanceof LabError ? error.hint : undefined;
   return { kind, message: messageOf(error), ...(hint === undefined ? {} : { hint }) };
 }

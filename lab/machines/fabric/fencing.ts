@@ -30,7 +30,7 @@ export function fenceBehaviourLine(device: string, behaviour: FenceBehaviour): s
 export const fenceActions = ['off', 'on', 'reboot'] as const;
 export type FenceAction = (typeof fenceActions)[number];
 
-/** With qemu, fencing stops and resets a machine but keeps its process. That counts as `off`. */
+/** With qemu, fencing pauses and resets a machine, but its QEMU process keeps running. Such a machine counts as `off`. */
 const powerState = z.enum(['on', 'off']);
 export type PowerState = z.output<typeof powerState>;
 

@@ -2,7 +2,7 @@ import type { Platform } from './platform.ts';
 
 const boxes = 'https://cloud.centos.org/centos/7/vagrant/x86_64/images/CentOS-7-x86_64-Vagrant-2004_01';
 
-/** CentOS 7.2 of 2015. The 7.2 box was in HashiCorp's registry, so this uses the 7.8 box from the CentOS project's own server. */
+/** CentOS 7.2 of 2015. Its box was only in HashiCorp's registry, which lab does not use, so this takes the 7.8 box from centos.org. */
 export const centos7: Platform = {
   name: 'centos-7',
   title: 'CentOS 7.2',

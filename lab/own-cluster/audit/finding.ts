@@ -5,9 +5,8 @@ import type { Answers } from './ask/answers.ts';
 import type { FindingId } from './catalogue.ts';
 
 /**
- * `serious`: nothing runs, nothing takes over, or writes are lost, with any cluster manager. If the harm depends on something that the
- * files do not show, the finding states that condition and has a lower severity. `warning`: clients or operators will notice. `note`: for
- * information only.
+ * `serious`: nothing runs, nothing takes over, or writes are lost. `warning`: clients or operators will notice. `note`: for information only.
+ * If the harm depends on something that the files do not show, the finding states that condition and has a lower severity.
  */
 export const severities = ['serious', 'warning', 'note'] as const;
 
@@ -23,7 +22,7 @@ export interface AuditFinding extends Place {
   command?: string;
   /** True if the twin does not reproduce the cause, so a run on the twin would pass. This is not printed. */
   isNotReproducedByTwin?: boolean;
-  /** A run's report cites this finding only if the outage involves one of these servers, resources or values. Not printed. */
+  /** What the finding concerns, e.g. servers, resources or an IP address. Reports compare that with what failed in a run. Not printed. */
   about?: string[];
   /** The remedy as arguments of `--set` for the twin, the most important one first. This is not printed. */
   set?: string[];

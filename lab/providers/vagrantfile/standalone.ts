@@ -111,7 +111,7 @@ function planFile(
     ...['STAGES = %w[', ...indented(stages.map(({ name }) => name)), '].freeze', ''],
     '# The values that each setting can have.',
     ...['RULES = {', ...indented(variables.map(rule)), '}.freeze', ''],
-    '# The machines, unless settings name them.',
+    '# The default host names. LAB_SERVERS and LAB_CLIENT_PREFIX override them.',
     `SERVERS = ${names(serversOf(topology))}`,
     `CLIENTS = ${names(clientsOf(topology))}`,
     '',

@@ -126,6 +126,12 @@ export function isInSync({ connection, volumes }: ReplicaState): boolean {
   );
 }
 
+export function isRedundant({ servers }: ClusterState): boolean {
+  return Object.values(servers).every(
+    ({ power, replicas }) => power === 'up' && Object.values(replicas).every(isInSync),
+  );
+}
+
 export function isResyncing({ replicas }: ServerState): boolean {
   return Object.values(replicas).some(({ volumes }) =>
     Object.values(volumes).some(({ replication = '' }) => /^Sync(?:Source|Target)$/.test(replication)),

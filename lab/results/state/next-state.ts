@@ -28,7 +28,7 @@ export function nextState(before: ClusterState, event: TimelineEvent): ClusterSt
   // These events show that the monitors are running. Address events count too, because after a boot DRBD reports nothing until the cluster
   // manager starts it.
   if (server !== undefined && (isVolumeEvent || (kind.startsWith('address-') && source === 'kernel'))) {
-    // During a `reboot` fault, the event may date from the shutdown: a server still logs after its last network frame.
+    // A rebooting server counts as `booting` while it is still shutting down and logging, so its events do not prove that it is back.
     if (server.power === 'booting' && !server.faults.includes('reboot')) server.power = 'up';
     if (isVolumeEvent) updateReplica(server, event);
     server.watched = true;
@@ -73,11 +73,12 @@ const changesToNode: Partial<Record<string, Change>> = {
     if (subject === 'freeze') server.power = 'frozen';
     else if (subject === 'power-off' || subject === 'reset') goDown(server);
   },
-  // `node-lost` is dated at the server's last frame. If that was before the fault, `fault-proven` marks the server down.
   'node-lost': (server, { source }) => {
-    if (source === 'console') losePower(server, 'down');
+    if (source === 'console')
+      losePower(server, 'down'); // Its console shows that it has crashed or halted itself.
     else if (server.power === 'up' && hasFault(server)) goDown(server);
   },
+  // `node-lost` can have a time just before the fault, and the handler above then ignores it. In that case, mark the server down here.
   'fault-proven': (server) => {
     if (server.power === 'up' && hasFault(server) && ['halt', 'reboot'].includes(server.faults.at(-1) ?? ''))
       goDown(server);
@@ -168,7 +169,7 @@ function updateReplica(server: ServerState, { source, kind, subject = '', drbd =
   if (kind === 'promoted') Object.assign(server, { joining: null, started: true });
   if (kind === 'promoted' || kind === 'demoted') replica.primary = kind === 'promoted';
   if (kind === 'demoted' && !isPrimary(server)) server.serves = false;
-  // Kernel events are about a shared disk, which has no replication link and so always counts as connected.
+  // If the source is `kernel`, a shared disk was mounted or unmounted. It has no replication link, so it always counts as connected.
   if (source === 'kernel') replica.connection = 'Connected';
   if (object === 'connection')
     replica.connection = change === 'destroy' ? 'Off' : (connection ?? replica.connection);
@@ -189,7 +190,7 @@ function updateBehindSince({ servers }: ClusterState, atMs: number): void {
   for (const [resource, replica] of all) {
     const primaries = all.flatMap(([name, each]) => (name === resource && each.primary ? [each] : []));
     const isLeftOut = primaries.some((each) => each !== replica && each.connection !== 'Connected');
-    const isCompared = Object.values(replica.volumes).some(
+    const isReplicating = Object.values(replica.volumes).some(
       ({ replication }) => replication === 'Established',
     );
     // A server may not have noticed yet that its peer has disconnected, so the peer must report `Connected` too.
@@ -199,6 +200,6 @@ function updateBehindSince({ servers }: ClusterState, atMs: number): void {
     const takesWrites =
       primaries.length > 0 && all.some(([name, each]) => name === resource && hasUsableDisk(each));
     if (isLeftOut || (takesWrites && !hasUsableDisk(replica))) replica.behindSinceMs ??= atMs;
-    else if (isCompared && isInSync(replica) && hasPeer) replica.behindSinceMs = null;
+    else if (isReplicating && isInSync(replica) && hasPeer) replica.behindSinceMs = null;
   }
 }

@@ -127,7 +127,7 @@ function markersWithoutTakeover(
   // Both servers log the loss of the DRBD connection. End the phase at the active server's event, because that unblocks the writes.
   const gaveUp = during.find(({ kind, node }) => kind === 'replication-lost' && node === window.from);
   const markers = gaveUp && phases[0].matches(gaveUp) ? withFirstPhaseEndingAt(gaveUp, phases) : phases;
-  // If the peer was fenced after DRBD lost the connection, add a `fence` phase, because DRBD may suspend writes until then.
+  // DRBD may suspend writes until its peer is fenced, so add a `fence` phase for a fencing, unless the connection was lost only after it.
   // `fenced` means that lab saw the power go off. SBD switches no power, so there we rely on the manager's log (`fence-confirmed`).
   const fencing = during.some(({ kind }) => kind === 'fenced') ? 'fenced' : 'fence-confirmed';
   const last = during.findLast(({ kind }) => kind === fencing || kind === 'replication-lost');

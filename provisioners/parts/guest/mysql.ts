@@ -22,7 +22,7 @@ export function mysqlSteps(nodes: readonly string[], isolation: string): PlanSte
     file(nodes, '/etc/mysql/mariadb.conf.d/90-lab.cnf', mysqlConf(isolation), {
       why: 'Unlike SET GLOBAL, an option file still applies after a restart.',
     }),
-    startService(nodes, 'it', 'mariadb.service', { timeoutMs: 300_000 }),
+    startService(nodes, 'MySQL', 'mariadb.service', { timeoutMs: 300_000 }),
     wait(
       nodes,
       'MySQL to use this isolation level',

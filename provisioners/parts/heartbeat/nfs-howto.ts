@@ -165,7 +165,7 @@ export function heartbeatSteps(
         ['nfs-kernel-server'],
         ...extra.map((name) => [name]),
       ],
-      'The order is that of the article. ext4 replaces ext3, which the kernel no longer has.',
+      'The order is that of the article. ext4 replaces ext3, which no longer has a kernel driver of its own.',
     ),
     ...dopdSteps(servers, settings),
     authKeysStep(servers, secrets),

@@ -38,7 +38,7 @@ export function gracePhases(
     phase('grace', {
       on: to,
       setting: 'nfs.graceTime',
-      governedBy: `the last client to reclaim, nfs.graceTime=${graceSeconds} at most`,
+      governedBy: `the last client to reclaim its locks, or at most nfs.graceTime=${graceSeconds}`,
       shorten: [
         {
           change:
@@ -49,7 +49,7 @@ export function gracePhases(
       ],
     }),
     phase('resume', {
-      governedBy: `the next try of a client that the grace period refused, ${graceRetrySeconds} s later at most`,
+      governedBy: `the client's retry after the grace period, which comes within ${graceRetrySeconds} s`,
     }),
   ];
 }

@@ -83,8 +83,8 @@ export function pacemaker(settings: Settings, options: PacemakerOptions): Manage
       daemons: ['corosync', 'pacemakerd'].map((process) => ({ process, service: 'pacemaker' })),
       fences: options.fences,
       bootAlone: {
-        waitMs: 1000 * dcDeadtimeSeconds,
-        from: `dc-deadtime=${dcDeadtimeSeconds}s of Pacemaker, which spends that long looking for an existing controller`,
+        waitMs: 1000 * dcDeadtimeOf(settings),
+        from: `dc-deadtime=${dcDeadtimeOf(settings)}s of Pacemaker, which spends that long looking for an existing controller`,
       },
       moves: movesOf(promotable, options.anyOf, memberOf),
     },
@@ -99,6 +99,9 @@ export function pacemaker(settings: Settings, options: PacemakerOptions): Manage
   };
 }
 
+const dcDeadtimeOf = (settings: Settings): number =>
+  secondsOf(String(settings['property.dc-deadtime'] ?? dcDeadtimeSeconds));
+
 function waitsOf(settings: Settings, options: PacemakerOptions): Waits {
   const {
     monitors,
@@ -108,9 +111,7 @@ function waitsOf(settings: Settings, options: PacemakerOptions): Waits {
     joinDelaySeconds = 0,
     voteMs = 0,
   } = options;
-  const seconds = (name: string, otherwise: number): number =>
-    secondsOf(String(settings[`property.${name}`] ?? otherwise));
-  const deadtime = seconds('dc-deadtime', dcDeadtimeSeconds);
+  const deadtime = dcDeadtimeOf(settings);
   const fenceDelaySeconds = Math.max(...servers.map((server) => sum(fenceDelays(server))));
   const quietMs = Math.max(
     detectionMs(settings, options) + voteMs + 1000 * fenceDelaySeconds,
@@ -122,7 +123,7 @@ function waitsOf(settings: Settings, options: PacemakerOptions): Waits {
     startMs: 1000 * (deadtime + joinDelaySeconds),
     retryMs: {
       resource: failureTimeouts.map((each) => 1000 * each),
-      fencing: [1000 * seconds('cluster-recheck-interval', 900)],
+      fencing: [1000 * secondsOf(String(settings['property.cluster-recheck-interval'] ?? 900))],
     },
     governedBy: { form: `dc-deadtime=${deadtime}s` },
   };

@@ -49,6 +49,7 @@ export function adaptAgent(layout: Layout, resource: Resource, primitive: Elemen
     removePairs(primitive, (name) => !/^pcmk_/.test(name));
     replace(isDebian12 ? 'stonith:external/sbd' : 'stonith:fence_sbd');
     const paths = sbdDisks(layout).map(({ path }) => path);
+    // The power_timeout of fence_sbd must be longer than SBD's msgwait.
     setPairs(
       primitive,
       isDebian12 ? { sbd_device: paths.join(';') } : { devices: paths.join(','), power_timeout: '3600' },

@@ -66,7 +66,7 @@ export function runList(cell: CellView): Html {
   if (cell.runs.length === 0) return h`<p class="note">None.</p>`;
   return h`<ul class="runs">${cell.runs.map((run) => {
     const stall = run.summary?.stallSeconds ?? null;
-    const measured = stall === null ? 'no stall' : shortSeconds(stall);
+    const measured = stall === null ? 'no stall measured' : shortSeconds(stall);
     const found = run.attempt.outcome === 'infrastructure' ? 'not measured' : measured;
     return h`<li>${runLink(run)} ${found} ${verdictBadge(run.verdict)}${failures(run)}</li>`;
   })}</ul>`;

@@ -1,5 +1,5 @@
 import { phaseLabel } from '../../../lab/results/phases.ts';
-import type { Window } from '../../../lab/results/record.ts';
+import { maxStallIn, type Window } from '../../../lab/results/record.ts';
 import { sum } from '../../../lab/results/figures.ts';
 import { listed, percent, roundSeconds, shortSeconds } from '../../shared/figures.ts';
 import { isStallUnfinished } from '../verdict.ts';
@@ -13,7 +13,9 @@ export function budgetSentences(window: Window): string[] {
     spareSeconds >= 0
       ? `used ${percent(stallSeconds / budget.seconds)} of that`
       : `was ${shortSeconds(-spareSeconds)} longer`;
-  const overall = `The settings allow a stall of up to ${roundSeconds(budget.seconds)}; this one ${used}${isStallUnfinished(window) ? ', and had not ended' : ''}.`;
+  const source =
+    maxStallIn({ windows: [window] }) === undefined ? 'The settings allow' : '--max-stall allows';
+  const overall = `${source} a stall of up to ${roundSeconds(budget.seconds)}; this one ${used}${isStallUnfinished(window) ? ', and had not ended' : ''}.`;
   return [overall, ...groupsOf(window).map((group) => groupSentence(group, window))];
 }
 
@@ -46,14 +48,15 @@ function groupSentence({ phases, terms }: Group, window: Window): string {
   const measured = window.phases.filter((phase) => phases.includes(phase.name));
   const took = sum(measured.map((phase) => phase.seconds ?? 0));
   const allowed = sum(terms.map((term) => term.seconds));
-  const countedElsewhere = measured.flatMap(({ name, seconds }) => {
-    const holder = window.phases.find((each) => each.includes.includes(name));
-    if (seconds !== null || holder === undefined || phases.includes(holder.name)) return [];
-    return `${phaseLabel(name)} is part of ${phaseLabel(holder.name)}`;
+  const notCounted = measured.flatMap(({ name, seconds }) => {
+    const enclosing = window.phases.find(({ includes: merged }) => merged.includes(name))?.name;
+    if (seconds !== null || phases.includes(enclosing ?? '')) return [];
+    return `${phaseLabel(name)} ${enclosing ? `is part of ${phaseLabel(enclosing)}` : 'was not observed'}`;
   });
-  const aside = countedElsewhere.length === 0 ? '' : ` (${countedElsewhere.join(', ')})`;
+  const aside = notCounted.length === 0 ? '' : ` (${notCounted.join(', ')})`;
   const reasons = terms
     .filter((term) => term.seconds > 0)
     .map((term) => `${roundSeconds(term.seconds)}: ${term.from}`);
-  return `${listed(phases.map(phaseLabel))} took ${shortSeconds(took)}${aside}${took > allowed ? ', more than' : ' of'} the ${roundSeconds(allowed)} allowed${reasons.length === 0 ? '' : ` (${reasons.join('; ')})`}.`;
+  const length = measured.some(({ seconds }) => seconds !== null) ? shortSeconds(took) : 'an unknown part';
+  return `${listed(phases.map(phaseLabel))} took ${length}${aside}${took > allowed ? ', more than' : ' of'} the ${roundSeconds(allowed)} allowed${reasons.length === 0 ? '' : ` (${reasons.join('; ')})`}.`;
 }

@@ -105,4 +105,11 @@ describe('what differs between stacks and settings', () => {
     expect(from).to.include('wfc-timeout=60').and.include('degr-wfc-timeout=120').and.include('initdead=40');
     expect(planText(heartbeatSarge)).to.include('degr-wfc-timeout 120;').and.include('wfc-timeout 60;');
   });
+
+  it("waits for Pacemaker's dc-deadtime, which a twin may set", () => {
+    const settings = { ...resolveSettings(pacemakerCentos7, 'current', {}), 'property.dc-deadtime': '1min' };
+    const bootAlone = pacemakerCentos7.anatomy('current', settings)?.bootAlone;
+    expect(bootAlone?.from).to.include('dc-deadtime=60s');
+    expect((bootAlone?.waitMs ?? 0) - anatomyOf(pacemakerCentos7).bootAlone.waitMs).to.equal(40_000);
+  });
 });

@@ -358,7 +358,7 @@ describe('the phases of a takeover', () => {
       [event('nfs02', 'connection-accepted'), undefined],
     ] as const)
       expect(reconnect?.matches(other, client)).to.equal(false);
-    expect(grace?.governedBy).to.equal('the last client to reclaim, nfs.graceTime=100 at most');
+    expect(grace?.governedBy).to.equal('the last client to reclaim its locks, or at most nfs.graceTime=100');
     expect(grace?.matches(event('nfs02', 'grace-ended'))).to.equal(true);
     for (const other of [event('nfs01', 'grace-ended'), event('nfs02', 'grace-begun')])
       expect(grace?.matches(other)).to.equal(false);

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { longestLockWait } from '../../../lab/results/lock-wait.ts';
-import { parseRecord, type Phase, type RunRecord, type Window } from '../../../lab/results/record.ts';
+import { type Phase, type RunRecord, type Window } from '../../../lab/results/record.ts';
 import { event } from '../../fakes/cluster-events.ts';
-import { keptRecord } from '../../fixtures/kept-records.ts';
+import { keptRecord, parseRecord } from '../../fixtures/kept-records.ts';
 import { exampleRecord } from '../../fixtures/record.ts';
 
 const [template] = exampleRecord().windows;

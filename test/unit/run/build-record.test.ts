@@ -3,7 +3,7 @@ import { hostClock } from '../../../lab/util/lab-clock.ts';
 import { noNfsLock } from '../../../lab/run/writers/nfs-lock.ts';
 import { crcOf, formatRecord, payloadOf } from '../../../lab/run/writers/written-records.ts';
 import type { WriterData } from '../../../lab/probe.ts';
-import { parseRecord } from '../../../lab/results/record.ts';
+import { parseRecord } from '../../fixtures/kept-records.ts';
 import { buildRecord, emptyRecord, type RunMaterial } from '../../../lab/run/build-record.ts';
 import { startJournal } from '../../../lab/run/journal.ts';
 import type { Scenario } from '../../../lab/scenario.ts';

@@ -5,6 +5,7 @@ import {
   before,
   clientsStillWrite,
   hadService,
+  lastEventMs,
   lastTriggerMs,
   nextMs,
   quotesOf,
@@ -42,7 +43,11 @@ const becameMaster: Describer = ({ node, atMs }, run) => {
     addresses.some((each) => own.includes(each)),
   ).find((name) => name !== node);
   if (otherMaster !== undefined && toMs - atMs > 1000) {
-    const text = `${node} gets no valid advertisements from ${otherMaster} and becomes a second master`;
+    // A server that preempts does hear the other master, so the advertisements may be missing in the other direction.
+    const hearsOther = lastEventMs(run, atMs, { shows: 'preempting', node }) > atMs - 2000;
+    const text = hearsOther
+      ? `${node} preempts ${otherMaster}, but ${otherMaster} keeps the address`
+      : `${node} gets no valid advertisements from ${otherMaster} and becomes a second master`;
     const quotes = quotesOf(run, undefined, [lastTriggerMs(run, atMs), atMs + 1000]);
     const otherAnnounces: Pattern = { kind: 'address-announcer', node: otherMaster };
     const untilMs = nextMs(run, atMs + 1000, { kind: 'address-removed' }, otherAnnounces);

@@ -62,19 +62,19 @@ function shareOf({ startMs, endMs }: Period, test: (ms: number) => boolean): num
 /** Returns the stalls that count as outages. If stalls of the same service overlap, only the longest is kept. */
 function stallsOf(record: RunRecord): Gap[] {
   const { windows } = record;
-  const isOutage = (gap: Gap): boolean => {
-    const { client, startMs, open, seconds } = gap;
-    const isClientExcluded = windows.some(
-      (each) => each.without === client && overlapMs(gap, each.startMs, each.endMs) > 0,
-    );
-    const isMeasured = windows.some(({ stalls }) =>
+  const isExcluded = (gap: Gap): boolean =>
+    windows.some((each) => each.without === gap.client && overlapMs(gap, each.startMs, each.endMs) > 0);
+  const isMeasured = ({ client, startMs }: Gap): boolean =>
+    windows.some(({ stalls }) =>
       stalls.some((each) => each.client === client && Math.abs(each.startMs - startMs) < 1),
     );
-    return !isClientExcluded && (isMeasured || open || seconds > limitOutsideWindows(record));
-  };
-  const all = gapsOfRun(record).filter(isOutage);
+  const all = gapsOfRun(record)
+    .filter((gap) => !isExcluded(gap))
+    .sort((a, b) => b.seconds - a.seconds)
+    // Always keep the first, which is the longest stall of the run. Otherwise the summary would give a lower maximum.
+    .filter((gap, n) => n === 0 || isMeasured(gap) || gap.open || gap.seconds > limitOutsideWindows(record));
   const longest: Gap[] = [];
-  for (const gap of all.sort((a, b) => b.seconds - a.seconds))
+  for (const gap of all)
     if (!longest.some((each) => each.service === gap.service && overlapMs(each, gap.startMs, gap.endMs) > 0))
       longest.push(gap);
   return longest.sort((a, b) => a.startMs - b.startMs);

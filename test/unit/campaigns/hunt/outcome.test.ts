@@ -47,6 +47,7 @@ function recordOf(
     clients: base.clients.map((client) => ({
       ...client,
       lost: 3,
+      readBacks: [{ reader: 'replica nfs02', records: 3, lost: 3, damaged: 0, examples: [0] }],
       samples: { ...client.samples, startMs: endMs, endMs, error: endMs.map(() => null) },
     })),
     windows: base.windows.slice(0, 1).map((each) => ({
@@ -258,6 +259,34 @@ describe('the outcome of a try', () => {
       [true, true],
       [true, true],
     ]);
+  });
+
+  it('blames a takeover with old data only for writes that were lost while the standby was behind', () => {
+    const causeOfLosing = (write: number) => {
+      const record = recordOf([...cut, ...crash, ...takeover], [1, 5, 59], {
+        failed: ['no-acknowledged-write-lost'],
+      });
+      for (const client of record.clients)
+        client.readBacks = [{ reader: 'replica nfs02', records: 2, lost: 1, damaged: 0, examples: [write] }];
+      return [
+        outcomeOf(record, []).harm?.causeId,
+        verdictSentence(record).includes('took over with old data'),
+      ];
+    };
+    expect([0, 1].map(causeOfLosing)).to.deep.equal([
+      [undefined, false],
+      ['stale-takeover', true],
+    ]);
+  });
+
+  it('needs an operator because of a split brain only if the cluster has not recovered from it', () => {
+    const splitBrain = event(4, 'nfs01', 'log', undefined, 'Split-Brain detected but unresolved');
+    const causeAfter = (...events: TimelineEvent[]) =>
+      outcome([...cut, splitBrain, ...events, ...crash, ...takeover], [9, 22, 59], {
+        failed: ['redundancy-restored'],
+      }).harm?.cause;
+    expect(causeAfter()).to.contain('split brain');
+    expect(causeAfter(drbd(6, 'nfs01', 'connection:Connected'))).to.equal('after power-off');
   });
 
   it('does not blame a missing takeover on a failure that the cluster had recovered from', () => {

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { concludeNight } from '../../../../lab/campaigns/nightly/conclude-night.ts';
+import { serviceStays } from '../../../../lab/checks/service-stays.ts';
 import { stallWithinBudget } from '../../../../lab/checks/stall-within-budget.ts';
 import { Rules } from '../../../../lab/results/judgement.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
@@ -16,8 +17,8 @@ describe('a night in which a check fails that all accepted runs passed', () => {
   beforeEach(async () => (out = await mkdtemp(join(tmpdir(), 'lab-night-'))));
   afterEach(() => rm(out, { recursive: true }));
 
-  async function conclude(day: number, { clients, windows, checks, verdict }: RunRecord) {
-    const changes = { clients, windows, checks, verdict };
+  async function conclude(day: number, { clients, windows, tenures, checks, verdict }: RunRecord) {
+    const changes = { clients, windows, tenures, checks, verdict };
     const run = { stack: 'heartbeat-sarge', scenario: 'hard-halt', stallSeconds: 28, changes };
     const { id } = await keepWhole(out, nightOf([run, run], { id: `night-202611${day}T010000Z` }));
     const { judgement } = await concludeNight(
@@ -45,4 +46,17 @@ describe('a night in which a check fails that all accepted runs passed', () => {
       /^unchanged: 2 runs failed because the rules are stricter/,
     );
   });
+
+  for (const [before, accepted, expected] of [
+    [
+      'had no takeover',
+      exampleRecord({ tenures: exampleRecord().tenures.slice(0, 1) }),
+      /^regressed: .*service-stays$/,
+    ],
+    ['had one, which an older lab did not check', exampleRecord(), /^unchanged: .*the rules are stricter/],
+  ] as const)
+    it(`judges a takeover by today's rules if the accepted runs ${before}`, async () => {
+      await conclude(21, accepted);
+      expect(await conclude(22, judgeRun(exampleRecord(), [serviceStays]))).to.match(expected);
+    });
 });

@@ -1,3 +1,4 @@
+import { event } from '../../../fakes/cluster-events.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
 import type { CheckCases } from '../check-cases.ts';
 
@@ -14,6 +15,13 @@ const race = (...fenced: string[]) =>
     })),
   });
 
+/** Both servers decide to fence, and the standby is faster. */
+function lostRace() {
+  const record = race('nfs01');
+  const decision = event(19, 'nfs01', 'log', undefined, 'Cluster node nfs02 will be fenced');
+  return { ...record, events: [decision, ...record.events] };
+}
+
 export const cases: CheckCases = {
   passes: [{ what: 'a fenced standby', record: race('nfs02') }],
   condemns: [
@@ -21,7 +29,8 @@ export const cases: CheckCases = {
       what: 'an active server that resets itself',
       record: { ...race(), events: race('nfs01').events.map((each) => ({ ...each, kind: 'reset-itself' })) },
     },
-    { what: 'a fenced active server', record: race('nfs01') },
+    { what: 'an active server that loses the race', record: lostRace() },
+    { what: 'an active server that is fenced without a race', record: race('nfs01') },
     { what: 'servers that fence each other', record: race('nfs02', 'nfs01') },
   ],
   leavesUnknown: [

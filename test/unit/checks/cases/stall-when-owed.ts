@@ -17,7 +17,10 @@ export const cases: CheckCases = {
     { what: 'a run without a limit', record: exampleRecord() },
     { what: 'a stall that exceeds the limit only because no server had power', record: withLimit(73) },
   ],
-  condemns: [{ what: 'an avoidable stall after a longer, unavoidable one', record: withLimit(71) }],
+  condemns: [
+    { what: 'an avoidable stall after a longer, unavoidable one', record: withLimit(71) },
+    { what: 'a long stall of a cluster whose state is unknown', record: { ...withLimit(71), events: [] } },
+  ],
   leavesUnknown: [
     { what: 'a run without windows', record: brokenRecord() },
     { what: 'a write that still hangs at the end, without a limit', record: galleryRun('late-hang') },

@@ -1,8 +1,7 @@
 import { expect } from 'chai';
 import { momentOf } from '../../../../lab/cli/results/moments.ts';
-import { parseRecord } from '../../../../lab/results/record.ts';
 import { UsageError } from '../../../../lab/util/errors.ts';
-import { keptRecord } from '../../../fixtures/kept-records.ts';
+import { keptRecord, parseRecord } from '../../../fixtures/kept-records.ts';
 
 describe('a moment of a recorded run', () => {
   // A planned switchover: the first window opens at 6.561 s, and nfs02 is promoted at 8.875 s.

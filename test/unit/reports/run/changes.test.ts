@@ -1,9 +1,9 @@
 import { expect } from 'chai';
 import { timeoTuning } from '../../../../lab/results/tuning.ts';
-import { parseRecord, type RunRecord } from '../../../../lab/results/record.ts';
+import { type RunRecord } from '../../../../lab/results/record.ts';
 import { changesOf, phasesWithoutAdvice } from '../../../../reports/run/changes.ts';
 import { recordWithOpenStall } from '../../../fixtures/bad-records.ts';
-import { keptRecord } from '../../../fixtures/kept-records.ts';
+import { keptRecord, parseRecord } from '../../../fixtures/kept-records.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
 
 const kept = (name: Parameters<typeof keptRecord>[0]): RunRecord => parseRecord(keptRecord(name), name);

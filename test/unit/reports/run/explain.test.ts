@@ -1,11 +1,11 @@
 import { expect } from 'chai';
-import { parseRecord } from '../../../../lab/results/record.ts';
 import type { Prediction, RunRecord, Window } from '../../../../lab/results/record.ts';
 import { explain } from '../../../../reports/run/explain.ts';
+import { budgetSentences } from '../../../../reports/run/explain/budget.ts';
 import { isSurprising, standingOf } from '../../../../reports/run/explain/prediction.ts';
 import { renderExplanation } from '../../../../reports/run/explain/text.ts';
 import { recordWithOpenStall } from '../../../fixtures/bad-records.ts';
-import { keptRecord } from '../../../fixtures/kept-records.ts';
+import { keptRecord, parseRecord } from '../../../fixtures/kept-records.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
 import { reportRecords } from '../../../fixtures/report-records.ts';
 import { expectGolden } from '../../../golden.ts';
@@ -122,6 +122,26 @@ describe('the parts of an explained stall', () => {
       }).parts[0]?.sentence;
     expect(cause(null)).to.contain('delay on nfs01');
     expect(cause(1)).not.to.contain('delay on nfs01');
+  });
+});
+
+describe('the budget of an explained stall', () => {
+  const window = exampleRecord().windows[0] ?? expect.fail('no window');
+  const withTerm = (name: string) => ({
+    ...window,
+    budget: { seconds: 30, terms: [{ name, seconds: 30, from: 'a timer', phases: ['detect'] }] },
+  });
+
+  it('comes from the settings, unless the user has set a limit', () => {
+    expect(budgetSentences(withTerm('deadtime'))[0]).to.match(/^The settings allow a stall of up to 30 s/);
+    expect(budgetSentences(withTerm('max-stall'))[0]).to.match(/^--max-stall allows a stall of up to 30 s/);
+  });
+
+  it('says that a phase without a length was not observed', () => {
+    const phases = window.phases.map((each) => ({ ...each, seconds: null, includes: [] }));
+    expect(budgetSentences({ ...withTerm('deadtime'), phases })[1]).to.contain(
+      'took an unknown part (detect failure was not observed) of the 30 s allowed',
+    );
   });
 });
 

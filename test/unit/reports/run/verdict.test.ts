@@ -1,11 +1,29 @@
 import { expect } from 'chai';
-import { parseRecord, type RunRecord } from '../../../../lab/results/record.ts';
+import { type RunRecord } from '../../../../lab/results/record.ts';
+import { noNfsLock } from '../../../../lab/run/writers/nfs-lock.ts';
 import { shownVerdict, verdictSentence } from '../../../../reports/run/verdict.ts';
-import { keptRecord } from '../../../fixtures/kept-records.ts';
+import { keptRecord, parseRecord } from '../../../fixtures/kept-records.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
+import { columns, openLoopSamples } from '../../../fixtures/samples.ts';
 import { withClients, withFinal } from '../../checks/check-cases.ts';
 
 describe('the summary of a run', () => {
+  it('gives the longest stall, even if it lies between the windows and is short enough to pass', () => {
+    const summaryWith = (...outages: { fromMs: number; stallSeconds: number }[]) => {
+      const samples = columns(openLoopSamples({ seed: 1, intervalMs: 100, untilMs: 151_500, outages }), 100);
+      return verdictSentence(withClients(() => ({ samples })));
+    };
+    expect(summaryWith()).to.contain('Writes stall for less than a second.');
+    expect(summaryWith({ fromMs: 70_000, stallSeconds: 4 })).to.match(/^Writes stall for (?:up to )?4\.0 s/);
+  });
+
+  it('says that the locks of an additional NFS service were not tested', () => {
+    const summaryWith = (workload: string) =>
+      verdictSentence({ ...withClients(() => ({ workload })), locks: noNfsLock });
+    expect(summaryWith('nfs-append')).to.contain('File locks were not tested');
+    expect(summaryWith('http-put')).not.to.contain('locks');
+  });
+
   it('does not claim that nothing was lost if nothing was read back', () => {
     const record = exampleRecord();
     const clients = record.clients.map((client) => ({ ...client, lost: null, damaged: null, readBacks: [] }));
@@ -26,7 +44,7 @@ describe('the summary of a run', () => {
     expect(withProtocol('A')).to.contain(
       'lost; drbd.protocol=A acknowledges writes before the peer has them.',
     );
-    expect(withProtocol('C')).to.contain('lost; the events do not show why. No server');
+    expect(withProtocol('C')).to.contain('lost; the events do not show why. No takeover with old data');
     expect(verdictSentence({ ...record, faults: [], settings: { 'drbd.protocol': 'A' } })).to.contain(
       'lost; the events do not show why. See drbd.protocol=A.',
     );

@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { InfrastructureError } from '../../../../lab/util/errors.ts';
-import { parseRecord, recordSchema } from '../../../../lab/results/record.ts';
+import { recordSchema } from '../../../../lab/results/record.ts';
 import { readRecordFile, writeRecord } from '../../../../lab/results/store/record-files.ts';
 import { failureOf } from '../../../fakes/failure.ts';
-import { keptRecord } from '../../../fixtures/kept-records.ts';
+import { keptRecord, parseRecord } from '../../../fixtures/kept-records.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
 import { smallRecord } from '../../../fixtures/runs.ts';
 
