@@ -1,4 +1,5 @@
 import type { Phase } from './record.ts';
+import type { TimelineEvent } from './timeline.ts';
 
 /** Descriptions of the timers that can make an NFS client retry. Reports show one next to the `reconnect` phase. */
 export const clientTimers = {
@@ -19,8 +20,14 @@ export const isClientTimer = ({ timer }: Partial<Phase> = {}): boolean =>
   timer === 'retry' || timer === 'timeo';
 
 /** Events that show a client trying to reach the service. */
-export const retryKinds: ReadonlySet<string> = new Set([
-  'retransmission',
-  'request-unanswered',
-  'connection-attempt',
-]);
+export const retryKinds = new Set(['retransmission', 'request-unanswered', 'connection-attempt']);
+
+/** Returns the retries of a client. They include each FIN that it sends again, because the server has not acknowledged it. */
+export function retriesBy(client: string | null, events: readonly TimelineEvent[]): TimelineEvent[] {
+  const isFin = (event?: TimelineEvent): boolean => event?.kind === 'connection-closed';
+  const sourceOf = (event?: TimelineEvent): string | undefined => event?.text.split(' -> ')[0];
+  const sent = events.filter((each) => each.node === client && (retryKinds.has(each.kind) || isFin(each)));
+  return sent.filter(
+    (event, n) => !isFin(event) || (isFin(sent[n - 1]) && sourceOf(sent[n - 1]) === sourceOf(event)),
+  );
+}

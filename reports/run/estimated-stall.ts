@@ -1,4 +1,4 @@
-import { isClientTimer, retryKinds } from '../../lab/results/client-timers.ts';
+import { isClientTimer, retriesBy } from '../../lab/results/client-timers.ts';
 import type { Phase, RunRecord, Window } from '../../lab/results/record.ts';
 import type { Detection } from '../../lab/results/tuning.ts';
 import { sum } from '../../lab/results/figures.ts';
@@ -7,11 +7,8 @@ import { sum } from '../../lab/results/figures.ts';
 export function retriesIn({ stalls, worst }: Window, events: RunRecord['events']): number[] {
   const stall = stalls.find(({ client }) => client === worst);
   if (stall === undefined) return [];
-  return events
-    .filter(
-      ({ kind, node, atMs }) =>
-        retryKinds.has(kind) && node === worst && atMs > stall.startMs && atMs <= stall.endMs,
-    )
+  return retriesBy(worst, events)
+    .filter(({ atMs }) => atMs > stall.startMs && atMs <= stall.endMs)
     .map(({ atMs }) => (atMs - stall.startMs) / 1000)
     .sort((a, b) => a - b);
 }

@@ -1,7 +1,7 @@
 import type { Window } from '../../results/record.ts';
 import type { Stall } from '../../results/stall.ts';
 import { eventsDuring, type TimelineEvent } from '../../results/timeline.ts';
-import { retryKinds } from '../../results/client-timers.ts';
+import { retriesBy } from '../../results/client-timers.ts';
 
 /** TCP segments that follow each other within this time belong to the same retry. */
 const sameRetryMs = 100;
@@ -45,8 +45,8 @@ export function retriesOf(
   events: readonly TimelineEvent[],
 ): TimelineEvent | undefined {
   if (stall.endMs - stall.startMs < shortestStallMs) return undefined;
-  const seen = eventsDuring(events, stall)
-    .filter(({ kind, node, atMs }) => retryKinds.has(kind) && node === client && atMs > stall.startMs)
+  const seen = eventsDuring(retriesBy(client, events), stall)
+    .filter(({ atMs }) => atMs > stall.startMs)
     .sort((a, b) => a.atMs - b.atMs);
   const retries = seen.filter((event, i) => event.atMs - (seen[i - 1]?.atMs ?? -Infinity) > sameRetryMs);
   const last = retries.at(-1);

@@ -1,4 +1,4 @@
-import { clientTimers, retryKinds } from '../../results/client-timers.ts';
+import { clientTimers, retriesBy, retryKinds } from '../../results/client-timers.ts';
 import type { Window } from '../../results/record.ts';
 import type { TimelineEvent } from '../../results/timeline.ts';
 
@@ -24,14 +24,8 @@ export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'p
     const clientEvents = events.filter(
       ({ subject, atMs }) => subject === stall.client && atMs >= stall.startMs && atMs <= endMs,
     );
-    // Count a repeated FIN from the client as a retransmission.
-    const isRepeatedFin = (event: TimelineEvent): boolean =>
-      event.kind === 'connection-closed' &&
-      event.node === stall.client &&
-      clientEvents.find(({ text }) => text === event.text) !== event;
-    const segments = clientEvents
-      .map((event): TimelineEvent => (isRepeatedFin(event) ? { ...event, kind: 'retransmission' } : event))
-      .filter(({ kind }) => segmentKinds.has(kind));
+    const refusals = clientEvents.filter(({ kind }) => kind === 'connection-refused');
+    const segments = [...retriesBy(stall.client, clientEvents), ...refusals].sort((a, b) => a.atMs - b.atMs);
     const lastBurstStart = segments.findLastIndex(
       ({ atMs }, i) => atMs - (segments[i - 1]?.atMs ?? -Infinity) > sameCauseMs,
     );
@@ -58,6 +52,8 @@ function timerOf(
   timeo: string | undefined,
   hasTimeoPassed: boolean,
 ): string | undefined {
+  // Whether portblock would help a client that is closing its connection has not been tested.
+  if (cause.kind === 'connection-closed') return clientTimers.backOff;
   if (cause.kind === 'retransmission')
     return timeo === undefined ? clientTimers.despitePortblock : clientTimers.retransmission;
   if (cause.kind === 'connection-attempt') {

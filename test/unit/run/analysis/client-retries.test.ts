@@ -31,6 +31,25 @@ describe('the retries of a client', () => {
     });
   });
 
+  const fins = (port: number, ...secondsIn: number[]) =>
+    seen('connection-closed', ...secondsIn).map((each) => ({
+      ...each,
+      text: `192.0.2.11:${port} -> 192.0.2.20:2049 ACK+FIN, 236 bytes`,
+    }));
+
+  it('include a FIN that the client repeats, also after the service is back', () => {
+    expect(told([...seen('retransmission', 0.2), ...fins(916, 1, 2, 20, 29)], 20_000)).to.equal(
+      'sv01 retried 0.2, 2.0, 20.0 and 29.0 s into its stall',
+    );
+  });
+
+  it('do not include the first FIN of a connection, even if an earlier one had the same port', () => {
+    expect(told([...fins(916, 1), ...fins(917, 2)])).to.equal(undefined);
+    expect(told([...fins(916, 1), ...seen('connection-attempt', 5), ...fins(916, 9)])).to.equal(
+      'sv01 retried 5.0 s into its stall',
+    );
+  });
+
   it('show a client that asks for connections at a steady pace', () => {
     expect(told(seen('connection-attempt', 3, 6.1, 9, 12.1))).to.equal(
       'sv01 retried 3.0, 6.1, 9.0 and 12.1 s into its stall, every 3.1 s',

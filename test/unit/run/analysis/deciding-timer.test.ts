@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { withDecidingTimer } from '../../../../lab/run/analysis/deciding-timer.ts';
-import { resetByServer } from '../../../../lab/results/client-timers.ts';
+import { clientTimers, resetByServer } from '../../../../lab/results/client-timers.ts';
 import type { TimelineEvent } from '../../../../lab/results/timeline.ts';
 
 const kinds = {
@@ -46,7 +46,6 @@ function timer(segments: string, governedBy = anyTimer, subject = 'sv01') {
 describe('the timer that ended the wait of a client', () => {
   for (const [segments, expected] of [
     ['again 6.6, again 13.3, reset 13.301, syn 13.302', 'the back-off of TCP; portblock'],
-    ['fin 7, fin 30, fin 60, reset 60.001, syn 60.002', 'the back-off of TCP; portblock'],
     ['syn 10, reset 10.01, syn 13', 'a fixed pause of 3 s'],
     ['syn 8, syn 9, syn 15', 'the back-off of TCP for a new connection'],
     ['again 6.6, syn 60', 'timeo=600 and retrans'],
@@ -56,6 +55,10 @@ describe('the timer that ended the wait of a client', () => {
     it(`is "${expected}" after ${segments}`, () => {
       expect(timer(segments)).to.include(expected);
     });
+
+  it('is the back-off after a repeated FIN, without a promise that portblock would avoid it', () => {
+    expect(timer('fin 7, fin 30, fin 60, reset 60.001, syn 60.002')).to.equal(clientTimers.backOff);
+  });
 
   it('is the reset by portblock only if that came before the next retransmission', () => {
     expect(timer('again 6.6, reset 11.1, syn 11.101', resetByServer)).to.equal(resetByServer);
