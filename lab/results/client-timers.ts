@@ -24,10 +24,12 @@ export const retryKinds = new Set(['retransmission', 'request-unanswered', 'conn
 
 /** Returns the retries of a client. They include each FIN that it sends again, because the server has not acknowledged it. */
 export function retriesBy(client: string | null, events: readonly TimelineEvent[]): TimelineEvent[] {
-  const isFin = (event?: TimelineEvent): boolean => event?.kind === 'connection-closed';
-  const sourceOf = (event?: TimelineEvent): string | undefined => event?.text.split(' -> ')[0];
-  const sent = events.filter((each) => each.node === client && (retryKinds.has(each.kind) || isFin(each)));
-  return sent.filter(
-    (event, n) => !isFin(event) || (isFin(sent[n - 1]) && sourceOf(sent[n - 1]) === sourceOf(event)),
-  );
+  const closingPorts = new Set<string | undefined>();
+  return events.filter(({ kind, node, text }) => {
+    const [addressAndPort] = text.split(' -> ');
+    const isRepeatedFin = kind === 'connection-closed' && closingPorts.has(addressAndPort);
+    if (kind === 'connection-closed') closingPorts.add(addressAndPort);
+    if (kind === 'connection-attempt') closingPorts.delete(addressAndPort);
+    return node === client && (retryKinds.has(kind) || isRepeatedFin);
+  });
 }

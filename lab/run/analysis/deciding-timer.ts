@@ -2,7 +2,7 @@ import { clientTimers, retriesBy, retryKinds } from '../../results/client-timers
 import type { Window } from '../../results/record.ts';
 import type { TimelineEvent } from '../../results/timeline.ts';
 
-const segmentKinds = new Set([...retryKinds, 'connection-refused']);
+const segmentKinds = new Set([...retryKinds, 'connection-refused', 'connection-accepted']);
 /** Segments that follow each other within this time have the same cause. */
 const sameCauseMs = 100;
 
@@ -33,9 +33,7 @@ export function withDecidingTimer<W extends Pick<Window, 'stalls' | 'worst' | 'p
     // If the client sent nothing during this phase, no retry ended it, so the phase stays as it is.
     if (cause === undefined || cause.atMs < (phase.startMs ?? Infinity)) return phase;
     const timeo = timer === 'timeo' ? String(mountTimeo) : undefined;
-    const before = clientEvents.findLast(
-      ({ kind, atMs }) => atMs < cause.atMs && (segmentKinds.has(kind) || kind === 'connection-accepted'),
-    );
+    const before = clientEvents.findLast(({ kind, atMs }) => atMs < cause.atMs && segmentKinds.has(kind));
     // timeo is in tenths of a second. Require only 90 % of it, because the timer may have started just before the stall.
     const hasTimeoPassed = cause.atMs - stall.startMs > 90 * mountTimeo;
     const governedBy = timerOf(cause, before, timeo, hasTimeoPassed);

@@ -2,6 +2,7 @@ import { expect } from 'chai';
 import { explainByRetries, retriesOf } from '../../../../lab/run/analysis/client-retries.ts';
 import type { Phase, Window } from '../../../../lab/results/record.ts';
 import type { TimelineEvent } from '../../../../lab/results/timeline.ts';
+import { retriesIn } from '../../../../reports/run/estimated-stall.ts';
 
 const stall = { seconds: 30, startMs: 10_000, endMs: 40_000, open: false };
 const seen = (kind: TimelineEvent['kind'], ...secondsIn: number[]): TimelineEvent[] =>
@@ -45,9 +46,21 @@ describe('the retries of a client', () => {
 
   it('do not include the first FIN of a connection, even if an earlier one had the same port', () => {
     expect(told([...fins(916, 1), ...fins(917, 2)])).to.equal(undefined);
-    expect(told([...fins(916, 1), ...seen('connection-attempt', 5), ...fins(916, 9)])).to.equal(
-      'sv01 retried 5.0 s into its stall',
+    const syn = fins(916, 5).map((each) => ({ ...each, kind: 'connection-attempt' as const }));
+    expect(told([...fins(916, 1), ...syn, ...fins(916, 9)])).to.equal('sv01 retried 5.0 s into its stall');
+  });
+
+  it('include a repeated FIN although the client used another connection in between', () => {
+    expect(told([...fins(916, 1), ...fins(917, 2), ...fins(916, 9)])).to.equal(
+      'sv01 retried 9.0 s into its stall',
     );
+  });
+
+  it('are the same for the estimates of a report', () => {
+    const window = { stalls: [{ ...stall, client: 'sv01' }], worst: 'sv01' } as Window;
+    expect(retriesIn(window, [...seen('retransmission', 0.5), ...fins(916, 1, 2, 20)])).to.deep.equal([
+      0.5, 2, 20,
+    ]);
   });
 
   it('show a client that asks for connections at a steady pace', () => {

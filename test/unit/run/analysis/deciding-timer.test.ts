@@ -60,6 +60,10 @@ describe('the timer that ended the wait of a client', () => {
     expect(timer('fin 7, fin 30, fin 60, reset 60.001, syn 60.002')).to.equal(clientTimers.backOff);
   });
 
+  it('is the back-off, not timeo, if the client retransmitted data between its FINs', () => {
+    expect(timer('fin 7, again 30, fin 60, reset 60.001, syn 60.002')).to.equal(clientTimers.backOff);
+  });
+
   it('is the reset by portblock only if that came before the next retransmission', () => {
     expect(timer('again 6.6, reset 11.1, syn 11.101', resetByServer)).to.equal(resetByServer);
     expect(timer('again 13.3, reset 13.301, syn 13.302', resetByServer)).to.equal(
