@@ -37,7 +37,7 @@ export async function debianServer({ name, image }: Platform): Promise<string> {
       },
       find: () => Promise.resolve(existsSync(join(folder, target)) ? join(folder, target) : undefined),
       build: async ({ work, out }) => {
-        const { sources = [], configuration } = await packageArchive({}, suite, thisHost(process.env));
+        const { sources, configuration } = await packageArchive({}, suite, thisHost(process.env));
         await writeFile(join(work, 'apt.conf'), `${configuration.join('\n')}\n`);
         const [program, ...words] = [...unsharePrefix(true), 'sh', script, work, suite, packages.join(' ')];
         await execa(program, [...words, '--aptopt=apt.conf', ...sources], {

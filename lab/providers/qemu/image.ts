@@ -14,13 +14,13 @@ import { bootFiles, guestFiles, guestSetup, leftOut, rootLabel } from './image-c
 import { hostAptFiles, mmdebstrap } from './mmdebstrap.ts';
 import { publicSources } from './package-archive.ts';
 import { cacheDirectory, makePrivateFolder } from './paths.ts';
-import { makeFolder } from '../../util/make-folder.ts';
+import { writeOverlay } from './overlay.ts';
 import { ownPackageHooks } from './own-packages.ts';
 import { shortHash } from '../../util/short-hash.ts';
 import { readJson } from '../../util/strict-schema.ts';
 
 /** Increase this to force a rebuild after a change that the hash in `imageId` does not cover. */
-const builderVersion = 2;
+const builderVersion = 3;
 const diskMib = 3072;
 
 /** A hook writes `dpkgOptions` to this file. mmdebstrap's own --dpkgopt is slow: it filters each essential package in Python. */
@@ -124,11 +124,7 @@ async function build(
   const loginKey = generateKeyPair('lab image');
   const hostKey = generateKeyPair('lab image host');
   const overlay = join(work, 'overlay');
-  for (const file of guestFiles(loginKey.publicKey, hostKey.privateKey)) {
-    const target = join(overlay, file.path);
-    await makeFolder(join(target, '..'));
-    await writeFile(target, file.content, { mode: file.mode });
-  }
+  await writeOverlay(overlay, guestFiles(loginKey.publicKey, hostKey.privateKey));
   const setup = join(work, 'setup.sh');
   await writeFile(setup, guestSetup(), { mode: 0o755 });
   const modules = join(work, 'modules');
@@ -142,12 +138,12 @@ async function build(
     `--include=${image.packages.join(',')}`,
     // The first packages were extracted without the path filters. Empty these folders; dpkg unpacks those packages again, with the filters.
     `--extract-hook=cd "$1" && rm -rf usr/share/doc/* usr/share/locale/* usr/share/man/* && printf '%s\\n' ${dpkgOptions.map(q).join(' ')} > .${dpkgSettings}`,
-    `--setup-hook=mkdir -p "$1/etc/initramfs-tools/conf.d" && printf 'MODULES=list\\nCOMPRESS=gzip\\n' > "$1/etc/initramfs-tools/conf.d/lab" && cp ${q(modules)} "$1/etc/initramfs-tools/modules"`,
+    `--setup-hook=mkdir -p "$1/etc/initramfs-tools/conf.d" && printf 'MODULES=list\\nCOMPRESS=gzip\\n' > "$1/etc/initramfs-tools/conf.d/lab" && install -m 644 ${q(modules)} "$1/etc/initramfs-tools/modules"`,
     ...(await ownPackageHooks(image.own, work)),
     ...(image.disabledUnits ?? []).map(
       (unit) => `--customize-hook=chroot "$1" systemctl disable ${q(unit)} || :`,
     ),
-    `--customize-hook=rm ${[...hostAptFiles, dpkgSettings].map((path) => `"$1"${path}`).join(' ')} && rm -f "$1"/etc/apt/sources.list.d/* && cp ${q(publicList)} "$1/etc/apt/sources.list"`,
+    `--customize-hook=rm ${[...hostAptFiles, dpkgSettings].map((path) => `"$1"${path}`).join(' ')} && rm -f "$1"/etc/apt/sources.list.d/* && install -m 644 ${q(publicList)} "$1/etc/apt/sources.list"`,
     `--customize-hook=cp -r --preserve=mode ${q(overlay)}/. "$1/" && cp ${q(setup)} "$1/setup.sh" && chroot "$1" /bin/sh /setup.sh && rm "$1/setup.sh"`,
     `--customize-hook=mv "$1"${bootFiles.kernel} ${q(join(out, 'vmlinuz'))} && mv "$1"${bootFiles.initrd} ${q(join(out, 'initrd'))}`,
     // A bind mount shows the tree without /proc, /sys and /dev, which are mounted in it now. metadata_csum_seed, a default of newer mke2fs

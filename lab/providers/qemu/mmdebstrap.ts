@@ -46,7 +46,7 @@ export async function mmdebstrap(
     '--format=null',
     suite,
     '/dev/null',
-    ...(archive.sources === undefined ? [] : [await writeAptFile('lab.list', archive.sources, 0o644)]),
+    await writeAptFile('lab.list', archive.sources, 0o644),
   ];
   const isRoot = process.getuid?.() === 0;
   const path = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`;

@@ -7,8 +7,8 @@ import { runProgram } from '../../util/run-program.ts';
 
 /** What mmdebstrap needs to reach an archive of Debian packages. */
 export interface PackageArchive {
-  /** Lines of a sources.list; undefined for Debian's public mirrors. */
-  sources: string[] | undefined;
+  /** Lines of a sources.list. Each names the keyring, because mmdebstrap can only work that out if gpg is installed. */
+  sources: string[];
   /** Lines for apt.conf(5). */
   configuration: string[];
   /** Lines for apt_auth.conf(5). */
@@ -71,7 +71,7 @@ export async function packageArchive(
   if (/^(false|0|no|off)$/.test((await aptSetting('Acquire::Check-Valid-Until', host)) ?? ''))
     configuration.push('Acquire::Check-Valid-Until "false";');
   return {
-    sources: mirrors?.map(
+    sources: repositories.map(
       (each) => `deb [signed-by=${keyring}] ${withoutLogin(each.url)} ${each.suite} main`,
     ),
     configuration,

@@ -38,6 +38,13 @@ function archiveOf(
   });
 }
 
+/** Without `signed-by`, apt finds no key on a host that has neither gpg nor Debian's keys in trusted.gpg.d. */
+const signedPublicSources = [
+  `deb ${keyring} http://deb.debian.org/debian trixie main`,
+  `deb ${keyring} http://deb.debian.org/debian trixie-updates main`,
+  `deb ${keyring} http://security.debian.org/debian-security trixie-security main`,
+];
+
 const companyMirror: [string, string][] = [
   ['https://packages.vendor.example/linux/debian', 'bookworm'],
   ['http://mirror.corp.example/debian', 'bookworm'],
@@ -46,8 +53,8 @@ const companyMirror: [string, string][] = [
 ];
 
 describe('the archive of the system image', () => {
-  it('is the public one for a host without settings, or without apt', async () => {
-    const nothing = { sources: undefined, configuration: [], logins: [] };
+  it('is the public one, with its keyring, for a host without settings, or without apt', async () => {
+    const nothing = { sources: signedPublicSources, configuration: [], logins: [] };
     expect(await archiveOf({})).to.deep.equal(nothing);
     const noApt = await inFakeHost((host) =>
       packageArchive({}, 'trixie', { ...host, osRelease: 'ID=arch\n' }, host.folder),
@@ -73,7 +80,7 @@ describe('the archive of the system image', () => {
       ],
       settings: { 'Acquire::http::Proxy': 'http://proxy.corp.example:3128' },
     });
-    expect(found.sources).to.equal(undefined);
+    expect(found.sources).to.deep.equal(signedPublicSources);
     expect(found.configuration).to.deep.equal([
       'Acquire::http::Proxy::deb.debian.org "http://proxy.corp.example:3128";',
       'Acquire::http::Proxy::security.debian.org "http://proxy.corp.example:3128";',
