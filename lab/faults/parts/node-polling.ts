@@ -53,7 +53,7 @@ export function nicSysfsPath(nic: string, file: 'carrier' | 'carrier_changes'): 
 }
 
 /** Longer than a healthy node is ever silent: clients write ten times a second, and servers send heartbeats every second or two. */
-const defaultSilenceMs = 1500;
+export const defaultSilenceMs = 1500;
 
 interface SilenceOptions {
   /** Counts only frames on this network. */
@@ -73,17 +73,24 @@ export async function untilSilent(
   timeoutMs: number,
   { network, where = node, forMs = defaultSilenceMs }: SilenceOptions = {},
 ): Promise<{ lastMs: number; sentence: string }> {
-  const observer = lab.network.observer === 'fabric' ? 'the fabric' : 'the other guests';
   return await waitFor(
     `${where} to stop sending`,
-    async () => {
-      const lastMs = await lab.network.lastFrameFromMs(node, network);
-      if (lastMs === null) return { done: false, state: 'it never sent a frame' };
-      const silentMs = labClock.nowMs() - lastMs;
-      if (silentMs < forMs) return { done: false, state: `last frame ${silentMs.toFixed(0)} ms ago` };
-      const sentence = `${observer} saw no frame from ${where} for ${(silentMs / 1000).toFixed(1)} s`;
-      return { done: true, value: { lastMs, sentence } };
-    },
+    async () => silenceOf(lab, where, await lab.network.lastFrameFromMs(node, network), forMs),
     { timeoutMs, everyMs: 100, signal },
   );
+}
+
+/** Judges whether a sender, whose last frame was seen at `lastMs`, has been silent for `forMs`. */
+export function silenceOf(
+  { network }: FaultContext['lab'],
+  sender: string,
+  lastMs: number | null,
+  forMs: number,
+): { done: true; value: { lastMs: number; sentence: string } } | { done: false; state: string } {
+  if (lastMs === null) return { done: false, state: 'it never sent a frame' };
+  const silentMs = labClock.nowMs() - lastMs;
+  if (silentMs < forMs) return { done: false, state: `last frame ${silentMs.toFixed(0)} ms ago` };
+  const observer = network.observer === 'fabric' ? 'the fabric' : 'the other guests';
+  const sentence = `${observer} saw no frame from ${sender} for ${(silentMs / 1000).toFixed(1)} s`;
+  return { done: true, value: { lastMs, sentence } };
 }

@@ -1,6 +1,8 @@
 import { bootTimeoutMs, type Fault, type FaultContext, type FaultTimeLimits } from '../../fault.ts';
+import { labClock } from '../../util/lab-clock.ts';
 import { waitFor } from '../../util/wait.ts';
-import { untilOutput, untilSilent } from './node-polling.ts';
+import { defaultSilenceMs, untilOutput } from './node-polling.ts';
+import { untilDown } from './until-down.ts';
 
 /** A fault that takes a node down. It is healed once the node is powered on and has booted. */
 export interface PowerFault extends Pick<Fault, 'name' | 'title' | 'inject'> {
@@ -13,19 +15,31 @@ export interface PowerFault extends Pick<Fault, 'name' | 'title' | 'inject'> {
 export type ProofTimeLimit = Pick<FaultTimeLimits, 'provenWithinMs'>;
 
 export function powerFault(
-  { name, title, inject, evidence, silentForMs }: PowerFault,
+  { name, title, inject, evidence, silentForMs = defaultSilenceMs }: PowerFault,
   { provenWithinMs = 30_000 }: ProofTimeLimit = {},
 ): Fault {
+  /** When the fault was last injected, for each node. */
+  const injectedAtMs = new Map<string, number>();
   return {
     name,
     title,
     needs: ['power'],
-    inject,
+
+    inject: async (context) => {
+      injectedAtMs.set(context.node, labClock.nowMs());
+      await inject(context);
+    },
 
     proven: async (context) => {
       const seen = await evidence(context, provenWithinMs);
-      const { lastMs, sentence } = await untilSilent(context, provenWithinMs, { forMs: silentForMs });
-      return { lostMs: lastMs, proof: silentForMs === 0 ? [seen] : [seen, sentence] };
+      const injectedMs = injectedAtMs.get(context.node) ?? Infinity;
+      const { lastMs, sentence } = await untilDown(context, {
+        injectedMs,
+        silentForMs,
+        timeoutMs: provenWithinMs,
+      });
+      const proof = silentForMs === 0 ? [seen] : [seen, sentence];
+      return lastMs === undefined ? { proof } : { proof, lostMs: lastMs };
     },
 
     // Only power on a machine that is off, because powering on a running machine would reset it.

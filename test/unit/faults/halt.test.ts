@@ -41,6 +41,40 @@ describe('the fault halt', () => {
     expect(proof).to.have.length(2);
   });
 
+  describe('of a node that sends again within 3 s', () => {
+    /** The node's last frame is from the time of the halt until lab has looked this often; then it keeps sending. */
+    async function provenAfter(silentLooks: number, fencedAfterMs: number | undefined) {
+      const fake = fakeLab();
+      const fault = haltProvenWithin(fencedAfterMs === 0 ? 30_000 : 200);
+      const context = contextOf(fake.lab);
+      const lastMs = hostClock.nowMs();
+      await fault.inject(context);
+      fake.consoles.set('nfs01', 'reboot: System halted');
+      const atMs = hostClock.nowMs() + (fencedAfterMs ?? Infinity);
+      fake.fencings = [{ by: 'nfs02', node: 'nfs01', action: 'reboot', state: 'on', atMs }];
+      let looks = 0;
+      Object.defineProperty(fake, 'ports', {
+        get: () => [port('nfs01', ++looks <= silentLooks ? lastMs : hostClock.nowMs())],
+      });
+      return { lastMs, ...(await fault.proven(context)) };
+    }
+
+    it('is proven if its peer has fenced it, with the last frame before that', async () => {
+      const { proof, lostMs, lastMs } = await provenAfter(1, 0);
+      expect(proof[1]).to.equal('nfs02 fenced nfs01, which has booted again');
+      expect(lostMs).to.equal(lastMs);
+    });
+
+    it('does not take a frame of the next boot for the last one', async () => {
+      expect(await provenAfter(0, 0)).not.to.have.property('lostMs');
+    });
+
+    it('is not proven without fencing, or by fencing before the halt', async () => {
+      for (const fencedAfterMs of [undefined, -60_000])
+        expect(await failureOf(provenAfter(1, fencedAfterMs))).to.be.instanceOf(TimeoutError);
+    });
+  });
+
   const notHalted: [string, (FabricPort | 'now')[], string, string][] = [
     ['that goes on sending', ['now'], 'reboot: System halted', 'ms ago'],
     ['that is not on the fabric', [port('nfs02', 1)], 'reboot: System halted', 'it never sent a frame'],
