@@ -1,3 +1,4 @@
+import { hostArch } from '../../machines/host/architecture.ts';
 import { allSettingsOf, whyNoLoad } from '../../stack/application-settings.ts';
 import { ensureRunsOnArch } from '../../stack/arm-support.ts';
 import { ensureProviderSupports, whyUnsupported } from '../../stack/provider-support.ts';
@@ -212,7 +213,7 @@ function refusalOf(
 ): HostError | undefined {
   try {
     ensureProviderSupports(provider, cluster.stack, cluster.settings);
-    if (provider.name !== 'qemu') ensureRunsOnArch(process.arch, cluster);
+    if (provider.name !== 'qemu') ensureRunsOnArch(hostArch(), cluster);
     return undefined;
   } catch (error) {
     if (error instanceof HostError) return error;

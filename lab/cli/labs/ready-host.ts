@@ -1,3 +1,4 @@
+import { hostArch } from '../../machines/host/architecture.ts';
 import { combinedHostError, type Warning } from '../../machines/host/candidates.ts';
 import { capacityOf, neededMemoryMib, shortages } from '../../machines/host/capacity.ts';
 import { kernelOfCachedImage } from '../../machines/host/findings.ts';
@@ -54,7 +55,7 @@ function ensureSupported(spec: LabSpec): void {
       `${stack.name} needs ${cards} network cards in a machine, but VirtualBox has room for only 7 besides Vagrant's own`,
       'use another provider, or fewer networks',
     );
-  if (provider.name !== 'qemu') ensureRunsOnArch(process.arch, spec);
+  if (provider.name !== 'qemu') ensureRunsOnArch(hostArch(), spec);
   else if (process.arch !== 'x64')
     throw new HostError(`provider qemu needs an x86-64 host, not ${process.arch}`, 'use --provider libvirt');
   else if (stack.platform(edition).image === undefined)

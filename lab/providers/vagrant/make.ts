@@ -11,7 +11,7 @@ import type { Node } from '../../machines/topology.ts';
 import { vagrant, vagrantVersion } from './command.ts';
 import { guestSetupCommand, macsCommand, parseMacs } from './guest-setup.ts';
 import type { Hypervisor } from './hypervisor.ts';
-import { parseSshConfig, type VagrantAccess } from './ssh-config.ts';
+import { nativePath, parseSshConfig, type VagrantAccess } from './ssh-config.ts';
 import { writeState, type VagrantState } from './state.ts';
 import { destroyMachines, existingMachines } from './unmake.ts';
 import { replaceFile } from '../../util/files.ts';
@@ -71,7 +71,15 @@ export async function makeMachines(context: MakeContext): Promise<void> {
 
 async function allowRootLogin(context: MakeContext): Promise<void> {
   const { request, directory, hypervisor, box, progress, signal } = context;
-  const messages = await vagrant(['ssh-config'], { cwd: directory, progress, signal, timeoutMs: 120_000 });
+  // If OSTYPE names MSYS or Cygwin, Vagrant prints paths in their style, which Node.js cannot open.
+  const env = { OSTYPE: '' };
+  const messages = await vagrant(['ssh-config'], {
+    cwd: directory,
+    progress,
+    signal,
+    timeoutMs: 120_000,
+    env,
+  });
   const text = messages
     .filter(({ type }) => type === 'ssh-config')
     .map(({ data }) => data.join(','))
@@ -114,7 +122,7 @@ async function setUpNode(
     host,
     port,
     user,
-    privateKey: await readFile(identityFile, 'utf8'),
+    privateKey: await readFile(nativePath(identityFile), 'utf8'),
     hostKey: {
       learn: (key) => {
         hostKey = key;

@@ -1,5 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { delimiter, join, posix } from 'node:path';
+import { hostArch } from '../../machines/host/architecture.ts';
 import { vagrantfile } from '../../../Vagrantfile.ts';
 import type { Topology } from '../../machines/topology.ts';
 import type { Box } from '../../machines/platforms/box.ts';
@@ -61,7 +62,7 @@ export async function preparedBox(
   const { platform, provider, source } = preparation;
   const own = platform.image?.own;
   const contents = own === undefined ? [] : [own.debs.map(({ sha256 }) => sha256), own.apt];
-  const definition = JSON.stringify([source, preparationScripts(platform, process.arch, false), ...contents]);
+  const definition = JSON.stringify([source, preparationScripts(platform, hostArch(), false), ...contents]);
   const id = `${platform.name}-${shortHash(definition, 8)}`;
   const name = `lab/${id}`;
   const folder = join(cacheDirectory(), 'preparing');
@@ -102,7 +103,7 @@ async function writeVagrantProject(
     },
   });
   await writeFile(join(work, 'Vagrantfile'), machine);
-  for (const [name, text] of Object.entries(preparationScripts(platform, process.arch, emulated)))
+  for (const [name, text] of Object.entries(preparationScripts(platform, hostArch(), emulated)))
     await writeFile(join(work, `${name}.sh`), text);
   // vagrant-libvirt calls these programs to clean the disk. prove.sh does that already, so stub them to avoid needing libguestfs.
   for (const name of ['virt-sysprep', 'virt-sparsify'])

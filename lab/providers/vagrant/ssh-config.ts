@@ -41,3 +41,9 @@ function accessOf(name: string, options: ReadonlyMap<string, string>): VagrantAc
     );
   return { host, port, user, identityFile };
 }
+
+/** On Windows, turns a path of MSYS or Cygwin, such as /c/Users or /cygdrive/c/Users, into C:/Users. Vagrant prints those in their shells. */
+export function nativePath(path: string, platform: NodeJS.Platform = process.platform): string {
+  if (platform !== 'win32') return path;
+  return path.replace(/^(?:\/cygdrive)?\/([a-z])\//i, (_, drive: string) => `${drive.toUpperCase()}:/`);
+}

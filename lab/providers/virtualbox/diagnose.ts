@@ -1,3 +1,4 @@
+import { hostArch } from '../../machines/host/architecture.ts';
 import { moduleHint, type Warning } from '../../machines/host/candidates.ts';
 import { freeSpaceMib } from '../../machines/host/capacity.ts';
 import type { Findings } from '../../machines/host/findings.ts';
@@ -71,7 +72,7 @@ export function diagnoseVersion(
   found: string,
   stdout: string,
   vagrant: string | undefined,
-  arch = process.arch,
+  arch = hostArch(),
 ): VirtualBoxDiagnosis {
   const { version, warning } = parseVersion(stdout);
   const unusable = { found, version, usable: false };

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { InfrastructureError } from '../../../../lab/util/errors.ts';
-import { parseSshConfig } from '../../../../lab/providers/vagrant/ssh-config.ts';
+import { nativePath, parseSshConfig } from '../../../../lab/providers/vagrant/ssh-config.ts';
 
 function host(name: string, changes: Record<string, string | undefined> = {}): string {
   const options: Record<string, string | undefined> = {
@@ -22,6 +22,13 @@ function host(name: string, changes: Record<string, string | undefined> = {}): s
 }
 
 describe('what vagrant ssh-config prints', () => {
+  it('may have a path of MSYS or Cygwin, which is converted on Windows only', () => {
+    for (const path of ['/c/Users/me/key', '/cygdrive/c/Users/me/key', 'C:/Users/me/key'])
+      expect(nativePath(path, 'win32')).to.equal('C:/Users/me/key');
+    expect(nativePath('//server/c/key', 'win32')).to.equal('//server/c/key');
+    expect(nativePath('/c/Users/me/key', 'linux')).to.equal('/c/Users/me/key');
+  });
+
   it('tells of each machine how to reach it', () => {
     const text = `a line of a plugin\n${host('sv01')}\n${host('nfs01', { HostName: '127.0.0.1', Port: '2200' })}`;
     expect([...parseSshConfig(text)]).to.deep.equal([
