@@ -2,6 +2,7 @@ import type { Fabric } from './machines/fabric/fabric.ts';
 import type { Machine } from './machines/machine.ts';
 import type { LabNetwork } from './machines/fabric/network.ts';
 import type { Platform } from './machines/platforms/platform.ts';
+import { InfrastructureError } from './util/errors.ts';
 import type { Progress } from './util/progress.ts';
 import type { Topology } from './machines/topology.ts';
 
@@ -47,6 +48,9 @@ export interface LabRequest {
   fences?: boolean;
 }
 
+/** Thrown by `Provider.restore` if a second attempt would fail too. */
+export class UnusableSnapshotError extends InfrastructureError {}
+
 export interface Provider {
   readonly name: ProviderName;
   readonly capabilities: ReadonlySet<Capability>;
@@ -56,6 +60,11 @@ export interface Provider {
   readonly copyOptions?: object;
   /** Returns the facts about the host that will be stored in the record of each run. Providers that need a running machine for this omit the method. */
   expectedHost?(): Promise<{ accelerator: string; host: Readonly<Record<string, string>> }>;
+  /**
+   * Called before `up` replaces a lab that has a snapshot. Does what it can without touching that snapshot, so that the snapshot
+   * survives a problem of the host.
+   */
+  prepareReplacement?(request: LabRequest, progress: Progress, signal: AbortSignal): Promise<void>;
   /**
    * Starts every node of the topology with its name, addresses and keys, and waits until it is reachable. Nothing is provisioned. If
    * the lab is already running, this attaches to it.

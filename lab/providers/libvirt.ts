@@ -1,4 +1,5 @@
 import { kvmDevice } from '../machines/host/capacity.ts';
+import { kvmChoice } from '../machines/host/kvm.ts';
 import { hasVirtualisation } from '../machines/host/processor.ts';
 import type { Provider } from '../provider.ts';
 import { libvirtHypervisor } from './libvirt/hypervisor.ts';
@@ -15,8 +16,8 @@ export function libvirtProvider({ home, boxFor, packages }: BoxProviderOptions):
     home,
     hypervisor: libvirtHypervisor(),
     emulated: async (platform, progress, signal) => {
-      const { LAB_KVM: chosen } = process.env;
-      if (chosen === 'on' || chosen === 'off') return chosen === 'off';
+      const chosen = kvmChoice();
+      if (chosen !== undefined) return chosen === 'off';
       // Testing KVM needs a kernel from a system image, and access to /dev/kvm. If this user has no access, libvirt may still
       // have it, so go by the CPU flags instead.
       const device = await kvmDevice();
@@ -27,7 +28,9 @@ export function libvirtProvider({ home, boxFor, packages }: BoxProviderOptions):
         ? (await ensureImage(platform, progress, signal, packages)).kernel
         : kernelOfCachedImage(cacheDirectory());
       if (kernel === undefined) return device === 'absent' || !hasVirtualisation();
-      const accelerator = await progress.step('test whether KVM works', () => detectAccelerator(kernel));
+      const accelerator = await progress.step('test whether KVM works', () =>
+        detectAccelerator(kernel, { signal }),
+      );
       progress.note(accelerator.why);
       return accelerator.name === 'tcg';
     },

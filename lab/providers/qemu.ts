@@ -1,23 +1,28 @@
 import { existsSync } from 'node:fs';
 import { readFile, readdir, rm } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join } from 'node:path';
-import { HostError, InfrastructureError, ignoring } from '../util/errors.ts';
+import { InfrastructureError, ignoring } from '../util/errors.ts';
 import { connectFabric, type FabricConnection } from '../machines/fabric/client.ts';
 import { stopFabric } from '../machines/fabric/start.ts';
-import { availableMemoryMib, neededMemoryMib } from '../machines/host/capacity.ts';
 import { deriveKeyPair } from '../machines/derived-key.ts';
 import { defaultHardware, hardwareFacts } from './qemu/virtual-time/hardware.ts';
 import type { PackageSource } from '../machines/platforms/package-source.ts';
 import type { Progress } from '../util/progress.ts';
 import { providerCapabilities, type Lab, type LabRequest, type Provider } from '../provider.ts';
 import { together } from '../util/concurrent.ts';
-import { hardwareOf, timeKindOf } from './qemu/arguments.ts';
-import { ensureBase, type Base } from './qemu/base.ts';
-import { chooseAccelerator } from './qemu/choose-accelerator.ts';
+import { timeKindOf } from './qemu/arguments.ts';
 import { giveIdentity } from './qemu/give-identity.ts';
-import { ensureImage } from './qemu/image.ts';
+import { ensureKvmIsNotLost, ensureKvmOpens } from './qemu/keep-kvm.ts';
+import { ensureMemory, prepareClones, type Prepared } from './qemu/prepare.ts';
+import { canDelayFlushes, restorableFlushMs } from './qemu/virtual-time/flush-delay.ts';
 import { openLab, resumeFrom, snapshotDirectory } from './qemu/lab.ts';
-import { writeMachines, readMachines, savedStateFormat, type WantedMachines } from './qemu/kept-machines.ts';
+import {
+  writeMachines,
+  readMachines,
+  savedStateFormat,
+  suitsKvmChoice,
+  type WantedMachines,
+} from './qemu/kept-machines.ts';
 import { machineSpec, type LabPlace, type Machines } from './qemu/place.ts';
 import { endRuntime, prepareRuntime } from './qemu/runtime.ts';
 import { removeKilledBuilds } from '../util/cached-build.ts';
@@ -33,6 +38,7 @@ import {
 import { endMachine, runningMachinePid } from './qemu/process.ts';
 import { qemuVersion } from '../machines/host/qemu-versions.ts';
 import { makeFolder } from '../util/make-folder.ts';
+import { blamingTheHost } from './restore-failure.ts';
 import { cpuFacts } from '../machines/host/processor.ts';
 
 export interface QemuOptions extends WantedMachines {
@@ -42,26 +48,35 @@ export interface QemuOptions extends WantedMachines {
 /** The provider `qemu`: plain QEMU, no root, no Vagrant. */
 export function qemuProvider(options: QemuOptions): Provider {
   const { home, time, virtualTime, packages } = options;
+  /** What `prepareReplacement` has made for the next `up` of a lab. */
+  const replacements = new Map<string, Prepared>();
   return {
     name: 'qemu',
     capabilities: providerCapabilities.qemu,
     resumesUp: false,
     copyOptions: { time, virtualTime, packages },
     ...(time === 'virtual' && {
-      expectedHost: async () => ({
-        accelerator: 'virtual',
-        host: {
-          qemu: (await qemuVersion()).number,
-          ...hardwareFacts({ ...defaultHardware, ...virtualTime }),
-        },
-      }),
+      expectedHost: async () => {
+        const flushMs = (await canDelayFlushes()) === false ? 0 : defaultHardware.flushMs;
+        const hardware = hardwareFacts({ ...defaultHardware, flushMs, ...virtualTime });
+        return { accelerator: 'virtual', host: { qemu: (await qemuVersion()).number, ...hardware } };
+      },
     }),
+    prepareReplacement: async (request, progress, signal) => {
+      await ensureKvmIsNotLost(options, request.name, signal);
+      replacements.set(request.name, await prepareClones(options, request, progress, signal));
+    },
     up: async (request, progress, signal) => {
+      const replacement = replacements.get(request.name);
+      replacements.delete(request.name);
       const attached = await attach(options, request);
-      return attached ?? (await cloneFromBase(options, request, progress, signal));
+      if (attached !== undefined) return attached;
+      const prepared = replacement ?? (await prepareClones(options, request, progress, signal));
+      return await cloneFromBase(home, prepared, request, progress, signal);
     },
     attach: (request, _signal, how) => attach(options, request, how),
-    restore: (request, snapshot, progress, signal) => restore(options, request, snapshot, progress, signal),
+    restore: (request, snapshot, progress, signal) =>
+      restore(options, request, snapshot, progress, signal).catch(blamingTheHost(request.name)),
     destroy: async (name, { purge }) => {
       const state = join(home, name);
       await endRuntime(runtimeDirectory(state));
@@ -120,22 +135,13 @@ async function attach(
 ): Promise<Lab | undefined> {
   const machines = await readMachines(options, request, { restores: false });
   if (machines === undefined) return undefined;
+  if (!evenBroken && !suitsKvmChoice(machines.accelerator, options.time)) return undefined;
   const runtime = runtimeDirectory(join(options.home, request.name));
   const pids = await Promise.all(request.topology.nodes.map(({ name }) => runningMachinePid(runtime, name)));
   const isRunning = (pid: unknown): boolean => pid !== undefined;
   if (!(evenBroken ? pids.some(isRunning) : pids.every(isRunning))) return undefined;
   const place = await placeOf(options.home, request, machines);
   return (await openLab(place, { watch: false }).catch(ignoring(InfrastructureError))) ?? undefined;
-}
-
-function ensureMemory(request: LabRequest): void {
-  const needed = neededMemoryMib(request.topology.nodes.map((node) => node.memoryMib));
-  const free = availableMemoryMib();
-  if (free < needed)
-    throw new HostError(
-      `not enough memory: the nodes need ${needed} MiB, and ${free} MiB are free`,
-      'stop other clusters (lab down --all) or other programs',
-    );
 }
 
 async function restore(
@@ -145,11 +151,13 @@ async function restore(
   progress: Progress,
   signal: AbortSignal,
 ): Promise<Lab | undefined> {
-  const machines = await readMachines(options, request, { restores: true });
+  const stored = await readMachines(options, request, { restores: true });
   const directory = snapshotDirectory(join(options.home, request.name), snapshot);
-  if (machines === undefined || !existsSync(join(directory, 'complete'))) return undefined;
-  if (!existsSync(machines.kernel)) return undefined;
-  if (machines.stateVersion !== (await savedStateFormat(machines.accelerator))) return undefined;
+  if (stored === undefined || !existsSync(join(directory, 'complete'))) return undefined;
+  if (!existsSync(stored.kernel) || !suitsKvmChoice(stored.accelerator, options.time)) return undefined;
+  if (stored.accelerator.name === 'kvm') await ensureKvmOpens(request.name);
+  if (stored.stateVersion !== (await savedStateFormat(stored.accelerator))) return undefined;
+  const machines = await withPossibleFlushes(stored, options, progress);
   const place = await placeOf(options.home, request, machines);
   return await progress.step('restore the frozen lab', async () => {
     for (const { name } of request.topology.nodes) await endMachine(machineSockets(place.runtime, name));
@@ -161,6 +169,17 @@ async function restore(
       for (const [, qmp] of await resumeFrom(place, snapshot)) qmp.close();
     });
   });
+}
+
+async function withPossibleFlushes(
+  machines: Machines,
+  { virtualTime }: QemuOptions,
+  progress: Progress,
+): Promise<Machines> {
+  const { accelerator } = machines;
+  if (accelerator.flushMs === undefined) return machines;
+  const flushMs = await restorableFlushMs(accelerator.flushMs, virtualTime?.flushMs, progress);
+  return { ...machines, accelerator: { ...accelerator, flushMs } };
 }
 
 /**
@@ -194,16 +213,12 @@ async function startAll(place: LabPlace, signal: AbortSignal, start: () => Promi
 }
 
 async function cloneFromBase(
-  { home, packages, time, virtualTime }: QemuOptions,
+  home: string,
+  { image, accelerator, bases }: Prepared,
   request: LabRequest,
   progress: Progress,
   signal: AbortSignal,
 ): Promise<Lab> {
-  const image = await ensureImage(request.platform, progress, signal, packages);
-  const accelerator = await progress.step('choose the accelerator', (inner) =>
-    chooseAccelerator({ time, virtualTime }, image.kernel, inner, signal),
-  );
-  ensureMemory(request);
   const state = join(home, request.name);
   await rm(join(state, 'nodes'), { recursive: true, force: true });
   await rm(join(state, 'snapshots'), { recursive: true, force: true });
@@ -222,18 +237,12 @@ async function cloneFromBase(
   };
   await writeMachines(state, machines);
   const place = await placeOf(home, request, machines);
-  const bases = new Map<string, Base>();
-  for (const node of nodes) {
-    const hardware = hardwareOf(node, request.topology);
-    const shape = JSON.stringify(hardware);
-    if (!bases.has(shape)) bases.set(shape, await ensureBase(image, hardware, accelerator, progress, signal));
-  }
   return await progress.step('clone the nodes', async () => {
     await endRuntime(place.runtime);
     return await startAll(place, signal, async () => {
       await together(
         nodes.map((node) => async (inner) => {
-          const base = bases.get(JSON.stringify(hardwareOf(node, request.topology)));
+          const base = bases.get(node.name);
           if (base === undefined) throw new InfrastructureError(`no base machine for ${node.name}`);
           const files = nodeFiles(state, node.name);
           await makeFolder(files.directory);

@@ -8,6 +8,7 @@ import { providerCapabilities, type Lab, type LabRequest, type Provider } from '
 import { makeFolder } from '../util/make-folder.ts';
 import { together } from '../util/concurrent.ts';
 import type { PackageSource } from '../machines/platforms/package-source.ts';
+import { blamingTheHost } from './restore-failure.ts';
 import { rememberLab } from './vagrant/all-labs.ts';
 import { keepRulesOverReboots } from './vagrant/guest-network/rules.ts';
 import { hasPower, type Hypervisor, type MachineId } from './vagrant/hypervisor.ts';
@@ -166,7 +167,7 @@ export function vagrantProvider({ home, hypervisor, emulated, box }: VagrantProv
       return await progress.step('restore the snapshot of all nodes', async () => {
         // Restart the fencing process: its SSH sessions would not survive the restore, and it might exit while all machines are off.
         await stopFencing(setup.directory);
-        await hypervisor.restoreSnapshot(ids, snapshot);
+        await hypervisor.restoreSnapshot(ids, snapshot).catch(blamingTheHost(request.name));
         return await openAndWait(setup, signal);
       });
     },

@@ -2,13 +2,15 @@ import type { Provider } from '../provider.ts';
 import { vagrantProvider, type BoxProviderOptions } from './vagrant.ts';
 import { boxOfNodes } from './vagrant/source-box.ts';
 import type { Hypervisor } from './vagrant/hypervisor.ts';
+import { limitingFailedRestores } from './virtualbox-restores.ts';
 import { virtualboxHypervisor } from './virtualbox/hypervisor.ts';
+import { pauseLimitIn } from './virtualbox/pause-limit.ts';
 import { installedTools } from './virtualbox/tools.ts';
 
 export function virtualboxProvider({ home, boxFor, packages }: BoxProviderOptions): Provider {
-  return vagrantProvider({
+  const provider = vagrantProvider({
     home,
-    hypervisor: installedHypervisor(),
+    hypervisor: installedHypervisor(pauseLimitIn(process.env)),
     emulated: () => Promise.resolve(false),
     box: (platform, progress, signal, emulated) =>
       boxOfNodes(
@@ -17,8 +19,9 @@ export function virtualboxProvider({ home, boxFor, packages }: BoxProviderOption
         signal,
       ),
   });
+  return limitingFailedRestores(provider);
 }
 
-export function installedHypervisor(): Hypervisor {
-  return virtualboxHypervisor(installedTools(process.env));
+export function installedHypervisor(pauseLimitMs?: number): Hypervisor {
+  return virtualboxHypervisor(installedTools(process.env), pauseLimitMs);
 }

@@ -23,6 +23,7 @@ import { waitFor } from '../util/wait.ts';
 import { withLogQuotes, watchStart, type StartWatch } from './failed-start.ts';
 import { collectLogs } from './final-state.ts';
 import { applyPlan, secretsOf } from './apply-plan.ts';
+import { tryRestore } from './restore.ts';
 import type { LabSpec, UpOutcome } from './spec.ts';
 import { sameSettings } from '../results/night.ts';
 
@@ -93,7 +94,7 @@ export async function bringUp(
       signal.throwIfAborted();
     }
     if (stored.snapshot !== null) {
-      const lab = await tryRestore(startup, stored.snapshot);
+      const lab = await tryRestore(provider, labRequestOf(spec), stored.snapshot, progress, signal);
       if (lab !== undefined) {
         await markClean(directory);
         try {
@@ -111,7 +112,7 @@ export async function bringUp(
   if (!pristine || lab.accelerator !== 'virtual') return outcome(lab, 'provisioned', health);
   // In virtual time, the first run must start from the snapshot, as later runs do, so that they all give the same result.
   lab.close();
-  const restored = await tryRestore(startup, healthySnapshot);
+  const restored = await tryRestore(provider, labRequestOf(spec), healthySnapshot, progress, signal);
   if (restored === undefined) throw new InfrastructureError('the new lab cannot be restored');
   return outcome(restored, 'provisioned', await untilHealthy(startup, restored, { thorough: false }));
 }
@@ -124,8 +125,11 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
         `the ${spec.edition} edition of ${spec.stack.name} cannot run with qemu, which has no image of its operating system`,
         `lab plan ${spec.stack.name} --edition ${spec.edition} prints its installation; lab up ${spec.stack.name} runs the current edition`,
       );
-  await removeLabJson(directory);
   await spec.provider.destroy(spec.name, { purge: false });
+  // Until lab.json is removed, a failure leaves the old lab stopped, with its snapshot.
+  if ((await readLabJson(directory)) !== undefined)
+    await spec.provider.prepareReplacement?.(labRequestOf(spec), progress, signal);
+  await removeLabJson(directory);
   let opened: Lab | undefined;
   let watch: StartWatch | undefined;
   try {
@@ -198,20 +202,6 @@ async function withLogs(
     progress.note(`cannot save its logs: ${messageOf(logError)}`);
   }
   return failure;
-}
-
-/** Restores the lab from its snapshot. If a machine fails to start, tries once more. Returns undefined if that fails too. */
-async function tryRestore(startup: Startup, snapshot: string, retriesLeft = 1): Promise<Lab | undefined> {
-  const { spec, progress, signal } = startup;
-  try {
-    const lab = await spec.provider.restore(labRequestOf(spec), snapshot, progress, signal);
-    if (lab === undefined) progress.note('its snapshot is missing or is not compatible with this host');
-    return lab;
-  } catch (error) {
-    if (!(error instanceof InfrastructureError) || signal.aborted) throw error;
-    progress.note(`cannot restore its snapshot: ${error.message}`);
-    return retriesLeft > 0 ? await tryRestore(startup, snapshot, retriesLeft - 1) : undefined;
-  }
 }
 
 /** With `thorough`, also runs the slow checks, such as test writes. A lab only needs them once, before its snapshot is taken. */

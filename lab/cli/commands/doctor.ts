@@ -1,4 +1,4 @@
-import { exitCode, messageOf } from '../../util/errors.ts';
+import { exitCode, InterruptedError, messageOf } from '../../util/errors.ts';
 import { capacityOf, kvmDevice, neededMemoryMib } from '../../machines/host/capacity.ts';
 import { diagnose, type Diagnosis } from '../../machines/host/diagnose.ts';
 import { kernelOfCachedImage, type Findings } from '../../machines/host/findings.ts';
@@ -6,6 +6,7 @@ import { cacheFolder } from '../../machines/host/folders.ts';
 import { ensureHostPackages } from '../../machines/host/install.ts';
 import { installCommandFor, findRequirements, thisHost } from '../../machines/host/programs.ts';
 import { compilerRequirements, requirements } from '../../machines/host/requirements.ts';
+import { sandboxRefusal } from '../../own-cluster/tools/sandbox.ts';
 import { imageIsBuilt } from '../../providers/qemu/image.ts';
 import { machineFolder } from '../../providers/virtualbox/diagnose.ts';
 import { namespaceRefusal } from '../../providers/qemu/namespaces.ts';
@@ -52,7 +53,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
 }
 
 export async function inspectHost(
-  { env, cwd }: Pick<CliContext, 'env' | 'cwd'>,
+  { env, cwd, signal }: Pick<CliContext, 'env' | 'cwd'> & { signal?: AbortSignal },
   progress: Progress,
 ): Promise<Findings> {
   const host = thisHost(env);
@@ -79,33 +80,48 @@ export async function inspectHost(
     neededMemoryMib: neededMemoryMib(nodes.map((node) => node.memoryMib)),
     imageIsBuilt: stacks[0] !== undefined && (await imageIsBuilt(cache, stacks[0].platform('current'))),
     namespaces: canTryNamespaces ? ((await namespaceRefusal(host)) ?? 'allowed') : 'not tested',
+    sandboxRefusal:
+      host.platform === 'linux' && process.arch === 'x64' && isInstalled('unshare')
+        ? await sandboxRefusal(host)
+        : undefined,
     kvm,
-    accelerator: hasQemu ? await testAccelerator(cache, progress) : { name: null, why: 'QEMU is missing' },
-    virtualTimeRefusal: hasQemu ? await virtualTimeRefusal() : 'QEMU is missing',
+    accelerator: hasQemu
+      ? await testAccelerator(cache, progress, signal)
+      : { name: null, why: 'QEMU is missing' },
+    ...(hasQemu ? await testVirtualTime() : { virtualTimeRefusal: 'QEMU is missing' }),
     candidates,
   };
 }
 
-async function virtualTimeRefusal(): Promise<string | undefined> {
+async function testVirtualTime(): Promise<Pick<Findings, 'virtualTimeRefusal' | 'hasInstantFlushes'>> {
   const { testClockPlugin } = await import('../../providers/qemu/virtual-time/prove.ts');
   const result = await testClockPlugin();
-  return 'why' in result ? result.why : undefined;
+  if ('why' in result) return { virtualTimeRefusal: result.why };
+  return { virtualTimeRefusal: undefined, hasInstantFlushes: !result.delaysFlushes };
 }
 
 /** Tests whether KVM works by booting the kernel of a system image, if an image has been built already. */
-async function testAccelerator(cache: string, progress: Progress): Promise<Findings['accelerator']> {
+async function testAccelerator(
+  cache: string,
+  progress: Progress,
+  signal: AbortSignal | undefined,
+): Promise<Findings['accelerator']> {
   const kernel = kernelOfCachedImage(cache);
   if (kernel === undefined) return { name: null, why: "can be tested after the first 'lab up'" };
   const { detectAccelerator } = await import('../../providers/qemu/accelerator.ts');
   return progress.step('boot a kernel to test the accelerator', () =>
-    detectAccelerator(kernel, { again: true }).catch((error: unknown) => ({
-      name: null,
-      why: `the test kernel did not boot: ${messageOf(error)}`,
-    })),
+    detectAccelerator(kernel, { again: true, signal }).catch((error: unknown) => {
+      if (error instanceof InterruptedError) throw error;
+      return { name: null, why: `the test kernel did not boot: ${messageOf(error)}` };
+    }),
   );
 }
 
-function renderDiagnosis({ host }: Findings, diagnosis: Diagnosis, hasColour: boolean): string {
+function renderDiagnosis(
+  { host, sandboxRefusal: refusal }: Findings,
+  diagnosis: Diagnosis,
+  hasColour: boolean,
+): string {
   const paint = painter(hasColour);
   const colours = { ok: 'green', missing: 'red', note: 'yellow' } as const;
   const [heading = '', ...lines] = table([
@@ -128,5 +144,6 @@ function renderDiagnosis({ host }: Findings, diagnosis: Diagnosis, hasColour: bo
     diagnosis.ready
       ? `Clusters can run here, with provider ${diagnosis.provider.name} (${diagnosis.provider.why}).\n${diagnosis.pace}`
       : `Clusters cannot run here yet. Fix what is missing${diagnosis.installable.length > 0 ? ", or run 'lab doctor --fix'" : ''}.`,
+    ...(refusal === undefined ? [] : ["'lab audit' and twins cannot run here until namespaces are allowed."]),
   ].join('\n');
 }

@@ -1,6 +1,8 @@
+import { hostArch } from './architecture.ts';
 import { bestProvider, type Candidate, type ProviderChoice } from './candidates.ts';
 import { imageSpaceMib, labSpaceMib } from './capacity.ts';
 import type { Findings } from './findings.ts';
+import { kvmProblem } from './kvm.ts';
 import { installCommandFor, isOutdated, type FoundRequirement } from './programs.ts';
 import { type Requirement } from './requirements.ts';
 import { sizeInWords } from '../../util/disk-usage.ts';
@@ -9,7 +11,7 @@ import { sizeInWords } from '../../util/disk-usage.ts';
 export interface Diagnosed {
   what: string;
   found: string;
-  /** `missing` keeps a provider from running; a `note` is only information. */
+  /** `missing` keeps a provider, or the audit, from running; a `note` is only information. */
   verdict: 'ok' | 'missing' | 'note';
   /** The consequence, if any. */
   follows: string;
@@ -31,7 +33,7 @@ export interface Diagnosis {
 
 const isMissing = ({ verdict }: Diagnosed): boolean => verdict === 'missing';
 
-export function diagnose(findings: Findings, arch: string = process.arch): Diagnosis {
+export function diagnose(findings: Findings, arch: string = hostArch()): Diagnosis {
   const canRunQemu = findings.host.platform === 'linux' && arch === 'x64';
   const diagnosis = canRunQemu ? diagnoseQemuHost(findings, arch) : diagnoseVagrantOnlyHost(findings, arch);
   if (findings.machineFolder === undefined) return diagnosis;
@@ -56,9 +58,12 @@ function diagnoseQemuHost(findings: Findings, arch: string): Diagnosis {
   const best = bestProvider(findings.candidates, 'linux', arch);
   const needsFlag = rows.some(isMissing) && best.name === 'qemu' && usable !== undefined;
   return {
-    rows: rows.map((each) =>
-      isMissing(each) && usable && !capacity.includes(each) ? { ...each, verdict: 'note' } : each,
-    ),
+    rows: [
+      ...rows.map((each): Diagnosed =>
+        isMissing(each) && usable && !capacity.includes(each) ? { ...each, verdict: 'note' } : each,
+      ),
+      ...sandboxRows(findings),
+    ],
     ready: !(usable === undefined ? rows : capacity).some(isMissing),
     installable: findings.requirements.filter(isUnusable).map((each) => each.requirement),
     provider: needsFlag ? { name: usable.name, why: `pass --provider ${usable.name} the first time` } : best,
@@ -121,7 +126,7 @@ function requirementRow(found: FoundRequirement, { host }: Findings): Diagnosed 
   );
 }
 
-/** Namespaces are needed just to build the system image. Once it exists, a host that forbids them can still run labs. */
+/** The built-in stacks need namespaces only to build the system image. Once it exists, they run without. */
 function namespaceRow({ namespaces, imageIsBuilt }: Findings): Diagnosed {
   const what = 'namespaces';
   if (namespaces === 'allowed') return row(what, 'allowed', 'ok');
@@ -129,6 +134,13 @@ function namespaceRow({ namespaces, imageIsBuilt }: Findings): Diagnosed {
     return row(what, 'not tested', 'note', 'the required programs are missing');
   const follows = `the system image cannot be built: ${namespaces.why}`;
   return row(what, 'refused', imageIsBuilt ? 'note' : 'missing', follows, namespaces.remedy);
+}
+
+/** The audit and twins need namespaces every time. The built-in stacks run without them, so the host still counts as ready. */
+function sandboxRows({ sandboxRefusal: refusal }: Findings): Diagnosed[] {
+  if (refusal === undefined) return [];
+  const follows = `they need namespaces every time: ${refusal.why}`;
+  return [row('audit and twins', 'not possible', 'missing', follows, refusal.remedy)];
 }
 
 function capacityRow(what: string, freeMib: number, neededMib: number, mend: string): Diagnosed {
@@ -172,25 +184,11 @@ function capacityRows({ capacity, folders, neededMemoryMib, imageIsBuilt }: Find
   ];
 }
 
-/** A new group membership needs a new login, which a CI job cannot do. So the advice for CI opens /dev/kvm to all users. */
-const kvmPermissionHint =
-  'sudo usermod -aG kvm "$USER", then log in again. In a CI job: ' +
-  `echo 'KERNEL=="kvm", MODE="0666"' | sudo tee /etc/udev/rules.d/99-kvm.rules && ` +
-  'sudo udevadm control --reload && sudo udevadm trigger --name-match=kvm';
-
 function kvmRow({ kvm, host }: Findings): Diagnosed {
   if (kvm === 'usable') return row('/dev/kvm', 'usable', 'ok');
   const slow = 'machines run in software emulation, which is slower';
-  if (kvm === 'absent')
-    return row(
-      '/dev/kvm',
-      'not found',
-      'note',
-      slow,
-      'enable hardware virtualisation in the firmware, or nested virtualisation if this host is a virtual machine',
-    );
-  const remedy = host.root ? 'start the container with --device /dev/kvm' : kvmPermissionHint;
-  return row('/dev/kvm', 'no permission', 'note', slow, remedy);
+  const found = kvm === 'absent' ? 'not found' : 'no permission';
+  return row('/dev/kvm', found, 'note', slow, kvmProblem(kvm, host.root).hint);
 }
 
 const candidateTitles = { virtualbox: 'VirtualBox with Vagrant', libvirt: 'libvirt with Vagrant' };
@@ -210,10 +208,17 @@ function acceleratorRow({ accelerator }: Findings): Diagnosed {
   return row('accelerator', found, 'ok', accelerator.why);
 }
 
-function virtualTimeRow({ virtualTimeRefusal: why, accelerator }: Findings): Diagnosed {
+function virtualTimeRow({ virtualTimeRefusal: why, hasInstantFlushes, accelerator }: Findings): Diagnosed {
   if (why !== undefined) return row('virtual time', 'not possible', 'note', why);
   const used = accelerator.name === null ? 'used unless KVM works' : 'used';
-  return row('virtual time', 'possible', 'ok', accelerator.name === 'kvm' ? 'with --time virtual' : used);
+  const when = accelerator.name === 'kvm' ? 'with --time virtual' : used;
+  if (hasInstantFlushes !== true) return row('virtual time', 'possible', 'ok', when);
+  return row(
+    'virtual time',
+    'possible',
+    'note',
+    `${when}; this QEMU cannot delay disk flushes, so they take 0 ms`,
+  );
 }
 
 function startupTimeText({ accelerator, imageIsBuilt, capacity }: Findings): string {
@@ -222,8 +227,9 @@ function startupTimeText({ accelerator, imageIsBuilt, capacity }: Findings): str
     return `The first start takes one to three minutes${image}. Later ones take seconds.`;
   if (accelerator.name === 'kvm')
     return `The first start takes about a minute${image}. Later ones take a few seconds.`;
+  const cores = capacity.cores === 1 ? 'one core' : `${capacity.cores} cores`;
   return (
-    `With software emulation on ${capacity.cores} cores, the first start takes about two minutes${image}. ` +
+    `With software emulation on ${cores}, the first start takes about two minutes${image}. ` +
     'Later ones take about ten seconds, and the scenario hard-halt about two minutes.'
   );
 }

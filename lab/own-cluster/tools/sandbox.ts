@@ -1,3 +1,4 @@
+import { refusalOf, type NamespaceRefusal } from '../../providers/qemu/namespaces.ts';
 import { HostError } from '../../util/errors.ts';
 import { guestProgram } from '../../util/guest-program.ts';
 import { diesWithParent, lastLines, runProgram } from '../../util/run-program.ts';
@@ -23,12 +24,25 @@ export function toolsIn(root: string, signal: AbortSignal): Tools {
   return toolsThrough((command, input) => inSandbox(root, command, input, signal));
 }
 
+const namespaces = ['--mount', '--net', '--ipc', '--uts', '--pid', '--kill-child'];
+
+const machineHint = 'with Vagrant, LAB_AUDIT_MACHINE=on uses a virtual machine instead';
+
+function unshareAs(isRoot: boolean): string[] {
+  return isRoot ? ['unshare'] : ['unshare', '--map-root-user'];
+}
+
+/** Returns why this user may not create the sandbox, and a remedy; undefined if they may. */
+export async function sandboxRefusal(host: {
+  path: string;
+  root: boolean;
+}): Promise<NamespaceRefusal | undefined> {
+  return await refusalOf([...unshareAs(host.root), ...namespaces], host);
+}
+
 /** Returns the arguments with which unshare runs a command in the sandbox, whose root is the folder of the unpacked tools. */
 export function inNamespaces(root: string, command: string[]): string[] {
-  return [
-    ...['--mount', '--net', '--ipc', '--uts', '--pid', '--kill-child'],
-    ...['sh', '-c', programText('sandbox.sh'), 'sandbox', root, ...command],
-  ];
+  return [...namespaces, 'sh', '-c', programText('sandbox.sh'), 'sandbox', root, ...command];
 }
 
 /** Runs a command in the sandbox, and returns its output. */
@@ -38,19 +52,24 @@ export async function inSandbox(
   input: string,
   signal: AbortSignal,
 ): Promise<string> {
+  const host = { path: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`, root: process.getuid?.() === 0 };
   const [file = '', ...args] = [
     ...diesWithParent('KILL'),
-    'unshare',
-    ...(process.getuid?.() === 0 ? [] : ['--map-root-user']),
+    ...unshareAs(host.root),
     ...inNamespaces(root, command),
   ];
-  const env = { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` };
+  const env = { PATH: host.path };
   // Keep the grace period before SIGKILL short, because unshare ignores SIGTERM while it waits for its child.
   const end = await runProgram(file, args, { env, input, timeoutMs: 300_000, graceMs: 100, signal });
-  if (!end.succeeded)
+  if (end.succeeded) return end.stdout;
+  const refusal = await sandboxRefusal(host);
+  if (refusal !== undefined)
     throw new HostError(
-      `the sandbox that reads configuration files ${end.how}:\n${lastLines(end.stderr, 8)}`,
-      'it needs Linux namespaces, which lab doctor checks; with Vagrant, LAB_AUDIT_MACHINE=on uses a virtual machine instead',
+      `the audit and twins read configuration files in a sandbox, which needs namespaces: ${refusal.why}`,
+      `${refusal.remedy}\nhint: ${machineHint}`,
     );
-  return end.stdout;
+  throw new HostError(
+    `the sandbox that reads configuration files ${end.how}:\n${lastLines(end.stderr, 8)}`,
+    `it needs Linux namespaces, which lab doctor checks; ${machineHint}`,
+  );
 }

@@ -5,9 +5,10 @@ import { cpus, release } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { kvmDevice } from '../../machines/host/capacity.ts';
+import { kvmChoice } from '../../machines/host/kvm.ts';
 import { hasVirtualisation } from '../../machines/host/processor.ts';
 import { hostClock } from '../../util/lab-clock.ts';
-import { messageOf } from '../../util/errors.ts';
+import { InterruptedError, messageOf } from '../../util/errors.ts';
 import { diesWithParent } from '../../util/run-program.ts';
 import { cpuModels, Accelerator } from './arguments.ts';
 import { cacheDirectory, makePrivateFolder } from './paths.ts';
@@ -33,26 +34,36 @@ const emulatedBootLimitMs = 60_000;
  * without a root file system, under KVM and emulated at the same time; a panic about the missing root counts as success. The result is
  * cached per host, kernel and QEMU version.
  * @param again true ignores the cached result
+ * @throws InterruptedError
  */
 export async function detectAccelerator(
   kernel: string,
-  { again = false } = {},
+  { again = false, signal }: { again?: boolean; signal?: AbortSignal | undefined } = {},
 ): Promise<DetectedAccelerator> {
   const processor = cpus()[0]?.model ?? '';
   const { number: qemu } = await qemuVersion();
   // Key the cache on the kernel's content, not its path, so that images with the same kernel share one test.
   const hash = createHash('sha256').update(await readFile(kernel).catch(() => kernel));
-  const hasKvm = (await kvmDevice()) === 'usable';
-  const host = [release(), processor, qemu, hash.digest('hex'), hasKvm].join(' | ');
+  const hasKvm = await mayUseKvm();
+  const isSwitchedOff = kvmChoice() === 'off';
+  const host = [release(), processor, qemu, hash.digest('hex'), isSwitchedOff ? 'off' : hasKvm].join(' | ');
   const cached = again ? undefined : await cachedResult();
   if (cached?.host === host) return { name: cached.name, threads: cached.threads, why: cached.why };
   const result = await compareBoots(
-    hasKvm ? startBoot(kernel, 'kvm', cpuModels.kvm, bootLimitMs) : undefined,
-    startBoot(kernel, 'tcg,thread=multi', cpuModels.tcg, emulatedBootLimitMs),
+    hasKvm ? startBoot(kernel, 'kvm', cpuModels.kvm, bootLimitMs, signal) : undefined,
+    startBoot(kernel, 'tcg,thread=multi', cpuModels.tcg, emulatedBootLimitMs, signal),
+    isSwitchedOff ? 'LAB_KVM is off' : undefined,
   );
+  // An interrupted boot looks like a failed one, and must not be cached.
+  if (signal?.aborted === true) throw new InterruptedError();
   await makePrivateFolder(cacheDirectory());
   await writeFile(cacheFile(), JSON.stringify({ host, ...result }));
   return result;
+}
+
+/** True if /dev/kvm opens and LAB_KVM does not forbid it. */
+export async function mayUseKvm(): Promise<boolean> {
+  return kvmChoice() !== 'off' && (await kvmDevice()) === 'usable';
 }
 
 /** Returns the accelerator that the last boot test chose, or undefined if the test must be run (again). */
@@ -75,12 +86,16 @@ export function isFinal({ name, threads }: Accelerator, kvmShouldWork: boolean):
 async function cachedResult(): Promise<z.infer<typeof CachedResult> | undefined> {
   const cached = await readJson(cacheFile(), CachedResult);
   if (cached === undefined) return undefined;
-  return isFinal(cached, (await kvmDevice()) === 'usable' && hasVirtualisation()) ? cached : undefined;
+  return isFinal(cached, (await mayUseKvm()) && hasVirtualisation()) ? cached : undefined;
 }
 
-/** Picks the fastest accelerator that passes its boot test. @param kvm undefined if /dev/kvm cannot be opened */
-export async function compareBoots(kvm: Boot | undefined, emulated: Boot): Promise<DetectedAccelerator> {
-  let whyNotKvm = '/dev/kvm cannot be opened';
+/** Picks the fastest accelerator that passes its boot test. @param kvm undefined if KVM is not tried, for the reason `whyNotTried` */
+export async function compareBoots(
+  kvm: Boot | undefined,
+  emulated: Boot,
+  whyNotTried = '/dev/kvm cannot be opened',
+): Promise<DetectedAccelerator> {
+  let whyNotKvm = whyNotTried;
   if (kvm !== undefined) {
     // Give up on KVM if its kernel has printed nothing by the time the much slower emulated kernel has booted.
     void emulated.end.then(({ boots }) => {
@@ -111,7 +126,7 @@ export interface Boot {
   kill(): void;
 }
 
-function startBoot(kernel: string, accel: string, cpu: string, limitMs: number): Boot {
+function startBoot(kernel: string, accel: string, cpu: string, limitMs: number, signal?: AbortSignal): Boot {
   const started = hostClock.nowMs();
   const [program, ...words] = [...diesWithParent('KILL'), qemuProgram()];
   const child = spawn(
@@ -122,7 +137,7 @@ function startBoot(kernel: string, accel: string, cpu: string, limitMs: number):
       ...['-display', 'none', '-no-reboot', '-serial', 'stdio'],
       ...['-kernel', kernel, '-append', 'console=ttyS0 panic=-1'],
     ],
-    { stdio: ['ignore', 'pipe', 'pipe'] },
+    { stdio: ['ignore', 'pipe', 'pipe'], signal, killSignal: 'SIGKILL' },
   );
   let output = '';
   const end: Boot['end'] = new Promise((resolve) => {

@@ -6,6 +6,7 @@ import { commandPort } from '../../machines/commands/protocol.ts';
 import type { Node, Topology } from '../../machines/topology.ts';
 import { savedState, socketNetdev } from '../../machines/host/qemu-versions.ts';
 import type { LabTime } from '../../provider.ts';
+import { errorLogArguments } from './error-log.ts';
 import type { MachineSockets } from './paths.ts';
 import { storedHardware, VirtualHardware } from './virtual-time/hardware.ts';
 import { gatePlugin } from './virtual-time/plugin.ts';
@@ -195,6 +196,7 @@ export function qemuArguments(spec: MachineSpec): string[] {
     ...['-chardev', fabricChardev('fence', spec.fenceSocket)],
     ...['-device', `virtserialport,bus=channels.0,nr=1,chardev=fence,name=${fencePort}`],
     ...(isVirtual ? virtualTimeArgs(spec) : ['-device', 'virtio-rng-pci', '-device', 'vmgenid,guid=auto']),
+    ...errorLogArguments(files),
     ...['-pidfile', files.pidFile, '-daemonize'],
   );
   if (spec.loadsState === true) args.push('-incoming', savedState.loadFrom);

@@ -2,7 +2,8 @@ import { join } from 'node:path';
 import { processorId } from '../../machines/host/processor.ts';
 import type { LabRequest, LabTime } from '../../provider.ts';
 import { replaceFile } from '../../util/files.ts';
-import { timeKindOf } from './arguments.ts';
+import { kvmChoice } from '../../machines/host/kvm.ts';
+import { timeKindOf, type Accelerator } from './arguments.ts';
 import { Machines } from './place.ts';
 import { qemuVersion, savedStateVersion } from '../../machines/host/qemu-versions.ts';
 import { storedHardware, type VirtualHardware } from './virtual-time/hardware.ts';
@@ -32,6 +33,20 @@ export async function writeMachines(stateFolder: string, machines: Machines): Pr
   await replaceFile(machinesFile(stateFolder), JSON.stringify(machines), { mode: 0o600 });
 }
 
+export async function storedMachines(stateFolder: string): Promise<Machines | undefined> {
+  return await readJson(machinesFile(stateFolder), Machines);
+}
+
+/** Returns false if LAB_KVM asks for other machines than these. Virtual time, if it was asked for, always emulates them. */
+export function suitsKvmChoice(
+  { name }: Pick<Accelerator, 'name'>,
+  time: LabTime | undefined,
+  choice = kvmChoice(),
+): boolean {
+  if (choice === undefined || time === 'virtual') return true;
+  return (name === 'kvm') === (choice === 'on');
+}
+
 /**
  * Reads a lab's machines.json. Returns undefined if it is missing or unreadable, or does not match the wanted settings.
  * @param restores true if QEMU will be restarted from a snapshot. Only then may the wanted `flushMs` differ from the stored one.
@@ -41,7 +56,7 @@ export async function readMachines(
   { name, topology }: Pick<LabRequest, 'name' | 'topology'>,
   { restores }: { restores: boolean },
 ): Promise<Machines | undefined> {
-  const machines = await readJson(machinesFile(join(home, name)), Machines);
+  const machines = await storedMachines(join(home, name));
   if (machines === undefined) return undefined;
   const { accelerator, hostKeys } = machines;
   if (topology.nodes.some((node) => hostKeys[node.name] === undefined)) return undefined;

@@ -13,6 +13,7 @@ import type { Lab, ShellAccess } from '../../provider.ts';
 import { together, withResolvers } from '../../util/concurrent.ts';
 import { hasVirtualTime } from '../../util/lab-clock.ts';
 import { acceleratorName } from './arguments.ts';
+import { withLastErrors } from './error-log.ts';
 import { continueLoaded, createOverlay, quitMachine, saveState, sshPort, startMachine } from './machine.ts';
 import { fabricSockets, machineSockets, nodeFiles } from './paths.ts';
 import { machineSpec, type LabPlace } from './place.ts';
@@ -59,7 +60,8 @@ export async function openLab(place: LabPlace, { watch: watchAll }: { watch: boo
     });
     void qmp.ended.then(async () => {
       if (closing || mayBeDown.has(node) || monitors.get(node) !== qmp) return;
-      reportBroken(`${node} ended unexpectedly; last lines of its console:\n${await lastLines(node, 15)}`);
+      const message = `${node} ended unexpectedly; last lines of its console:\n${await lastLines(node, 15)}`;
+      reportBroken(withLastErrors(message, machineSockets(runtime, node)));
     });
   };
   const pidOf = (node: string) => runningMachinePid(runtime, nodeNamed(topology.nodes, node).name);

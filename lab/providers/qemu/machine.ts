@@ -6,8 +6,10 @@ import { runProgram } from '../../util/run-program.ts';
 import { hostClock } from '../../util/lab-clock.ts';
 import { waitFor } from '../../util/wait.ts';
 import { qemuArguments, type MachineSpec } from './arguments.ts';
+import { errorLogOf, withLastErrors } from './error-log.ts';
 import { endMachine, startQemu } from './process.ts';
 import { connectQmp, runState, type Qmp } from '../../machines/qmp.ts';
+import { hintForHostProblem } from '../../machines/host/problems.ts';
 import { forwardedPort, savedState } from '../../machines/host/qemu-versions.ts';
 import { gateEnvironment, pluginFolder } from './virtual-time/plugin.ts';
 import type { MachineSockets } from './paths.ts';
@@ -20,10 +22,21 @@ export async function startMachine(spec: MachineSpec, incoming?: string): Promis
   const { gateVersion } = spec.accelerator;
   // In virtual time, QEMU loads the clock plugin, called the gate, from its working directory.
   const workingDirectory = gateVersion === undefined ? dirname(files.disk) : await pluginFolder();
-  await startQemu(args, workingDirectory, name, {
-    ...savedState.environment({ incoming, outgoing: files.saved }),
-    ...gateEnvironment(gateVersion),
-  });
+  await rm(errorLogOf(files), { force: true });
+  try {
+    await startQemu(args, workingDirectory, name, {
+      ...savedState.environment({ incoming, outgoing: files.saved }),
+      ...gateEnvironment(gateVersion),
+    });
+    return await connectToStarted(spec, incoming !== undefined);
+  } catch (error) {
+    if (!(error instanceof InfrastructureError)) throw error;
+    const message = withLastErrors(error.message, files);
+    throw new InfrastructureError(message, hintForHostProblem(message) ?? error.hint, error);
+  }
+}
+
+async function connectToStarted({ files, name }: MachineSpec, loadsState: boolean): Promise<Qmp> {
   const qmp = await connectQmp(files.qmp, name);
   try {
     const usernet = String(await qmp.command('human-monitor-command', { 'command-line': 'info usernet' }));
@@ -31,7 +44,7 @@ export async function startMachine(spec: MachineSpec, incoming?: string): Promis
     if (port === undefined)
       throw new InfrastructureError(`${name}: QEMU forwards no port to its SSH server: ${usernet}`);
     await writeFile(portFile(files.qmp), String(port));
-    if (incoming !== undefined) await untilLoaded(qmp, name);
+    if (loadsState) await untilLoaded(qmp, name);
     return qmp;
   } catch (error) {
     qmp.close();

@@ -6,7 +6,7 @@ import { messageOf, unlessThrows } from '../../util/errors.ts';
 import { lastLines, runProgram } from '../../util/run-program.ts';
 import { readOrEmpty } from '../../util/files.ts';
 
-/** Why this user cannot build the system image, and what to do. */
+/** Why this user cannot create namespaces, and what to do. */
 export interface NamespaceRefusal {
   why: string;
   remedy: string;
@@ -26,7 +26,19 @@ export async function namespaceRefusal(
   host: Pick<HostKind, 'path' | 'root'>,
   fsRoot = '/',
 ): Promise<NamespaceRefusal | undefined> {
-  const [program, ...args] = [...unsharePrefix(host.root), 'true'];
+  return await refusalOf(unsharePrefix(host.root), host, fsRoot);
+}
+
+/**
+ * Runs `true` in namespaces, and explains why that fails; returns undefined if it works.
+ * @param prefix unshare with its options
+ */
+export async function refusalOf(
+  prefix: readonly string[],
+  host: Pick<HostKind, 'path' | 'root'>,
+  fsRoot = '/',
+): Promise<NamespaceRefusal | undefined> {
+  const [program, ...args] = [...prefix, 'true'];
   const result = await runProgram(program, args, {
     env: { PATH: host.path, LC_ALL: 'C' },
     timeoutMs: 10_000,
@@ -63,7 +75,7 @@ function refusalFrom(output: string, root: boolean, fsRoot: string): NamespaceRe
     if (read(`proc/sys/${name.replaceAll('.', '/')}`).trim() === denyingValue)
       return {
         why: `${why} (${name}=${denyingValue})`,
-        remedy: `sudo sysctl -w ${name}=${allowingValue}; to make it permanent, add it to /etc/sysctl.d/`,
+        remedy: `sudo sysctl -w ${name}=${allowingValue}; to keep it after a reboot: echo ${name}=${allowingValue} | sudo tee /etc/sysctl.d/60-lab.conf`,
       };
   return { why: output, remedy: 'run lab as root, which needs no user namespace' };
 }

@@ -8,9 +8,6 @@ import { qemuProgram } from '../../machines/host/qemu-versions.ts';
 import { runningFabric } from '../../machines/fabric/identity.ts';
 import { machineSockets, runtimeDirectory, type MachineSockets } from './paths.ts';
 
-const kvmConflictHint =
-  "stop VirtualBox's machines, because they conflict with KVM; or avoid KVM with --time virtual";
-
 /** Starts QEMU in the background. @throws InfrastructureError with its output when it does not start */
 export async function startQemu(
   args: readonly string[],
@@ -24,11 +21,10 @@ export async function startQemu(
     timeoutMs: 60_000,
     detaches: true,
   });
-  if (!result.succeeded)
-    throw new InfrastructureError(
-      `${name}: QEMU did not start; it ${result.how}: ${lastLines(result.stderr, 10)}`,
-      /\bkvm\b[: ]/i.test(result.stderr) ? kvmConflictHint : undefined,
-    );
+  if (result.succeeded) return;
+  const failure = `${name}: QEMU did not start; it ${result.how}`;
+  const errors = lastLines(result.stderr, 10);
+  throw new InfrastructureError(errors === '' ? failure : `${failure}: ${errors}`);
 }
 
 /** Returns the pid in a pid file, if that process is running and has `mark` on its command line. The mark guards against reused pids. */

@@ -6,7 +6,7 @@ import { commonSnapshots, restoreSnapshot, takeSnapshot } from './snapshots.ts';
 import { parseVersion, type VirtualBoxTools } from './tools.ts';
 
 /** Controls machines through VBoxManage. An id is a machine's UUID or name. */
-export function virtualboxHypervisor(tools: VirtualBoxTools): Hypervisor {
+export function virtualboxHypervisor(tools: VirtualBoxTools, pauseLimitMs?: number): Hypervisor {
   const linkState: Hypervisor['linkState'] = async (machine, nic) => {
     const number = nicNumber(machine, nic);
     const cable = (await requireInfo(tools, machine.id)).cables.get(number);
@@ -39,9 +39,9 @@ export function virtualboxHypervisor(tools: VirtualBoxTools): Hypervisor {
     },
     linkState,
     sshPort: async (id) => (await requireInfo(tools, id)).sshPort,
-    takeSnapshot: (machines, name) => takeSnapshot(tools, machines, name),
+    takeSnapshot: (machines, name) => takeSnapshot(tools, machines, name, pauseLimitMs),
     hasSnapshot: async (machines, name) => (await commonSnapshots(tools, machines, name)) !== undefined,
-    restoreSnapshot: (machines, name) => restoreSnapshot(tools, machines, name),
+    restoreSnapshot: (machines, name) => restoreSnapshot(tools, machines, name, pauseLimitMs),
     facts: async () => {
       const { version } = parseVersion(await tools.manage(['--version']));
       return version === undefined ? {} : { virtualbox: version };

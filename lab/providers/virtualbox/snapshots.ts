@@ -11,6 +11,7 @@ import {
   waitForState,
   retryWhileRefused,
 } from './machines.ts';
+import { defaultPauseLimitMs, maxAttempts, TooSlowError } from './pause-limit.ts';
 import { VBoxManageRefusal, reconnecting, refusalOf } from './refusal.ts';
 import type { VirtualBoxTools } from './tools.ts';
 import { awaitAll } from '../../util/concurrent.ts';
@@ -20,14 +21,6 @@ import { awaitAll } from '../../util/concurrent.ts';
  * descriptions. Machines are restored only to a moment for which all of them have a snapshot.
  */
 const momentMark = 'lab moment ';
-
-/**
- * Time limit for pausing or resuming all machines, because a running server would declare a paused peer dead. About 200 ms is
- * usual, but while other programs use VirtualBox, one command can take ten seconds.
- */
-const maxApartMs = 1000;
-/** If pausing or resuming takes longer than `maxApartMs` this many times in a row, lab gives up. */
-const maxAttempts = 4;
 
 /** Time limit for writing or reading gigabytes of memory, or for merging a disk. */
 const stateTimeoutMs = 600_000;
@@ -41,6 +34,7 @@ export async function takeSnapshot(
   tools: VirtualBoxTools,
   machines: readonly MachineId[],
   name: string,
+  limitMs = defaultPauseLimitMs,
 ): Promise<void> {
   const states = await awaitAll(
     machines.map(async (each) => ({ ...each, state: await stateOf(tools, each.id) })),
@@ -54,7 +48,7 @@ export async function takeSnapshot(
   const wereRunning = states.filter(({ state }) => state === 'running');
   const moment = randomUUID();
   try {
-    await pauseTogether(tools, wereRunning);
+    await pauseTogether(tools, wereRunning, limitMs);
     try {
       await awaitAll(machines.map(({ id }) => take(tools, id, name, moment)));
     } catch (error) {
@@ -75,6 +69,7 @@ export async function restoreSnapshot(
   tools: VirtualBoxTools,
   machines: readonly MachineId[],
   name: string,
+  limitMs = defaultPauseLimitMs,
 ): Promise<void> {
   const snapshotUuids = await commonSnapshots(tools, machines, name);
   if (snapshotUuids === undefined)
@@ -85,9 +80,9 @@ export async function restoreSnapshot(
   // Check this first, because a restore begins by cutting the power.
   tools.ensureCanStartPaused();
   let apartMs = Infinity;
-  for (let attempt = 1; attempt <= maxAttempts && apartMs > maxApartMs; attempt++)
+  for (let attempt = 1; attempt <= maxAttempts && apartMs > limitMs; attempt++)
     apartMs = await restoreOnce(tools, machines, name, snapshotUuids);
-  if (apartMs > maxApartMs) throw tooSlowError('resume', apartMs);
+  if (apartMs > limitMs) throw new TooSlowError('resume', apartMs, limitMs);
 }
 
 /** Makes one attempt of `restoreSnapshot`. @returns how long it took to resume all machines, in milliseconds */
@@ -129,23 +124,20 @@ async function restoreOnce(
 }
 
 /** Pauses running machines, and tries again if it took too long. Sends no other command in between. */
-async function pauseTogether(tools: VirtualBoxTools, machines: readonly MachineId[]): Promise<void> {
+async function pauseTogether(
+  tools: VirtualBoxTools,
+  machines: readonly MachineId[],
+  limitMs: number,
+): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     const fromMs = tools.nowMs();
     await awaitAll(machines.map(({ id }) => tools.manage(['controlvm', id, 'pause'])));
     const apartMs = tools.nowMs() - fromMs;
     await awaitAll(machines.map(({ id }) => waitForState(tools, id, 'paused')));
-    if (apartMs <= maxApartMs) return;
-    if (attempt === maxAttempts) throw tooSlowError('pause', apartMs);
+    if (apartMs <= limitMs) return;
+    if (attempt === maxAttempts) throw new TooSlowError('pause', apartMs, limitMs);
     await awaitAll(machines.map(({ id }) => resume(tools, id)));
   }
-}
-
-function tooSlowError(what: 'pause' | 'resume', apartMs: number): InfrastructureError {
-  return new InfrastructureError(
-    `VirtualBox took ${(apartMs / 1000).toFixed(1)} s to ${what} all machines; at most ${maxApartMs / 1000} s is allowed (${maxAttempts} attempts)`,
-    'stop other programs on this host, then try again',
-  );
 }
 
 /** Retries, because the command that restored the snapshot may still hold the machine's lock. */

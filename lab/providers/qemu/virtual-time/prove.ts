@@ -20,20 +20,29 @@ const timeoutMs = 60_000;
 /** The libc functions that the plugin must intercept. Its report has a bit mask, `wrappers`, in which it sets bit n once it has intercepted entry n. */
 const interceptedCalls = ['ppoll', 'pthread_cond_wait', 'pthread_cond_timedwait', 'pthread_cond_signal'];
 
+export interface WorkingPlugin {
+  /** The version of QEMU's plugin API. */
+  version: number;
+  /** False if the flushes of this QEMU take no time, whatever `flushMs` is. */
+  delaysFlushes: boolean;
+}
+
+type Outcome = Pick<WorkingPlugin, 'delaysFlushes'> | { why: string };
+
 /**
  * Runs a tiny guest in virtual time, and checks that the plugin controls the guest's clock, QEMU's threads and disk flushes.
  * The plugin is called the gate, because it holds the guest at a given time until lab releases it.
  * @param folder the folder that contains the plugin; only tests override it
  */
-export async function testClockPlugin(folder?: string): Promise<{ version: number } | { why: string }> {
+export async function testClockPlugin(folder?: string): Promise<WorkingPlugin | { why: string }> {
   if (process.platform !== 'linux' || process.arch !== 'x64')
     return { why: `there is no plugin for ${process.platform} on ${process.arch}` };
   try {
     const plugin = folder ?? (await pluginFolder());
     for (let version = 1; ; version++) {
-      const why = await findProblem(plugin, version);
-      if (why === undefined) return { version };
-      if (version === newestVersion || !/version \d/i.test(why)) return { why };
+      const outcome = await runTestGuest(plugin, version);
+      if (!('why' in outcome)) return { version, ...outcome };
+      if (version === newestVersion || !/version \d/i.test(outcome.why)) return outcome;
     }
   } catch (error) {
     if (error instanceof HostError) return { why: error.message };
@@ -41,7 +50,7 @@ export async function testClockPlugin(folder?: string): Promise<{ version: numbe
   }
 }
 
-async function findProblem(plugin: string, version: number): Promise<string | undefined> {
+async function runTestGuest(plugin: string, version: number): Promise<Outcome> {
   await makePrivateFolder(runtimeRoot());
   const work = await mkdtemp(join(runtimeRoot(), 'probe-'));
   const server = createServer();
@@ -64,7 +73,8 @@ async function findProblem(plugin: string, version: number): Promise<string | un
       messageOf,
     );
     const checked = once(server, 'connection').then(([socket]) => checkTestGuest(socket as Socket, work));
-    return await Promise.race([whyQemuEnded, checked.catch(() => whyQemuEnded)]);
+    const ended = whyQemuEnded.then((why) => ({ why }));
+    return await Promise.race([ended, checked.catch(() => ended)]);
   } finally {
     stopQemu.abort();
     await whyQemuEnded;
@@ -86,7 +96,7 @@ function probeArguments(work: string): string[] {
   ];
 }
 
-async function checkTestGuest(socket: Socket, work: string): Promise<string | undefined> {
+async function checkTestGuest(socket: Socket, work: string): Promise<Outcome> {
   const gate = await new Promise<ReturnType<typeof openGate>>((resolve, reject) => {
     const opened = openGate('the test guest', socket, {
       onReport: ({ state }) => {
@@ -107,9 +117,9 @@ async function checkTestGuest(socket: Socket, work: string): Promise<string | un
   await runUntil(1);
   const [early, late] = [await runUntil(flushMs - 1), await runUntil(lateMs)];
   const bypassed = interceptedCalls.filter((_, bit) => ((late.wrappers ?? 0) & (1 << bit)) === 0);
-  if (bypassed.length > 0) return `QEMU bypasses the plugin when it calls ${bypassed.join(', ')}`;
+  if (bypassed.length > 0) return { why: `QEMU bypasses the plugin when it calls ${bypassed.join(', ')}` };
   if (late.nowNs !== lateMs * 1e6)
-    return `a test guest stopped at ${late.nowNs / 1e6} ms, not at ${lateMs} ms`;
-  if (early.isFlushed) return 'the plugin cannot delay the flushes of this QEMU';
-  return early.isWritten && late.isFlushed ? undefined : 'the disk of a test guest does not answer in time';
+    return { why: `a test guest stopped at ${late.nowNs / 1e6} ms, not at ${lateMs} ms` };
+  if (!early.isWritten || !late.isFlushed) return { why: 'the disk of a test guest does not answer in time' };
+  return { delaysFlushes: !early.isFlushed };
 }

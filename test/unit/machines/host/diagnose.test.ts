@@ -157,6 +157,33 @@ describe('the diagnosis of a host', () => {
     expect(diagnose({ ...refused, imageIsBuilt: true }).ready).to.equal(true);
   });
 
+  it('reports that the audit and twins need namespaces, also once the image is built', () => {
+    const refusal = { why: 'AppArmor', remedy: 'sudo sysctl' };
+    const refused: Findings = {
+      ...healthy,
+      imageIsBuilt: true,
+      namespaces: refusal,
+      sandboxRefusal: refusal,
+    };
+    expect(rowOf(refused, 'audit and twins')).to.include({ verdict: 'missing', mend: 'sudo sysctl' });
+    expect(diagnose(refused).ready).to.equal(true);
+    expect(rowOf(healthy, 'audit and twins')).to.equal(undefined);
+  });
+
+  it('notes that flushes take no time, if QEMU cannot delay them', () => {
+    const row = rowOf({ ...healthy, hasInstantFlushes: true }, 'virtual time');
+    expect(row).to.include({ found: 'possible', verdict: 'note' });
+    expect(row?.follows).to.include('cannot delay disk flushes');
+  });
+
+  it('counts one core in the singular', () => {
+    const accelerator = { name: 'tcg', threads: 'multi', why: '' } as const;
+    const paceWith = (cores: number): string =>
+      diagnose({ ...healthy, accelerator, capacity: { ...healthy.capacity, cores } }).pace;
+    expect(paceWith(1)).to.include('on one core,');
+    expect(paceWith(2)).to.include('on 2 cores,');
+  });
+
   it('tells how to get at /dev/kvm, and that software emulation follows', () => {
     const findings: Findings = {
       ...healthy,

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
@@ -7,6 +7,8 @@ import { findProgram } from '../../../../lab/machines/host/programs.ts';
 import { ensureQemuParts } from '../../../../lab/machines/host/qemu-versions.ts';
 import { testClockPlugin } from '../../../../lab/providers/qemu/virtual-time/prove.ts';
 import type { Progress } from '../../../../lab/util/progress.ts';
+import { InterruptedError } from '../../../../lab/util/errors.ts';
+import { waitFor } from '../../../../lab/util/wait.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 
 /** A QEMU that cannot use KVM, boots emulated machines and does not load the plugin. */
@@ -38,6 +40,7 @@ describe('the time of new machines', () => {
   });
   afterEach(() => {
     process.env['PATH'] = PATH;
+    delete process.env['LAB_KVM'];
     if (XDG_CACHE_HOME === undefined) delete process.env['XDG_CACHE_HOME'];
     else process.env['XDG_CACHE_HOME'] = XDG_CACHE_HOME;
     rmSync(folder, { recursive: true });
@@ -55,6 +58,38 @@ describe('the time of new machines', () => {
     expect(await chooseAccelerator({ time: 'real' }, 'vmlinuz', progress)).to.include({ threads: 'multi' });
     install('7.2.22', 'Attempted to kill init!');
     expect(await chooseAccelerator({ time: 'real' }, 'vmlinuz', progress)).to.include({ threads: 'single' });
+  });
+
+  it('is not chosen after an interrupt, and the test is not taken for a failure', async () => {
+    const booting = join(folder, 'booting');
+    const hangs = `#!/bin/sh\n[ "$1" != --version ] || exec echo 'version 7.2.22'\n: > '${booting}'\nexec sleep 600\n`;
+    writeFileSync(join(folder, 'qemu-system-x86_64'), hangs, { mode: 0o755 });
+    const controller = new AbortController();
+    const failure = failureOf(chooseAccelerator({ time: 'real' }, 'vmlinuz', progress, controller.signal));
+    await waitFor(
+      'the test kernel to start',
+      () => Promise.resolve(existsSync(booting) ? { done: true, value: true } : { done: false, state: '' }),
+      { timeoutMs: 30_000, everyMs: 10 },
+    );
+    controller.abort();
+    expect(await failure).to.be.instanceOf(InterruptedError);
+    expect(existsSync(join(folder, 'lab', 'accelerator.json'))).to.equal(false);
+  });
+
+  it('is emulated with LAB_KVM=off, even if KVM works', async () => {
+    const alwaysBoots = qemu('7.2.22', 'VFS: Unable to mount root fs').replace('-accel kvm', 'nothing');
+    writeFileSync(join(folder, 'qemu-system-x86_64'), alwaysBoots, { mode: 0o755 });
+    await chooseAccelerator({ time: 'real' }, 'vmlinuz', progress);
+    process.env['LAB_KVM'] = 'off';
+    expect(await chooseAccelerator({ time: 'real' }, 'vmlinuz', progress)).to.include({ name: 'tcg' });
+    expect(notes.at(-1)).to.match(/^LAB_KVM is off; /);
+  });
+
+  it('is refused with LAB_KVM=on if KVM does not work', async () => {
+    install('7.2.22');
+    process.env['LAB_KVM'] = 'on';
+    const refused = await failureOf(chooseAccelerator({}, 'vmlinuz', progress));
+    expect(refused.message).to.match(/^LAB_KVM is on, but KVM does not work: .*\/dev\/kvm/);
   });
 
   it('needs a QEMU that has all devices', async () => {

@@ -33,16 +33,16 @@ describe('the test of virtual time', function () {
   it('accepts the plugin, which compiles without a warning', async () => {
     const proven = await provenWith();
     // Other systems build QEMU in other ways.
-    if (/^ID=debian$/m.test(thisHost({}).osRelease)) expect(proven).to.have.keys('version');
-    else expect(JSON.stringify(proven)).to.match(/^\{"version":|cannot delay|bypasses/);
+    if (/^ID=debian$/m.test(thisHost({}).osRelease)) expect(proven).to.include({ delaysFlushes: true });
+    else expect(JSON.stringify(proven)).to.match(/^\{"version":|bypasses/);
+  });
+
+  it('accepts a QEMU that begins flushes without the replaced function, and reports that', async () => {
+    const proven = await provenWith('flush.c', 'return replace(blk_aio_flush, begin);', 'return true;');
+    expect(proven).to.include({ delaysFlushes: false });
   });
 
   for (const [flaw, file, from, to, why] of [
-    [
-      'flushes that QEMU begins without the replaced function',
-      ...['flush.c', 'return replace(blk_aio_flush, begin);', 'return true;'],
-      'the plugin cannot delay the flushes of this QEMU',
-    ],
     [
       'a plugin that was not preloaded',
       ...['main-loop.c', 'wraps = preloaded &&', 'wraps = false &&'],

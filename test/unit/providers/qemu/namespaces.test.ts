@@ -2,6 +2,8 @@ import { expect } from 'chai';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { namespaceRefusal, type NamespaceRefusal } from '../../../../lab/providers/qemu/namespaces.ts';
+import { inSandbox } from '../../../../lab/own-cluster/tools/sandbox.ts';
+import { failureOf } from '../../../fakes/failure.ts';
 import { inFakeHost } from '../../machines/host/fake-host.ts';
 
 interface Case {
@@ -24,6 +26,28 @@ function refusalOf({ root = false, prints, files = {} }: Case): Promise<Namespac
 
 const notPermitted = 'unshare: unshare failed: Operation not permitted';
 const noUidMap = 'unshare: write failed /proc/self/uid_map: Operation not permitted';
+
+describe('the sandbox of the audit', () => {
+  /** Returns the error of a sandbox that is made by this unshare. */
+  const failureWith = (unshare: string): Promise<Error> =>
+    inFakeHost(async (host) => {
+      await host.script('unshare', unshare);
+      const { env } = process;
+      process.env = { ...env, PATH: `${host.path}:${env['PATH']}` };
+      try {
+        return await failureOf(inSandbox(host.folder, ['false'], '', new AbortController().signal));
+      } finally {
+        process.env = env;
+      }
+    });
+
+  it('names namespaces as the cause only if they are refused', async () => {
+    const refused = await failureWith(`echo "${noUidMap}" >&2; exit 1`);
+    expect(refused.message).to.include('which needs namespaces: ');
+    const crashed = await failureWith('case "$*" in *" true") ;; *) echo Traceback >&2; exit 1 ;; esac');
+    expect(crashed.message).to.include('Traceback').and.not.include('namespaces');
+  });
+});
 
 describe('the namespaces of the image build', () => {
   it('are tried as the build uses them, with and without root', () =>

@@ -1,6 +1,7 @@
 import { expect } from 'chai';
 import { InfrastructureError } from '../../../../lab/util/errors.ts';
 import { virtualboxHypervisor } from '../../../../lab/providers/virtualbox/hypervisor.ts';
+import { pauseLimitIn } from '../../../../lab/providers/virtualbox/pause-limit.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { fakeVirtualBox, type FakeVirtualBox } from './fake-virtualbox.ts';
 
@@ -160,6 +161,18 @@ describe('snapshots of VirtualBox machines', () => {
     );
     expect(states(fake)).to.deep.equal(['running', 'running']);
     expect(await hypervisor.hasSnapshot(fake.ids, 'other')).to.equal(false);
+  });
+
+  it('are taken and restored on a slow host if LAB_PAUSE_LIMIT_MS allows it', async () => {
+    const fake = fakeVirtualBox();
+    fake.delayMs = (args) => (args[2] === 'pause' || args[2] === 'resume' ? 700 : 0);
+    const limitedTo = (text?: string) =>
+      virtualboxHypervisor(fake.tools, pauseLimitIn({ LAB_PAUSE_LIMIT_MS: text }));
+    const failure = await failureOf(limitedTo().takeSnapshot(fake.ids, 'healthy'));
+    expect(failure).to.have.property('hint').that.includes('LAB_PAUSE_LIMIT_MS');
+    await limitedTo('3000').takeSnapshot(fake.ids, 'healthy');
+    await limitedTo('3000').restoreSnapshot(fake.ids, 'healthy');
+    for (const text of ['0', '2s', '-1', '1.5']) expect(() => limitedTo(text)).to.throw(`is '${text}'`);
   });
 
   it('are gone back to anew when one machine went on late', async () => {
