@@ -6,8 +6,19 @@ import { tableLine } from '../reports/shared/markdown.ts';
 export type Results = ReadonlyMap<string, string>;
 
 export const notMeasured = '**not measured**';
-/** Ends a cell that was measured with earlier code. */
+/** Ends a cell that shows only a verdict, because its figures are due to be measured. */
 export const outdated = ' †';
+
+/** Returns the first word of a cell, e.g. `pass` or `**fail**`. */
+export function verdictOf(text: string): string {
+  return text.split(' ')[0] ?? '';
+}
+
+/** Returns the text of a cell that is due to be measured. It keeps the verdict, and whether writes were lost. */
+export function withoutFigures(text: string): string {
+  if (isDue(text)) return text;
+  return verdictOf(text) + (text.endsWith(' lost') ? ' with lost writes' : '') + outdated;
+}
 
 export function isDue(text = notMeasured): boolean {
   return text === notMeasured || text.endsWith(outdated);
@@ -19,10 +30,9 @@ export function changedVerdicts(
   measured: Results,
   keys: readonly string[],
 ): { key: string; was: string; is: string }[] {
-  const verdict = (text: string): string | undefined => text.split(' ')[0];
   return keys
     .map((key) => ({ key, was: shown.get(key) ?? notMeasured, is: measured.get(key) ?? notMeasured }))
-    .filter(({ was, is }) => is === notMeasured || (was !== notMeasured && verdict(was) !== verdict(is)));
+    .filter(({ was, is }) => is === notMeasured || (was !== notMeasured && verdictOf(was) !== verdictOf(is)));
 }
 
 /** Returns a Markdown table with a row for each scenario and a column for each stack. */
@@ -70,10 +80,20 @@ export function resultsOf({ cells }: NightDocument): Results {
 
 function resultOf(run: RunSummary | null | undefined): string {
   if (run === null || run === undefined) return notMeasured;
-  const stalls = [run, ...run.windows].map(
-    ({ stallSeconds, phases }) =>
-      (phases.some(({ name }) => name === 'open') ? 'over ' : '') + (stallSeconds?.toFixed(1) ?? '?'),
-  );
+  const verdict = run.verdict === 'pass' ? 'pass' : `**${run.verdict}**`;
   const lost = (run.lost ?? 0) + (run.damaged ?? 0);
-  return `${run.verdict === 'pass' ? 'pass' : `**${run.verdict}**`} ${stalls.join(', ')}${lost > 0 ? `; ${lost} lost` : ''}`;
+  const loss = lost > 0 ? `; ${lost} lost` : '';
+  return `${verdict} ${longestStallOf(run)}${loss}`;
+}
+
+/** Returns the longest stall of any window and service, e.g. `13.5 s`, or `over 20.0 s` if it had not ended. */
+function longestStallOf(run: RunSummary): string {
+  const stalls = [run, ...run.windows].flatMap(({ stallSeconds, phases }) =>
+    stallSeconds === null
+      ? []
+      : { seconds: stallSeconds, isOpen: phases.some(({ name }) => name === 'open') },
+  );
+  const [longest] = stalls.sort((a, b) => b.seconds - a.seconds);
+  if (longest === undefined) return '?';
+  return `${longest.isOpen ? 'over ' : ''}${longest.seconds.toFixed(1)} s`;
 }

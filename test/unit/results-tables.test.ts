@@ -1,5 +1,12 @@
 import { expect } from 'chai';
-import { changedVerdicts, isDue, resultsIn, resultsOf, resultsTable } from '../../bench/results-tables.ts';
+import {
+  changedVerdicts,
+  isDue,
+  resultsIn,
+  resultsOf,
+  resultsTable,
+  withoutFigures,
+} from '../../bench/results-tables.ts';
 import { NightDocument, renderNightJson } from '../../reports/night/json.ts';
 import { nightReport } from '../fixtures/night.ts';
 
@@ -30,18 +37,46 @@ describe('a table of docs/results.md', () => {
     expect(resultsTable(results, ['a', 'b'], ['halt', 'flap', 'cut']).split('\n')).to.deep.equal([
       '| scenario | `a` | `b` |',
       '| - | - | - |',
-      '| `halt` | pass 13.3 | **fail** over 6.0, ?; 5 lost |',
+      '| `halt` | pass 13.3 s | **fail** over 6.0 s; 5 lost |',
       '| `cut` | **not measured** | – |',
+    ]);
+  });
+
+  it('shows the longest stall, whichever window has it', () => {
+    const windows = [{ name: 'failback', stallSeconds: 61.4, phases: [] }];
+    const report = nightReport({
+      cells: [
+        { stack: 'a', scenario: 'halt', verdict: 'first-night', now: [10.8], run: () => ({ windows }) },
+      ],
+    });
+    const results = resultsOf(NightDocument.parse(JSON.parse(renderNightJson(report))));
+    expect([...results.values()]).to.deep.equal(['pass 61.4 s']);
+  });
+
+  it('keeps the verdict of a cell that is due to be measured, but not its figures', () => {
+    const cells = [
+      'pass 1.0 s',
+      '**fail** over 6.0 s; 5 lost',
+      '**fail** with lost writes †',
+      '**not measured**',
+    ];
+    expect(cells.map(withoutFigures)).to.deep.equal([
+      'pass †',
+      '**fail** with lost writes †',
+      '**fail** with lost writes †',
+      '**not measured**',
     ]);
   });
 
   it('shows which verdicts changed, whatever the stalls', () => {
     const shown = new Map(
-      Object.entries({ same: 'pass 1.0 †', worse: 'pass 1.0', broken: '**not measured**' }),
+      Object.entries({ same: 'pass †', worse: 'pass 1.0 s', broken: '**not measured**' }),
     );
-    const measured = new Map(Object.entries({ same: 'pass 2.0', worse: '**fail** 1.0', added: 'pass 3.0' }));
+    const measured = new Map(
+      Object.entries({ same: 'pass 2.0 s', worse: '**fail** 1.0 s', added: 'pass 3.0 s' }),
+    );
     expect(changedVerdicts(shown, measured, ['same', 'worse', 'broken', 'added'])).to.deep.equal([
-      { key: 'worse', was: 'pass 1.0', is: '**fail** 1.0' },
+      { key: 'worse', was: 'pass 1.0 s', is: '**fail** 1.0 s' },
       { key: 'broken', was: '**not measured**', is: '**not measured**' },
     ]);
   });
@@ -49,14 +84,14 @@ describe('a table of docs/results.md', () => {
   it('shows which cells are left to measure', () => {
     const page = [
       '| service | stall |\n| - | - |\n| NFS | 3 |',
-      '| scenario | `a`      | `b` |\n| --- | --- | --- |\n| `halt`   | pass 1.0 | pass 2.0 † |\n| `cut` | – | **not measured** |',
-      '| scenario | `c` |\n| - | - |\n| `halt` | **fail** 6.0, ?; 5 lost |',
+      '| scenario | `a`      | `b` |\n| --- | --- | --- |\n| `halt`   | pass 1.0 s | pass † |\n| `cut` | – | **not measured** |',
+      '| scenario | `c` |\n| - | - |\n| `halt` | **fail** 6.0 s; 5 lost |',
     ].join('\n\n');
     expect([...resultsIn(page)].map(([key, text]) => [key, text, isDue(text)])).to.deep.equal([
-      ['a/halt', 'pass 1.0', false],
-      ['b/halt', 'pass 2.0 †', true],
+      ['a/halt', 'pass 1.0 s', false],
+      ['b/halt', 'pass †', true],
       ['b/cut', '**not measured**', true],
-      ['c/halt', '**fail** 6.0, ?; 5 lost', false],
+      ['c/halt', '**fail** 6.0 s; 5 lost', false],
     ]);
   });
 });
