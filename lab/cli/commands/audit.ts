@@ -33,7 +33,8 @@ export const examples: Examples = [
 export function define(subcommand: Subcommand, context: CliContext): void {
   subcommand
     .description(
-      'Find problems in the configuration files of a cluster, without starting a machine. Exit code 1 means a serious finding, and 2 that a part could not be checked.',
+      'Find problems in the configuration files of a cluster. On Linux for x86-64 this starts no machine; elsewhere it starts a small one with Vagrant. ' +
+        'Exit code 1 means a serious finding, and 2 that a part could not be checked.',
     )
     .argument(
       '<path>',
