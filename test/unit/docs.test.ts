@@ -56,6 +56,21 @@ function namedFiles(markdown: string): string[] {
   ].map(([, path = '']) => path);
 }
 
+/** Functions, variables and fields that are named as code, such as `stackOf`. */
+function namedIdentifiers(markdown: string): string[] {
+  return [...markdown.matchAll(/`([a-z]+[A-Z]\w*)`/g)].map(([, name = '']) => name);
+}
+
+/** Returns every word of the product's TypeScript files and of the lint rules. */
+function wordsOfSources(): Set<string> {
+  const files = ['lab', 'provisioners', 'reports', 'scenarios'].flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+      .filter((path) => path.endsWith('.ts'))
+      .map((path) => join(folder, path)),
+  );
+  return new Set([...files, 'eslint.config.js'].flatMap((file) => read(file).match(/\w+/g) ?? []));
+}
+
 /** The words of commands that are shown: in `code`, or at the beginning of a line of a block. */
 function shownCommands(markdown: string): string[][] {
   const blocks = markdown.match(/^```sh\n[^`]*```|^ {4}.*/gm) ?? [];
@@ -170,6 +185,21 @@ describe('the documentation', () => {
     expect(shownCommands(read('README.md')).map(([verb]) => verb)).to.include.members(
       knownCommands.map((verb) => verb.name),
     );
+  });
+
+  it('names only functions and fields that exist in CONTRIBUTING.md', () => {
+    const named = namedIdentifiers(read('CONTRIBUTING.md'));
+    const words = wordsOfSources();
+    expect(named).to.include('stackOf');
+    expect(named.filter((name) => !words.has(name))).to.deep.equal([]);
+  });
+
+  it('lists every page in README.md', () => {
+    const linked = linkedFiles(read('README.md'));
+    const unlisted = pages.filter(
+      (page) => page.startsWith('docs') && page.endsWith('.md') && !linked.includes(page),
+    );
+    expect(unlisted).to.deep.equal([]);
   });
 
   const files = read('docs/files.md');
