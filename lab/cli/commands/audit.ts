@@ -1,27 +1,20 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { Option } from '@commander-js/extra-typings';
-import { NoTwinError } from '../../../provisioners/twin/input.ts';
+import { annotationsOf, sarifOf, type Locate } from '../../../reports/audit/for-ci.ts';
 import { auditText } from '../../../reports/audit/text.ts';
-import { audit } from '../../own-cluster/audit/audit.ts';
-import { finding, isGap, keepsFromStarting, type AuditFinding } from '../../own-cluster/audit/finding.ts';
-import { resolveSettings } from '../../stack/settings.ts';
+import { isGap } from '../../own-cluster/audit/finding.ts';
+import { simulatedOutcomes, clusterSummary } from '../../own-cluster/audit/summary.ts';
+import { collect } from '../../own-cluster/input/collect.ts';
 import { UsageError, exitCode } from '../../util/errors.ts';
-import type { CliContext, Examples, Subcommand } from '../program.ts';
-import { planRequest, type PlanRequest } from '../labs/request.ts';
+import { auditCluster } from '../audit/audit-cluster.ts';
+import { planRequest } from '../labs/request.ts';
+import { filesOfStack } from '../load/built-in-files.ts';
+import { openCluster } from '../load/open-cluster.ts';
 import { setOption } from '../options.ts';
 import { print, printJson } from '../output.ts';
-import { scenarioNamed, stacks } from '../registry.ts';
-import { filesOfStack } from '../load/built-in-files.ts';
-import { twinFrom } from '../load/load-twin.ts';
-import { askAboutConfigurations, openCluster, type OpenedCluster } from '../load/open-cluster.ts';
-import { collect } from '../../own-cluster/input/collect.ts';
-import { annotationsOf, sarifOf, type Locate } from '../../../reports/audit/for-ci.ts';
-import { simulatedOutcomes, clusterSummary } from '../../own-cluster/audit/summary.ts';
-import { withAccepted } from '../../own-cluster/audit/accept.ts';
-import { catalogue } from '../../own-cluster/audit/catalogue.ts';
-import { asSentence } from '../../util/sentence.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import type { CliContext, Examples, Subcommand } from '../program.ts';
+import { stacks } from '../registry.ts';
 
 export const examples: Examples = [
   ['lab audit ./my-cluster', 'files of one or both servers, see docs/own-clusters.md'],
@@ -60,48 +53,24 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         builtIn === undefined ? await collect(path) : filesOfStack(builtIn),
         context,
       );
-      const { cluster, tools, own: ownConfig, config } = opened;
-      const answers = await askAboutConfigurations(cluster, tools);
-      const { subject, twinNotes } =
-        builtIn === undefined ? await planTwin(opened, path, context) : { subject: builtIn, twinNotes: [] };
       const stackArguments = [
         isBuiltIn || given.includes('/') ? given : `./${given}`,
         ...set.flatMap((each) => ['--set', each]),
       ];
-      const all = audit(cluster, answers);
-      const scenarioCommand = (scenario: string | undefined): string | undefined =>
-        scenario === undefined ||
-        subject === undefined ||
-        all.some(keepsFromStarting) ||
-        scenarioNamed(scenario).unsuited?.(subject) !== undefined
-          ? undefined
-          : `lab scenario ${scenario} --stack ${stackArguments.map(shellQuote).join(' ')}`;
-      // These three fields are internal to the audit, and are not printed.
-      const found = all.map(({ isNotReproducedByTwin, about: _about, set: _set, ...each }) => {
-        const command =
-          each.severity === 'note' || isNotReproducedByTwin === true
-            ? undefined
-            : scenarioCommand(catalogue[each.id].scenario);
-        return command === undefined ? each : { ...each, command };
-      });
-      const accepted = [path === context.cwd ? undefined : ownConfig, config].flatMap((each) =>
-        (each?.accept ?? []).map((entry, n) => ({
-          ...entry,
-          at: { file: 'lab.yaml', line: Number(/\d+/.exec(each?.lineOf(['accept', n]) ?? '')?.[0] ?? 1) },
-        })),
-      );
-      const findings = withAccepted([...found, ...twinNotes], accepted);
+      const request = { path, cwd: context.cwd, builtIn, stackArguments };
+      const { findings, answers, firstRun } = await auditCluster(opened, request);
       const locate = locator(path, context.cwd);
       const [first = {}] = answers;
       if (format === 'json') printJson(context, findings);
       else if (format === 'sarif') printJson(context, sarifOf(findings, locate));
       else if (format === 'github') print(context, annotationsOf(findings, locate).join('\n'));
       else {
+        const [configuration] = opened.cluster.configurations;
         const report = {
-          understood: clusterSummary(cluster.configurations[0], first),
-          consequences: simulatedOutcomes(cluster.configurations[0], first, findings),
+          understood: clusterSummary(configuration, first),
+          consequences: simulatedOutcomes(configuration, first, findings),
           findings,
-          firstRun: scenarioCommand('hard-halt'),
+          firstRun,
         };
         print(context, auditText(report, Math.min(context.stdout.columns ?? 110, 110)));
       }
@@ -119,35 +88,4 @@ function locator(path: string, cwd: string): Locate {
     const archive = /^.*?\.(?:tar[.\w]*|t[gbx]z2?)(?=\/)/.exec(file)?.[0] ?? file;
     return { file: relative(cwd, folder === path ? join(path, archive) : path), line: 1 };
   };
-}
-
-/**
- * Derives the twin's stack (`subject`), with a note for each stand-in, i.e. a substitute for something that the twin cannot copy.
- * If no twin can be built, returns only a note with the reason.
- */
-async function planTwin(
-  opened: OpenedCluster,
-  path: string,
-  context: CliContext,
-): Promise<{ subject?: PlanRequest; twinNotes: AuditFinding[] }> {
-  try {
-    const stack = await twinFrom(opened, path, context.cwd);
-    const settings = resolveSettings({ ...stack, validate: () => [] }, 'current', {});
-    const twinNotes = (stack.twin?.(settings).standIns ?? []).map((each) =>
-      finding('stand-in', 'note', each, {
-        message: each.text,
-        consequence: 'The twin may behave differently here.',
-        remedy: 'Keep it in mind when you read its results.',
-      }),
-    );
-    return { subject: { stack, edition: 'current', settings }, twinNotes };
-  } catch (error) {
-    if (!(error instanceof NoTwinError)) throw error;
-    const reason = finding('no-twin', 'note', error.at, {
-      message: `lab cannot build a twin: ${error.reason}.`,
-      consequence: 'No scenario can run on these files.',
-      remedy: asSentence(error.hint ?? ''),
-    });
-    return { twinNotes: [reason] };
-  }
 }

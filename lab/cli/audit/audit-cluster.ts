@@ -1,0 +1,97 @@
+import { NoTwinError } from '../../../provisioners/twin/input.ts';
+import { withAccepted } from '../../own-cluster/audit/accept.ts';
+import type { Answers } from '../../own-cluster/audit/ask/answers.ts';
+import { audit } from '../../own-cluster/audit/audit.ts';
+import { catalogue } from '../../own-cluster/audit/catalogue.ts';
+import { finding, keepsFromStarting, type AuditFinding } from '../../own-cluster/audit/finding.ts';
+import { resolveSettings } from '../../stack/settings.ts';
+import { asSentence } from '../../util/sentence.ts';
+import { shellQuote } from '../../util/shell-quote.ts';
+import type { LabConfig } from '../labs/config.ts';
+import type { PlanRequest } from '../labs/request.ts';
+import { twinFrom } from '../load/load-twin.ts';
+import { askAboutConfigurations, type OpenedCluster } from '../load/open-cluster.ts';
+import { scenarioNamed } from '../registry.ts';
+
+export interface AuditRequest {
+  /** The folder or archive with the files. */
+  path: string;
+  cwd: string;
+  /** The built-in stack that the files belong to, if any. */
+  builtIn?: PlanRequest | undefined;
+  /** The words that follow `--stack` in suggested commands. */
+  stackArguments: readonly string[];
+}
+
+export interface AuditResult {
+  findings: AuditFinding[];
+  /** What the tools reported about the files of each server. */
+  answers: Answers[];
+  /** The command that measures a failover of this cluster, if it can start. */
+  firstRun: string | undefined;
+}
+
+/** Returns the findings as users see them: with suggested commands, the notes on the twin, and what lab.yaml accepts. */
+export async function auditCluster(opened: OpenedCluster, request: AuditRequest): Promise<AuditResult> {
+  const { path, cwd, builtIn, stackArguments } = request;
+  const answers = await askAboutConfigurations(opened.cluster, opened.tools);
+  const { subject, twinNotes } =
+    builtIn === undefined ? await planTwin(opened, path, cwd) : { subject: builtIn, twinNotes: [] };
+  const found = audit(opened.cluster, answers);
+  const canStart = !found.some(keepsFromStarting);
+
+  const commandFor = (scenario: string | undefined): string | undefined => {
+    if (scenario === undefined || subject === undefined || !canStart) return undefined;
+    if (scenarioNamed(scenario).unsuited?.(subject) !== undefined) return undefined;
+    return `lab scenario ${scenario} --stack ${stackArguments.map(shellQuote).join(' ')}`;
+  };
+  // These three fields are internal to the audit, and are not printed.
+  const printable = found.map(({ isNotReproducedByTwin, about: _about, set: _set, ...each }) => {
+    if (each.severity === 'note' || isNotReproducedByTwin === true) return each;
+    const command = commandFor(catalogue[each.id].scenario);
+    return command === undefined ? each : { ...each, command };
+  });
+
+  const configs = path === cwd || opened.own === undefined ? [opened.config] : [opened.own, opened.config];
+  const findings = withAccepted([...printable, ...twinNotes], configs.flatMap(acceptancesOf));
+  return { findings, answers, firstRun: commandFor('hard-halt') };
+}
+
+/** Returns the entries of `accept`, each with its line in lab.yaml. */
+function acceptancesOf({ accept = [], lineOf }: LabConfig) {
+  return accept.map((entry, n) => {
+    const line = Number(/\d+/.exec(lineOf(['accept', n]))?.[0] ?? 1);
+    return { ...entry, at: { file: 'lab.yaml', line } };
+  });
+}
+
+/**
+ * Derives the twin's stack (`subject`), with a note for each stand-in, i.e. a substitute for something that the twin cannot copy.
+ * If no twin can be built, returns only a note with the reason.
+ */
+async function planTwin(
+  opened: OpenedCluster,
+  path: string,
+  cwd: string,
+): Promise<{ subject?: PlanRequest; twinNotes: AuditFinding[] }> {
+  try {
+    const stack = await twinFrom(opened, path, cwd);
+    const settings = resolveSettings({ ...stack, validate: () => [] }, 'current', {});
+    const twinNotes = (stack.twin?.(settings).standIns ?? []).map((each) =>
+      finding('stand-in', 'note', each, {
+        message: each.text,
+        consequence: 'The twin may behave differently here.',
+        remedy: 'Keep it in mind when you read its results.',
+      }),
+    );
+    return { subject: { stack, edition: 'current', settings }, twinNotes };
+  } catch (error) {
+    if (!(error instanceof NoTwinError)) throw error;
+    const reason = finding('no-twin', 'note', error.at, {
+      message: `lab cannot build a twin: ${error.reason}.`,
+      consequence: 'No scenario can run on these files.',
+      remedy: asSentence(error.hint ?? ''),
+    });
+    return { twinNotes: [reason] };
+  }
+}
