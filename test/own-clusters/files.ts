@@ -1,4 +1,5 @@
-import { mkdirSync, mkdtempSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
@@ -6,11 +7,17 @@ import type { AuditFinding } from '../../lab/own-cluster/audit/finding.ts';
 import { ensureTools } from '../../lab/own-cluster/tools/build.ts';
 import { toolsIn } from '../../lab/own-cluster/tools/sandbox.ts';
 import { silent } from '../../lab/util/progress.ts';
-import { workFolder } from '../e2e/rig.ts';
+import { problemsAmong, verdictsAmong } from '../unit/audit/findings-in-short.ts';
+import { expectOneSeverity } from '../unit/audit/severity.ts';
 import { runLab } from '../unit/cli/run-lab.ts';
-import { expectOneSeverity } from './severity.ts';
 
 export type Files = Record<string, string>;
+
+/** Holds the folders of `folderWith`. Unit tests use this file too, so it must not load e2e/rig.ts, which changes the environment. */
+const workFolder = mkdtempSync(join(tmpdir(), 'lab-e2e-clusters-'));
+process.on('exit', () => {
+  if (process.env['LAB_TEST_KEEP'] === undefined) rmSync(workFolder, { recursive: true, force: true });
+});
 
 /** The clusters in examples/. */
 export const published = readdirSync(new URL('../../examples', import.meta.url)).filter(
@@ -130,18 +137,12 @@ export async function findingsOf(path: string, ...more: string[]): Promise<Audit
   return findings;
 }
 
-/** Without notes, and without the parts that the files lack. */
 export async function problemsOf(path: string, ...more: string[]): Promise<string[]> {
-  return (await findingsOf(path, ...more))
-    .filter(({ id, severity }) => severity !== 'note' && id !== 'not-checked')
-    .map(({ id, file, line }) => `${id} ${file}:${line}`);
+  return problemsAmong(await findingsOf(path, ...more));
 }
 
-/** Returns all but the notes, with a ! after the id of a serious finding. */
 export async function verdictsOf(files: Record<string, string | Buffer>): Promise<string[]> {
-  return (await findingsOf(folderWith(files))).flatMap(({ id, severity, file, line }) =>
-    severity === 'note' ? [] : `${id}${severity === 'serious' ? '!' : ''} ${file}:${line}`,
-  );
+  return verdictsAmong(await findingsOf(folderWith(files)));
 }
 
 /** Clusters in which the audit finds no problem. */

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { isGap, type AuditFinding } from '../../lab/own-cluster/audit/finding.ts';
+import { isGap, type AuditFinding } from '../../../lab/own-cluster/audit/finding.ts';
 
 /** Nothing runs, nothing takes over, or writes are lost. */
 const grave =

@@ -1,15 +1,6 @@
 import { expect } from 'chai';
-import {
-  below,
-  edited,
-  filesOf,
-  findingsOf,
-  folderWith,
-  smallCluster,
-  sound,
-  verdictsOf,
-  type Files,
-} from './files.ts';
+import { below, edited, filesOf, smallCluster, sound, type Files } from '../../own-clusters/files.ts';
+import { auditWithStoredAnswers } from './audit-files.ts';
 
 const { heartbeat, pacemaker } = sound;
 const crm = (from: string | RegExp, to: string, files = pacemaker) => edited(files, 'crm.txt', from, to);
@@ -335,21 +326,23 @@ const cases: Record<string, [Files, ...string[]]> = {
   ],
 };
 
-describe('the rules of the audit', () => {
+describe('the rules of the audit', function () {
+  const { findingsOf, verdictsOf } = auditWithStoredAnswers(this, 'rules');
+
   for (const [name, [files, ...expected]] of Object.entries(cases))
     it(`find ${expected[0] ?? 'nothing'} for: ${name}`, async () => {
       expect(await verdictsOf(files)).to.deep.equal(expected);
     });
 
   it('tell a disabled monitor from a missing one', async () => {
-    const found = await findingsOf(folderWith(crm('interval=20', '$& enabled=false')));
+    const found = await findingsOf(crm('interval=20', '$& enabled=false'));
     expect(found.find(({ id }) => id === 'unwatched')?.remedy).to.equal('Remove enabled=false.');
   });
 
   it('do not count a fence device for tests as protection of a single link', async () => {
     const oneLink = edited(heartbeat, 'ha.cf', 'eth0 eth1', 'eth0');
     const severityFor = async (files: Files) =>
-      (await findingsOf(folderWith(files))).find(({ id }) => id === 'one-link')?.severity;
+      (await findingsOf(files)).find(({ id }) => id === 'one-link')?.severity;
     expect(await severityFor(oneLink)).to.equal('note');
     expect(await severityFor(edited(oneLink, 'ha.cf', /external\/ipmi/g, 'ssh'))).to.equal('warning');
   });
@@ -455,7 +448,18 @@ describe('the rules of the audit', () => {
     ...edited(keepalived, 'start.sh', /^until[^]*done/m, command),
     'proc/drbd': 'version: 8.4.11',
   });
+  const accepting = (id: string) => ({
+    ...heartbeat,
+    'lab.yaml': `accept: [{ id: ${id}, reason: known }]\n`,
+  });
   const notes: [string, Files, Files][] = [
+    ['unused-accept', accepting('no-fencing'), accepting('unwatched')],
+    [
+      'not-read',
+      { ...pacemaker, 'notes.md': '```\npcs resource create a IPaddr2 ip=10.0.2.9\n```\n' },
+      pacemaker,
+    ],
+    ['no-twin', crm(/fstype=\w+/, 'fstype=btrfs'), pacemaker],
     ['one-link', edited(heartbeat, 'ha.cf', 'eth0 eth1', 'eth0'), heartbeat],
     ['clients-unwatched', heartbeat, withIpfail],
     ['clients-unwatched', withPing, withIpfail],
@@ -573,11 +577,9 @@ describe('the rules of the audit', () => {
   it('blame a node in standby only if no other node is left', async () => {
     const remedies = async (lines: string) =>
       (
-        await findingsOf(
-          folderWith({
-            'crm.txt': `node 1: a\nnode 2: b attributes standby=on\nprimitive address IPaddr2 params ip=10.0.2.20\nproperty stonith-enabled=false no-quorum-policy=ignore\n${lines}\n`,
-          }),
-        )
+        await findingsOf({
+          'crm.txt': `node 1: a\nnode 2: b attributes standby=on\nprimitive address IPaddr2 params ip=10.0.2.20\nproperty stonith-enabled=false no-quorum-policy=ignore\n${lines}\n`,
+        })
       ).flatMap(({ id, remedy }) => (id === 'no-takeover' ? remedy : []));
     expect(await remedies('')).to.deep.equal(['The likely cause is that b is in standby or maintenance.']);
     expect(await remedies('node 3: c\nlocation left address -inf: c')).to.deep.equal([
@@ -591,8 +593,7 @@ describe('the rules of the audit', () => {
 
   for (const [id, bad, good] of notes)
     it(`note ${id} only where it applies`, async () => {
-      const count = async (files: Files) =>
-        (await findingsOf(folderWith(files))).filter((each) => each.id === id).length;
+      const count = async (files: Files) => (await findingsOf(files)).filter((each) => each.id === id).length;
       expect([await count(bad), await count(good)]).to.deep.equal([1, 0]);
     });
 });
