@@ -1,0 +1,110 @@
+// Lint keeps folders from importing each other. This test does the same for files, also within a folder.
+import { readFileSync, readdirSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { expect } from 'chai';
+import { cyclesIn, importsIn, type ImportGraph } from './import-graph.ts';
+
+const root = join(import.meta.dirname, '..', '..');
+
+/** These files are part of a cycle if imports of types count. The list may only shrink. */
+const knownInTypeCycles = [
+  'lab/campaigns/nightly/regressions/accept.ts',
+  'lab/campaigns/nightly/regressions/gather-night.ts',
+  'lab/campaigns/nightly/regressions/read-nights.ts',
+  'lab/cli/commands/nightly.ts',
+  'lab/cli/help.ts',
+  'lab/cli/nights/night-list.ts',
+  'lab/cli/nights/night-request.ts',
+  'lab/cli/program.ts',
+  'lab/machines/fabric/delay-line.ts',
+  'lab/machines/fabric/path.ts',
+  'lab/machines/fabric/port.ts',
+  'lab/machines/fabric/rules.ts',
+  'lab/machines/fabric/switch.ts',
+  'lab/own-cluster/choose-sources.ts',
+  'lab/own-cluster/cluster.ts',
+  'lab/own-cluster/formats/cib-agents.ts',
+  'lab/own-cluster/formats/cib.ts',
+  'lab/own-cluster/formats/drbd-includes.ts',
+  'lab/own-cluster/formats/drbd.ts',
+  'lab/own-cluster/formats/heartbeat.ts',
+  'lab/own-cluster/formats/keepalived.ts',
+  'lab/own-cluster/input/collect.ts',
+  'lab/own-cluster/input/compare-secrets.ts',
+  'lab/own-cluster/nodes.ts',
+  'lab/probe.ts',
+  'lab/results/applications.ts',
+  'lab/results/event-details.ts',
+  'lab/results/older-details.ts',
+  'lab/results/record.ts',
+  'lab/results/stall.ts',
+  'lab/results/timeline.ts',
+  'lab/stack.ts',
+  'lab/stack/fault-targets.ts',
+  'provisioners/twin/helpers.ts',
+  'provisioners/twin/layout.ts',
+  'provisioners/twin/machines.ts',
+  'provisioners/twin/networks.ts',
+  'provisioners/twin/own-scripts.ts',
+  'provisioners/twin/services/iscsi.ts',
+  'provisioners/twin/services/service-type.ts',
+  'provisioners/twin/services/service.ts',
+  'provisioners/twin/storage.ts',
+];
+
+function graphOfSources({ withTypes }: { withTypes: boolean }): ImportGraph {
+  const files = ['bench', 'bin', 'lab', 'provisioners', 'reports', 'scenarios'].flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+      .filter((path) => /\.[jt]s$/.test(path))
+      .map((path) => posix.join(folder, path)),
+  );
+  const importedBy = (file: string): string[] =>
+    importsIn(readFileSync(join(root, file), 'utf8'))
+      .filter(({ isTypeOnly }) => withTypes || !isTypeOnly)
+      .map(({ path }) => posix.join(posix.dirname(file), path));
+  return new Map(files.map((file) => [file, importedBy(file)]));
+}
+
+describe('the imports of the sources', () => {
+  it('have no cycle at run time', () => {
+    const graph = graphOfSources({ withTypes: false });
+    expect(graph.get('lab/check.ts')).to.include('lab/util/errors.ts');
+    expect([...cyclesIn(graph).values()]).to.deep.equal([]);
+  });
+
+  it('have no cycle of types beyond the known ones', () => {
+    const cycles = cyclesIn(graphOfSources({ withTypes: true }));
+    const added = [...cycles].filter(([file]) => !knownInTypeCycles.includes(file)).map(([, cycle]) => cycle);
+    const resolved = knownInTypeCycles.filter((file) => !cycles.has(file));
+    expect(added, 'new cycles; move what these files share into a file of its own').to.deep.equal([]);
+    expect(resolved, 'files to remove from knownInTypeCycles').to.deep.equal([]);
+  });
+});
+
+describe('the search for cycles', () => {
+  it('reads imports and exports of other files, and leaves out packages', () => {
+    const source = [
+      "import { join } from 'node:path';",
+      "import {\n  a,\n  type B,\n} from './a.ts';",
+      "import type { C } from '../c.ts';",
+      "import './d.ts';",
+      "export const text = 'not from ./e.ts';",
+      "export * from './f.ts';",
+    ].join('\n');
+    expect(importsIn(source)).to.deep.equal([
+      { path: './a.ts', isTypeOnly: false },
+      { path: '../c.ts', isTypeOnly: true },
+      { path: './d.ts', isTypeOnly: false },
+      { path: './f.ts', isTypeOnly: false },
+    ]);
+  });
+
+  it('finds the files of a cycle, but not those that only lead to it', () => {
+    const graph = new Map(Object.entries({ main: ['a', 'b'], a: ['b'], b: ['c', 'util'], c: ['a'] }));
+    expect(Object.fromEntries(cyclesIn(graph))).to.deep.equal({
+      a: 'a -> b -> c -> a',
+      b: 'b -> c -> a -> b',
+      c: 'c -> a -> b -> c',
+    });
+  });
+});
