@@ -1,6 +1,6 @@
 // `npm test`: installs what is missing, then runs the checks, the unit tests, a failover, a hunt and a twin on real virtual machines.
-// `npm test -- --complete` adds the installed package, Vagrant, VirtualBox, Wine, the other suites on machines, and the tests marked "[long]".
-// `npm test -- --ci` is the same, but leaves out the marked tests if this host would need too long for them.
+// `npm test -- --ci` adds the installed package, Vagrant, VirtualBox, Wine and the other suites on machines.
+// `npm test -- --complete` is the same, with the tests marked "[long]". The speed of the host never changes which tests run.
 // `npm test -- --unit [files]` runs only unit tests. On Windows and macOS, suites that need Linux are named and not run.
 // Suites run side by side, and each prints when it has ended. The output ends with the failures, the time of each suite,
 // and the line "N passed, N failed".
@@ -18,11 +18,8 @@ import { sweptFolder } from './swept-folder.js';
 const folder = dirname(dirname(fileURLToPath(import.meta.url)));
 const isLinux = process.platform === 'linux';
 const unitOnly = process.argv[2] === '--unit' ? process.argv.slice(3) : undefined;
-const isCi = process.argv.includes('--ci');
-const hasAllSuites = isCi || process.argv.includes('--complete');
-let isComplete = hasAllSuites;
-/** On two cores, all tests take 24 to 28 times as long as the static checks, plus Wine. The limit leaves a margin to the 75 minutes of CI. */
-const forecast = { timesStaticChecks: 29, mostMinutes: 60 };
+const isComplete = process.argv.includes('--complete');
+const hasAllSuites = isComplete || process.argv.includes('--ci');
 /** A suite takes a core and up to two clusters. */
 const lanes = Math.min(4, availableParallelism());
 let passed = 0;
@@ -129,10 +126,7 @@ const linuxSuites = () => [
   ),
 ];
 const runsAll = isLinux && unitOnly === undefined;
-const allSuites = () => [
-  ...(runsAll ? linuxSuites() : []),
-  ['unit tests', [process.execPath, ...unitTests.args]],
-];
+const suites = [...(runsAll ? linuxSuites() : []), ['unit tests', [process.execPath, ...unitTests.args]]];
 /** What does not apply to this host. It counts neither as passed nor as failed. */
 const notRun = isLinux
   ? withAllSuites(
@@ -143,7 +137,6 @@ const notRun = isLinux
       ...linuxSuites().map(([title]) => title),
       `in test/unit, ${unitTests.leftOut.join(', ')}`,
     ].map((title) => `${title}: needs Linux`);
-let suites = allSuites();
 
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
 process.on('exit', () => {
@@ -177,17 +170,10 @@ const prepare = async () => {
 };
 const images = runsAll && run('build the images', ['nice', ...script('build-images.ts')]);
 const prepared = runsAll && prepare();
-const checksBeganMs = performance.now();
 const found = unitOnly ? { passed: 0, failed: 0 } : await staticChecks(folder, { cached: false });
-const minutes = Math.round((forecast.timesStaticChecks * (performance.now() - checksBeganMs)) / 60_000);
 passed += found.passed;
 failed += found.failed;
 await prepared;
-if (isCi) {
-  headings.push(`== forecast for all tests: ${minutes} minutes, of at most ${forecast.mostMinutes}`);
-  isComplete = minutes <= forecast.mostMinutes;
-  suites = allSuites();
-}
 const lane = async () => {
   for (let next = suites.shift(); next !== undefined; next = suites.shift()) await tally(next);
 };
