@@ -25,6 +25,9 @@ scenarios:
   - link-flap
   - standby-loss
 
+# Cells that do not run, as stack/scenario. Either part can be *; quote an entry that begins with it.
+# exclude: [heartbeat-etch-apache/link-flap, '*/standby-loss']
+
 # Settings for every stack that has them. Settings of a stack above override these.
 settings:
   deadtime: 15
@@ -68,7 +71,8 @@ rules:
   # Client errors to ignore, e.g. [EIO].
   ignoredErrors: []
 
-# With `unchanged`, a night without regressions is added to the accepted history. With `never`, you accept nights by hand.
+# With `unchanged`, the runs of unchanged and new cells are added to the accepted history. With `never`, you accept
+# nights by hand.
 accept: unchanged
 
 # Webhook that gets the result as JSON. If the URL contains a secret, use the variable LAB_NOTIFY instead.

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { KnownFailure } from './known-failure.ts';
 
 /** What counts as a regression: the `rules` of nightly.yaml. */
 export const Rules = z.strictObject({
@@ -50,6 +51,8 @@ export const CellJudgement = z.strictObject({
   cell: z.string(),
   verdict: z.enum(['regressed', 'improved', 'unchanged', 'first-night', 'not-run', 'unknown']),
   findings: z.array(NightFinding),
+  /** Tonight's failures that were known before. They do not affect the verdict. */
+  knownFailures: z.array(KnownFailure).default([]),
   /** The stalls of the first window in seconds, tonight and in the accepted history (oldest first). */
   now: z.array(z.number()),
   before: z.array(z.number()),

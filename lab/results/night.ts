@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { BuiltInFailure } from './known-failure.ts';
 import type { RunSummary } from './run-summary.ts';
 
 export const maxShards = 100;
@@ -21,6 +22,8 @@ export const NightCell = z.strictObject({
   /** Settings that were set explicitly; the rest are defaults. */
   settings: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
   repeats: z.int().positive(),
+  /** Present if the cell is known to fail, and has a built-in stack with default settings and a built-in scenario. */
+  builtInFailure: BuiltInFailure.optional(),
   /** Estimated seconds of one run, and of provisioning its lab. `from` says in words what they are based on, e.g. earlier runs. */
   estimate: z.strictObject({ runSeconds: z.number(), provisionSeconds: z.number(), from: z.string() }),
 });
@@ -31,12 +34,14 @@ export const Attempt = z.strictObject({
   cell: z.string(),
   /** Which repeat, from 1. */
   repeat: z.int().positive(),
-  /** 1, or 2 after an infrastructure failure. */
+  /** 1, or more after an infrastructure failure or an interruption. */
   attempt: z.int().positive(),
   /** Id of the run. */
   run: FolderName,
   /** `measured`: a record that can be judged; `infrastructure`: the test setup failed, or the host was too busy to measure on. */
   outcome: z.enum(['measured', 'infrastructure']),
+  /** Present if the run was interrupted. Its outcome is then `infrastructure`, and it does not use up the retry. */
+  interrupted: z.literal(true).optional(),
 });
 export type Attempt = z.infer<typeof Attempt>;
 

@@ -30,6 +30,7 @@ const columns: readonly Column<Row>[] = [
   ['provider', ({ run, night }) => run?.summary?.provider ?? night.provider],
   ['host_class', ({ run, night }) => run?.summary?.hostClass ?? night.hostClass],
   ['settings', ({ cell, run }) => namedValues(run?.summary?.settings ?? cell.settings, ';')],
+  ['known_failure', ({ knownFailure }) => knownFailure],
 ];
 
 /** Renders a row for each run, and one for each cell without runs (RFC 4180). */

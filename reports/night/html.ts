@@ -5,6 +5,7 @@ import { count, counted, namedValues } from '../../lab/util/counted.ts';
 import { formatDuration } from '../../lab/util/duration.ts';
 import { h, type Content, type Html } from '../shared/html.ts';
 import { noticeSection, regressionSection, runList } from './page/findings.ts';
+import { knownFailureSection } from './page/known-failures.ts';
 import { nightStyle } from './page/style.ts';
 import { verdictWords, nightView, type CellView, type NightView } from './view.ts';
 import { badge, chartHeight, renderPage, table, nonBreaking, wallTime } from '../shared/page.ts';
@@ -20,6 +21,7 @@ export function renderNightHtml(report: NightReport): string {
 ${header(report)}
 <main>
 ${figures(view)}
+${knownFailureSection(view)}
 ${matrixSection(view)}
 ${regressionSection(view)}
 ${noticeSection(view)}
@@ -52,10 +54,12 @@ function figures(view: NightView): Html {
   const cells = (verdict: CellJudgement['verdict']): number =>
     view.cells.filter(({ judged }) => judged.verdict === verdict).length;
   const regressed = view.regressed.length;
+  const knownFailures = view.knownFailures.length;
   const withoutResult = cells('unknown') + cells('not-run');
   const withoutHistory = cells('first-night');
   return h`<section aria-label="Key figures"><dl class="figures">
 ${figure('Regressed', regressed, `of ${count(view.cells.length)} cells`, regressed > 0 ? 'fail' : 'plain')}
+${knownFailures > 0 && figure('Known failures', knownFailures, `of ${count(view.cells.length)} cells`, 'unknown')}
 ${figure('Improved', cells('improved'), `of ${count(view.cells.length)} cells`, 'plain')}
 ${figure('Unchanged', cells('unchanged'), `of ${count(view.cells.length)} cells`, 'plain')}
 ${withoutHistory > 0 && figure('First night', withoutHistory, 'without history', 'plain')}
@@ -100,7 +104,7 @@ function matrixCell(cell: CellView | undefined): Html {
     cell.medianSeconds === null ? '–' : shortSeconds(cell.medianSeconds)
   }</b>${change !== '' && h` <span class="change">${change}</span>`} <span class="word"><span aria-hidden="true">${sign}</span> ${word}</span></a>${
     pass < runs && h`<span class="rate">${pass} of ${runs} pass</span>`
-  }${sparkline(cell.trend)}</td>`;
+  }${cell.knownFailure !== null && h`<span class="rate known">known failure</span>`}${sparkline(cell.trend)}</td>`;
 }
 
 const maxNights = 30;

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { CellJudgement, Judgement } from '../../lab/results/judgement.ts';
+import { KnownFailure } from '../../lab/results/known-failure.ts';
 import { Night, NightCell } from '../../lab/results/night.ts';
 import { NightPoint, type NightReport } from '../../lab/results/night-report.ts';
 import { Verdict } from '../../lab/results/record.ts';
@@ -15,6 +16,8 @@ export const NightDocument = z.object({
   kind: z.literal('lab-night'),
   night: Night.omit({ cells: true, attempts: true, leftOut: true }),
   judgement: Judgement.omit({ cells: true }),
+  /** The known failures of all cells. */
+  knownFailures: z.array(KnownFailure.extend({ cell: z.string() })).default([]),
   cells: z.array(
     z.object({
       cell: NightCell,
@@ -58,6 +61,9 @@ export function renderNightJson(report: NightReport): string {
     kind: 'lab-night',
     night,
     judgement,
+    knownFailures: report.judgement.cells.flatMap(({ cell, knownFailures }) =>
+      knownFailures.map((failure) => ({ cell, ...failure })),
+    ),
     cells: nightView(report).cells.map((each) => ({
       cell: each.cell,
       judgement: each.judged,

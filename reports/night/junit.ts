@@ -30,11 +30,20 @@ export function renderNightJunit(report: NightReport): string {
   };
   const suites = view.rows.map((row) => {
     const cells = view.cells.filter((cell) => cell.row === row);
-    return { name: row, time: timeOf(cells), startedAt, properties, cases: cells.map(caseOf) };
+    const ownProperties = { ...properties, ...knownFailureProperties(cells) };
+    return { name: row, time: timeOf(cells), startedAt, properties: ownProperties, cases: cells.map(caseOf) };
   });
   const lacksShard = night.leftOut.some(({ cell }) => !night.cells.some(({ key }) => key === cell));
   const gaps = lacksShard || night.endedAt === null ? [incompleteSuite(judgement.sentence)] : [];
   return renderJunit({ name: night.id, time: timeOf(view.cells) }, [...suites, ...gaps]);
+}
+
+/** The test cases of known failures pass, so their suite lists them at its top. */
+function knownFailureProperties(cells: readonly CellView[]): Record<string, string> {
+  const properties: Record<string, string> = {};
+  for (const { cell, knownFailure } of cells)
+    if (knownFailure !== null) properties[`knownFailure.${cell.scenario}`] = knownFailure;
+  return properties;
 }
 
 /** The length of all runs in seconds, infrastructure failures included. */
@@ -77,6 +86,7 @@ function systemOutLines(cell: CellView): string[] {
   const runs = cell.measured.length;
   return [
     `verdict: ${verdictWords[cell.judged.verdict].word}; ${stallChange(cell)}`,
+    ...cell.judged.knownFailures.map(({ message }) => `known failure: ${message}`),
     ...(runs === 0 ? [] : [`${cell.verdicts.pass} of ${counted(runs, 'run')} passed`]),
     ...cell.findings.map(({ kind, weight, message }) => `${weight}, ${findingWords[kind]}: ${message}`),
     ...cell.leftOut.map(({ repeats, why }) => `skipped, ${counted(repeats, 'run')}: ${why}`),

@@ -16,11 +16,17 @@ export function renderNightMarkdown(report: NightReport): string {
   const changes = view.changes.map(
     (each) => `- ${escapeMarkdown(each.change)} (${counted(each.cells.length, 'cell')})`,
   );
+  const knownFailures = view.knownFailures.map(
+    ({ key, text }) => `- **${escapeMarkdown(key)}**: ${escapeMarkdown(text)}`,
+  );
   const parts = [
     `## ${sign} ${word}: ${escapeMarkdown(judgement.sentence)}`,
     [night.id, night.hostClass, night.provider, night.startedAt, `seed ${night.seed}`]
       .map(escapeMarkdown)
       .join(' · '),
+    section('Known failures', knownFailures),
+    // Without a heading, the matrix would seem to belong to the known failures.
+    knownFailures.length === 0 ? '' : '### Stacks and scenarios',
     matrix(view),
     section('Regressions', view.regressed.flatMap(cellLines)),
     section('Improvements and notices', view.noticed.flatMap(cellLines)),

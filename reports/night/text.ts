@@ -25,17 +25,21 @@ const styles: Readonly<Record<keyof typeof verdictWords, Style>> = {
   incomplete: 'yellow',
 };
 
-/** Renders a night for a terminal: verdict, matrix, regressions, notices and gaps. */
+/** Renders a night for a terminal: verdict, known failures, matrix, regressions, notices and gaps. */
 export function renderNightText(report: NightReport, options: Layout): string {
   const { width, paint } = screenOf(options);
   const view = nightView(report);
   const { verdict, sentence } = report.judgement;
   const gaps = view.gaps.flatMap((gap) => hanging('  ', gap.text, width));
+  const knownFailures = view.knownFailures.flatMap(({ key, text }) =>
+    hanging('  ', `${key}: ${text}`, width),
+  );
   return paragraphs([
     [
       `${paint(styles[verdict], verdictWords[verdict].word.toUpperCase())}  ${paint('bold', printable(report.night.id))}`,
       ...wrap(sentence, width),
     ],
+    titled('Known failures', knownFailures, paint),
     matrixLines(view, width, paint),
     titled('Regressions', cellLines(view.regressed, width, paint), paint),
     titled('Improvements and notices', cellLines(view.noticed, width, paint), paint),

@@ -17,7 +17,7 @@ export type CellView = ReturnType<typeof cellView>;
 
 /** A gap in the results of a night: a run that was planned but not measured, or whose record cannot be used. */
 export interface Gap {
-  kind: 'infrastructure failure' | 'skipped' | 'no usable record';
+  kind: 'infrastructure failure' | 'interrupted' | 'skipped' | 'no usable record';
   /** A cell, or the id of the record. */
   name: string;
   /** The affected runs, e.g. `run 2` or `3 runs`; empty for an unusable record. */
@@ -43,6 +43,12 @@ export function nightView(report: NightReport) {
       scenarios.map((name) => cells.find((each) => each.row === row && each.cell.scenario === name)),
     cells,
     regressed: cells.filter(({ judged }) => judged.verdict === 'regressed'),
+    /** Cells with known failures; those that lose writes come first. */
+    knownFailures: cells
+      .toSorted((a, b) => Number(hasKnownLoss(b)) - Number(hasKnownLoss(a)))
+      .flatMap(({ id, cell, knownFailure }) =>
+        knownFailure === null ? [] : { id, key: cell.key, text: knownFailure },
+      ),
     /** Cells that did not regress, but have an improvement, or a notice that `gaps` does not already show. */
     noticed: cells.filter(
       (cell) => cell.judged.verdict !== 'regressed' && cell.findings.some((each) => !isAboutGap(each, cell)),
@@ -55,6 +61,10 @@ export function nightView(report: NightReport) {
   };
 }
 
+function hasKnownLoss({ judged }: { judged: CellJudgement }): boolean {
+  return judged.knownFailures.some(({ kind }) => kind === 'lost-write');
+}
+
 /** Returns true if a finding only concerns runs that were skipped, broke, or have no record. */
 function isAboutGap({ kind, runs }: NightFinding, { measured }: { measured: RunView[] }): boolean {
   const concernsMeasuredRun = measured.some(({ summary }) => runs.includes(summary?.id ?? ''));
@@ -64,7 +74,10 @@ function isAboutGap({ kind, runs }: NightFinding, { measured }: { measured: RunV
 function gapsOf(cells: readonly CellView[], { unreadable: unusableRecords }: NightReport): Gap[] {
   return [
     ...cells.flatMap(({ cell, infrastructure: runs }) =>
-      runs.map((run) => gap('infrastructure failure', cell.key, runName(run), whyNotMeasured(run.summary))),
+      runs.map((run) => {
+        const kind = run.attempt.interrupted ? 'interrupted' : 'infrastructure failure';
+        return gap(kind, cell.key, runName(run), whyNotMeasured(run.summary));
+      }),
     ),
     ...cells.flatMap(({ cell, leftOut }) =>
       leftOut.map(({ repeats, why }) => gap('skipped', cell.key, counted(repeats, 'run'), why)),
@@ -95,6 +108,8 @@ function cellView(cell: NightCell, id: string, report: NightReport) {
     judged,
     /** Regressions first. */
     findings: [...judged.findings].sort((a, b) => sortRank[a.weight] - sortRank[b.weight]),
+    /** The cell's known failures in one line; null if it has none. */
+    knownFailure: judged.knownFailures.map(({ message }) => message).join('; ') || null,
     runs,
     measured,
     infrastructure: runs.filter(({ attempt }) => attempt.outcome === 'infrastructure'),

@@ -19,7 +19,7 @@ import type { Store } from '../../results/store.ts';
 import { summaryOf } from '../../results/summarise.ts';
 import { recheckRun } from '../../run/judge-run.ts';
 import { figuresOf, type NightRuns } from './regressions/night-figures.ts';
-import { failedChecks } from './regressions/other-findings.ts';
+import { failedChecks } from './regressions/failed-checks.ts';
 import { runsWithOtherVersions } from './regressions/suspects.ts';
 import { notificationOf, type notify } from './webhook.ts';
 
@@ -28,7 +28,7 @@ export interface FinishRequest {
   out: string;
   nightId: string;
   rules: Rules;
-  /** `unchanged` adds a night without regressions to the accepted history. */
+  /** `unchanged` adds the cells that have not changed to the accepted history. */
   accept: 'unchanged' | 'never';
   notifyUrl?: string | undefined;
   /** Another folder for the reports, where a CI system collects them. */
@@ -68,7 +68,7 @@ export async function concludeNight(
   for (const each of notes) note(`note: ${each}`);
   const gathered = gatherNight(nightId, sources, rules);
   const versions = await versionsOf(store, runsWithOtherVersions({ ...gathered, rules }));
-  const history = await recheckedHistory(store, { ...gathered, rules });
+  const history = await recheckedHistory(store, { ...gathered, history: gathered.accepted, rules });
   const judgement = judgeNight({ ...gathered, history, rules, versionsOf: (run) => versions.get(run) });
   const report = judgedNight(gathered, judgement);
 
@@ -88,7 +88,7 @@ export async function concludeNight(
     });
   if (baselineProblem !== null)
     note(`note: the night was not compared or accepted: baseline.json cannot be read: ${baselineProblem}`);
-  else if (accept === 'unchanged' && judgement.verdict !== 'regressed')
+  else if (accept === 'unchanged')
     await noteIfFails('the night could not be added to the accepted history', async () => {
       const passed = { night: report.night, runs: report.runs, judgement, by: 'unchanged' } as const;
       await changeBaseline(out, (baseline) => acceptNight({ baseline, ...passed }).baseline);
@@ -105,15 +105,17 @@ export async function concludeNight(
 /** Checks accepted runs again if they passed a check that failed tonight, because that check may be new or stricter. */
 async function recheckedHistory(store: Store, night: NightRuns): Promise<NightRuns['history']> {
   const rechecked = new Map<string, RunSummary[]>();
-  for (const { cell, runs, history } of figuresOf(night)) {
+  for (const { cell, runs, history, withSameSettings } of figuresOf(night)) {
     const failedTonight = runs.flatMap(failedChecks);
-    for (const [n, run] of history.entries()) {
-      if (failedTonight.every((name) => failedChecks(run).includes(name))) continue;
+    const compared = new Set([...history, ...withSameSettings]);
+    const accepted = [...(night.history.get(cell.key) ?? [])];
+    for (const [n, run] of accepted.entries()) {
+      if (!compared.has(run) || failedTonight.every((name) => failedChecks(run).includes(name))) continue;
       const record = await store.readRecord(run.id).catch(() => undefined);
       if (record === undefined) continue;
-      history[n] = { ...run, failed: summaryOf(recheckRun(record, failedTonight), run.night).failed };
+      accepted[n] = { ...run, failed: summaryOf(recheckRun(record, failedTonight), run.night).failed };
     }
-    rechecked.set(cell.key, history);
+    rechecked.set(cell.key, accepted);
   }
   return rechecked;
 }

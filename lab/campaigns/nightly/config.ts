@@ -17,6 +17,10 @@ const Label = z
   .describe('Name of this variant of the stack');
 const ScenarioNames = z.array(z.string()).min(1);
 const SettingValues = z.record(z.string(), z.unknown());
+const CellPattern = z
+  .string()
+  .regex(/^[^/]+\/[^/]+$/, "must be stack/scenario, e.g. heartbeat-sarge/busy-mount or '*/busy-mount'")
+  .refine((pattern) => pattern !== '*/*', 'must not exclude every cell');
 const Repeats = z.int().min(1).max(1000);
 
 export const StackEntry = z.strictObject({
@@ -49,6 +53,10 @@ const NightConfig = z.strictObject({
   scenarios: ScenarioNames.optional().describe(
     'Default: all scenarios. Combinations that do not apply are skipped',
   ),
+  exclude: z
+    .array(CellPattern)
+    .optional()
+    .describe('Cells that do not run, as stack/scenario. Either part can be *'),
   settings: SettingValues.optional().describe('Settings for every stack that has them'),
   repeats: Repeats.default(1).describe('Number of runs of each scenario on each stack'),
   seed: z
@@ -72,7 +80,7 @@ const NightConfig = z.strictObject({
   accept: z
     .enum(['unchanged', 'never'])
     .default('unchanged')
-    .describe('Whether a night without regressions is added to the accepted history'),
+    .describe('Whether the runs of unchanged and new cells are added to the accepted history'),
   notify: WebhookUrl.optional().describe('Webhook that gets the result as JSON'),
 });
 type NightConfig = z.infer<typeof NightConfig>;

@@ -9,6 +9,7 @@ import { nextStep, readyLabs, countSkipped, type HasCapacity } from './schedule.
 export interface AttemptResult {
   run: string;
   outcome: Attempt['outcome'];
+  interrupted?: true;
   verdict: Verdict;
   stallSeconds: number | null;
   /** The kind of host that the run was made on; null if no machine ever ran. */
@@ -117,11 +118,12 @@ export async function runNight(initialNight: Night, work: NightWork, signal: Abo
       pending.unshift(task);
       return;
     }
-    const { run, outcome } = result;
+    const { run, outcome, interrupted } = result;
+    const made: Attempt = { cell: task.cell.key, repeat: task.repeat, attempt, run, outcome };
     night = {
       ...night,
       hostClass: result.hostClass ?? night.hostClass,
-      attempts: [...night.attempts, { cell: task.cell.key, repeat: task.repeat, attempt, run, outcome }],
+      attempts: [...night.attempts, interrupted ? { ...made, interrupted } : made],
     };
     if (result.hostClass !== null) ready.add(task.lab);
     if (needsAttempt(task)) pending.unshift(task);

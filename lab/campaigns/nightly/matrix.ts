@@ -12,10 +12,11 @@ import { checkedSettings, flattenSettings, resolveSettings } from '../../stack/s
 import type { Settings, Stack } from '../../stack.ts';
 import type { YamlPath } from '../../util/yaml.ts';
 import type { LoadedNightConfig, StackEntry } from './config.ts';
+import { excludes, exclusionsOf, type Exclusion } from './exclusions.ts';
 
 /** A cell (one scenario on one stack with one set of settings) before its run time has been estimated. */
 export interface PlannedCell {
-  cell: Omit<NightCell, 'estimate'>;
+  cell: Omit<NightCell, 'estimate' | 'builtInFailure'>;
   stack: Stack;
   scenario: Scenario;
   /** All settings of the stack, defaults included. */
@@ -24,8 +25,11 @@ export interface PlannedCell {
 
 export interface Matrix {
   cells: PlannedCell[];
-  /** The combinations that are skipped, and why. `isUnsupported` marks those that another provider or host could run. */
-  without: { cell: string; why: string; isUnsupported?: true }[];
+  /**
+   * The combinations that are skipped, and why. `isUnsupported` marks those that another provider or host could run, and `isExcluded`
+   * those that nightly.yaml excludes.
+   */
+  without: { cell: string; why: string; isUnsupported?: true; isExcluded?: true }[];
 }
 
 /** Options from the command line. They override nightly.yaml. */
@@ -59,7 +63,9 @@ interface Variant {
 export function nightMatrix(loaded: LoadedNightConfig, choice: NightOverrides, known: KnownParts): Matrix {
   const { config, lineOf } = loaded;
   const variants = chosenVariants(loaded, choice, known);
-  refuseUnusedSettings(loaded, choice, variants, chosenVariants(loaded, {}, known));
+  const inFile = chosenVariants(loaded, {}, known);
+  refuseUnusedSettings(loaded, choice, variants, inFile);
+  const exclusions = exclusionsFor(loaded, choice, known, inFile);
   const scenarioAt = (name: string, where: string): Scenario =>
     named('scenario', name, known.scenarios, `${where}: `);
   const forAllStacks =
@@ -89,6 +95,11 @@ export function nightMatrix(loaded: LoadedNightConfig, choice: NightOverrides, k
     for (const scenario of new Set(wanted)) {
       const { name } = scenario;
       const key = cellKey({ ...variantFields, scenario: name });
+      const exclusion = exclusions.find((each) => excludes(each, { ...variantFields, scenario: name }));
+      if (exclusion !== undefined) {
+        matrix.without.push({ cell: key, why: `excluded at ${exclusion.line}`, isExcluded: true });
+        continue;
+      }
       const unsupportedReason = whyUnsupported(known.provider, scenario.needs);
       const why =
         unsupportedReason ?? whyNoLoad(stack, settings) ?? scenario.unsuited?.({ stack, edition, settings });
@@ -105,6 +116,23 @@ export function nightMatrix(loaded: LoadedNightConfig, choice: NightOverrides, k
   return matrix;
 }
 
+function exclusionsFor(
+  loaded: LoadedNightConfig,
+  choice: NightOverrides,
+  known: KnownParts,
+  inFile: readonly Variant[],
+): Exclusion[] {
+  const existing = {
+    stacks: [...new Set([...inFile.map(nameOf), ...known.stacks.map(({ name }) => name)])],
+    scenarios: known.scenarios.map(({ name }) => name),
+  };
+  return exclusionsOf(loaded, existing, { stacks: choice.stacks ?? [], scenarios: choice.scenarios ?? [] });
+}
+
+function nameOf({ stack, edition, label }: Variant): string {
+  return variantNameOf({ stack: stack.name, edition, label });
+}
+
 /** Returns the chosen stacks. If --stacks names one that the file does not list, only the top-level settings and --set apply to it. */
 function chosenVariants(
   { config, lineOf }: LoadedNightConfig,
@@ -118,8 +146,6 @@ function chosenVariants(
     const stack = named('stack', entry.stack, known.stacks, `${lineOf([...at, 'stack'])}: `);
     return { entry, stack, edition: entry.edition ?? 'current', label: entry.label ?? null, at };
   });
-  const nameOf = ({ stack, edition, label }: Variant): string =>
-    variantNameOf({ stack: stack.name, edition, label });
   for (const [i, variant] of variants.entries()) {
     const { stack, edition, at } = variant;
     if (!stack.editions.includes(edition))

@@ -1,4 +1,5 @@
 import type { Attempt, Night } from '../../results/night.ts';
+import type { RunRecord } from '../../results/record.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 
 /**
@@ -13,18 +14,23 @@ export function outcomeOf(
   return run.verdict === 'unknown' && unsound ? 'infrastructure' : 'measured';
 }
 
+export function isInterrupted(record: RunRecord): boolean {
+  return 'interrupted' in record && record.interrupted === true;
+}
+
 /** A run is repeated once after an infrastructure failure. */
 export const maxAttempts = 2;
 
-/** Returns the number of the next attempt at a repeat; null if the repeat was measured or has no attempts left. */
+/** Returns the number of the next attempt at a repeat; null if the repeat was measured or has no attempts left. Interrupted attempts do not count. */
 export function nextAttempt(
   { attempts }: Pick<Night, 'attempts'>,
   cell: string,
   repeat: number,
 ): number | null {
   const before = attempts.filter((each) => each.cell === cell && each.repeat === repeat);
-  if (before.some(({ outcome }) => outcome === 'measured') || before.length >= maxAttempts) return null;
-  return before.length + 1;
+  if (before.some(({ outcome }) => outcome === 'measured')) return null;
+  const broken = before.filter(({ interrupted }) => interrupted !== true);
+  return broken.length >= maxAttempts ? null : before.length + 1;
 }
 
 export interface UnlistedRun {
@@ -33,15 +39,16 @@ export interface UnlistedRun {
   cells: readonly string[];
   /** Number of the repeat; null if the run failed too early to record it. */
   repeat: number | null;
+  interrupted?: boolean;
 }
 
 /**
- * Adds runs that were saved just before the night was killed, and are not in night.json.
+ * Adds runs that were saved just before the night was killed or interrupted, and are not in night.json.
  * @param found those runs, in the order in which they were stored
  */
 export function withUnlistedRuns(night: Night, found: readonly UnlistedRun[]): Night {
   const attempts = [...night.attempts];
-  for (const { run, cells, repeat } of found) {
+  for (const { run, cells, repeat, interrupted = false } of found) {
     if (attempts.some((each) => each.run === run.id)) continue;
     const slot = cells
       .flatMap((key) => {
@@ -52,7 +59,8 @@ export function withUnlistedRuns(night: Night, found: readonly UnlistedRun[]): N
       .map((each) => ({ ...each, attempt: nextAttempt({ attempts }, each.cell, each.repeat) }))
       .find((each) => each.attempt !== null);
     if (slot === undefined || slot.attempt === null) continue;
-    attempts.push({ ...slot, attempt: slot.attempt, run: run.id, outcome: outcomeOf(run) });
+    const attempt = { ...slot, attempt: slot.attempt, run: run.id, outcome: outcomeOf(run) };
+    attempts.push(interrupted ? { ...attempt, interrupted } : attempt);
   }
   return { ...night, attempts };
 }

@@ -2,8 +2,10 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { Provider } from '../../provider.ts';
 import { hostClassOf, isVirtual as isVirtualHost } from '../../results/host-class.ts';
+import type { BuiltInFailure } from '../../results/known-failure.ts';
 import { isRunOf, sameSettings, type NightCell } from '../../results/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
+import { emptyBaseline, readBaseline } from '../../results/store/baseline-file.ts';
 import { durationsIn, type Durations } from '../../util/durations.ts';
 import { freeOnHost, jobsThatFit, type FreeResources } from '../workers/room.ts';
 import { estimateOf, type MeasuredTimes } from './estimate.ts';
@@ -21,6 +23,7 @@ import { cpuFacts } from '../../machines/host/processor.ts';
 export interface NightHost extends Pick<KnownParts, 'stacks' | 'scenarios'> {
   /** Stacks that the user wrote, by name. */
   ownStacks?: ReadonlyMap<string, OwnStack | undefined>;
+  builtInFailureOf?: (planned: PlannedCell) => BuiltInFailure | undefined;
   /** Folder of the labs. */
   home: string;
   /** Folder for images and for cached facts about this host. */
@@ -33,6 +36,11 @@ export interface NightHost extends Pick<KnownParts, 'stacks' | 'scenarios'> {
   listLabs: () => Promise<KnownLab[]>;
   note: (text: string) => void;
 }
+
+type PlanningHost = Pick<
+  NightHost,
+  'home' | 'cache' | 'out' | 'listLabs' | 'jobs' | 'note' | 'builtInFailureOf'
+>;
 
 /** The runs of a night in order, with their estimated times and the capacity of this host. */
 export interface NightPlan {
@@ -56,7 +64,7 @@ export function durationsOf({ cache }: Pick<NightHost, 'cache'>): Durations {
  * @param runs all runs in the results folder, oldest first
  */
 export async function planNight(
-  { home, cache, listLabs, jobs, note }: Pick<NightHost, 'home' | 'cache' | 'listLabs' | 'jobs' | 'note'>,
+  { home, cache, out, listLabs, jobs, note, builtInFailureOf }: PlanningHost,
   planned: readonly PlannedCell[],
   provider: Pick<Provider, 'name' | 'expectedHost' | 'copyOptions'>,
   runs: readonly RunSummary[],
@@ -81,16 +89,22 @@ export async function planNight(
         sameSettings(description.settings, cell.all),
     );
   const known = { durations: durationsOf({ cache }), isFrozen, isVirtual, runs: isVirtual ? [] : hostRuns };
-  const cells = planned.map(({ cell, settings }) => ({
-    ...cell,
-    estimate: estimateOf({ ...cell, all: settings }, known),
-  }));
+  const cells = planned.map((each): NightCell => {
+    const estimate = estimateOf({ ...each.cell, all: each.settings }, known);
+    const builtInFailure = builtInFailureOf?.(each);
+    return { ...each.cell, ...(builtInFailure && { builtInFailure }), estimate };
+  });
   const byKey = new Map(planned.map((each) => [each.cell.key, each]));
   const host = await freeOnHost({ cache, labs: home }, expected.accelerator);
   const clusters = planned.map(({ cell, stack, settings }) => stack.topology(cell.edition, settings));
   const room = jobsThatFit(jobs, host, clusters);
   if (room.note !== undefined) note(room.note);
-  const tasks = tasksInOrder(cells, (cell) => pastOf(byKey.get(cell.key), hostRuns));
+  // The judgement reports a baseline that cannot be read.
+  const baseline = await readBaseline(out).catch(() => emptyBaseline);
+  const tasks = tasksInOrder(cells, (cell) => {
+    const accepted = baseline.cells[cell.key]?.[hostClass]?.runs ?? [];
+    return pastOf(byKey.get(cell.key), hostRuns, accepted);
+  });
   const canCopy = provider.copyOptions !== undefined;
   const slots = Math.min(room.count, canCopy ? tasks.length : new Set(tasks.map(({ lab }) => lab)).size);
   return {
@@ -104,10 +118,16 @@ export async function planNight(
   };
 }
 
-function pastOf(planned: PlannedCell | undefined, runs: readonly RunSummary[]): CellHistory {
+function pastOf(
+  planned: PlannedCell | undefined,
+  runs: readonly RunSummary[],
+  accepted: readonly string[],
+): CellHistory {
   const last = planned && runs.findLast((run) => isRunOf(run, planned.cell, planned.settings));
   if (last === undefined) return { conspicuous: false, lastRun: null };
-  return { conspicuous: needsAttention(last), lastRun: runs.lastIndexOf(last) };
+  // If known failures went first, they would use up the budget of every night.
+  const isKnownFailure = last.verdict === 'fail' && accepted.includes(last.id);
+  return { conspicuous: needsAttention(last) && !isKnownFailure, lastRun: runs.lastIndexOf(last) };
 }
 
 const TestedAccelerator = z.looseObject({ name: z.string() });

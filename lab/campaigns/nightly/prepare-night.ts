@@ -12,7 +12,7 @@ import { idTime } from '../../util/id-time.ts';
 import type { LoadedNightConfig } from './config.ts';
 import { nightMatrix, type Matrix, type NightOverrides, type PlannedCell } from './matrix.ts';
 import { planNight, type NightHost, type NightPlan } from './plan-night.ts';
-import { withUnlistedRuns, type UnlistedRun } from './outcome.ts';
+import { isInterrupted, withUnlistedRuns, type UnlistedRun } from './outcome.ts';
 import { splitCells, type Shard } from './shard.ts';
 import { nightsInOrder } from './regressions/read-nights.ts';
 
@@ -51,7 +51,9 @@ export async function newNight(
   const { cells: all, without } = nightMatrix(loadedConfig, choice, { ...host, provider });
   if (all.length === 0)
     throw new UsageError(
-      'nothing to run: no scenario applies to these stacks',
+      without.some(({ isExcluded }) => isExcluded)
+        ? 'nothing to run: all cells that apply are excluded'
+        : 'nothing to run: no scenario applies to these stacks',
       without.map(({ cell, why }) => `${cell}: ${why}`).join('; '),
     );
   const allCells = all.map(({ cell }) => cell);
@@ -135,7 +137,7 @@ export async function resumedNight(
   const provider = await openProvider(interrupted);
   const plan = await planNight(host, planned, provider, runs);
   ensureSameHost(interrupted, plan.hostClass);
-  const night = withUnlistedRuns(interrupted, runsOf(interrupted, planned, runs));
+  const night = withUnlistedRuns(interrupted, await runsOf(host.out, interrupted, planned, runs));
   return { night: { ...night, cells: plan.cells, hostClass: plan.hostClass }, plan, provider, without: [] };
 }
 
@@ -158,7 +160,7 @@ export function ensureSameHost(night: Night, hostClass: string): void {
 
 /** Looks up the stack and scenario of each cell of an earlier night. @throws UsageError if a stack or scenario no longer exists */
 function resolveCells({ stacks, scenarios }: NightHost, cells: readonly NightCell[]): PlannedCell[] {
-  return cells.map(({ estimate: _, ...cell }) => {
+  return cells.map(({ estimate: _estimate, builtInFailure: _failure, ...cell }) => {
     const stack = named('stack', cell.stack, stacks);
     const scenario = named('scenario', cell.scenario, scenarios);
     return { cell, stack, scenario, settings: resolveSettings(stack, cell.edition, cell.settings) };
@@ -166,13 +168,27 @@ function resolveCells({ stacks, scenarios }: NightHost, cells: readonly NightCel
 }
 
 /** Returns the stored runs of a night. Those that finished just before it was killed are missing from night.json. */
-function runsOf(night: Night, planned: readonly PlannedCell[], runs: readonly RunSummary[]): UnlistedRun[] {
-  return runs
-    .filter((run) => run.night === night.id)
-    .map((run) => {
-      const matching = planned.filter(({ cell, settings }) => isRunOf(run, cell, settings));
-      return { run, cells: matching.map(({ cell }) => cell.key), repeat: run.repeat };
-    });
+async function runsOf(
+  out: string,
+  night: Night,
+  planned: readonly PlannedCell[],
+  runs: readonly RunSummary[],
+): Promise<UnlistedRun[]> {
+  const found: UnlistedRun[] = [];
+  for (const run of runs.filter((each) => each.night === night.id)) {
+    const matching = planned.filter(({ cell, settings }) => isRunOf(run, cell, settings));
+    const cells = matching.map(({ cell }) => cell.key);
+    found.push({ run, cells, repeat: run.repeat, interrupted: await wasInterrupted(out, run) });
+  }
+  return found;
+}
+
+async function wasInterrupted(out: string, run: RunSummary): Promise<boolean> {
+  if (run.broken === null) return false;
+  const record = await openStore(out)
+    .readRecord(run.id)
+    .catch(() => undefined);
+  return record !== undefined && isInterrupted(record);
 }
 
 /** Returns the night with an unused id. Its id may be taken if another night started in the same second, or if a clock was set back. */

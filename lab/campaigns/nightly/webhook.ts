@@ -25,6 +25,9 @@ export function notificationOf(night: Night, judgement: Judgement, page: string 
         .filter(({ weight }) => weight === 'regression')
         .map(({ kind, message }) => ({ cell, kind, message })),
     ),
+    knownFailures: judgement.cells.flatMap(({ cell, knownFailures }) =>
+      knownFailures.map(({ kind, message }) => ({ cell, kind, message })),
+    ),
     counts: {
       cells: night.cells.length,
       measured: attempts('measured'),

@@ -1,7 +1,7 @@
 import { Argument } from '@commander-js/extra-typings';
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { acceptByHand, resetBaseline } from '../../campaigns/nightly/regressions/accept.ts';
+import { acceptByHand, resetBaseline, type Acceptance } from '../../campaigns/nightly/regressions/accept.ts';
 import type { Baseline } from '../../results/baseline.ts';
 import { changeBaseline, readBaseline } from '../../results/store/baseline-file.ts';
 import { counted } from '../../util/counted.ts';
@@ -72,14 +72,17 @@ async function accept(context: CliContext, { folder, name, options }: BaselineRe
   const { night, acceptance } = await acceptByHand(folder, name, printNote.bind(undefined, context));
   const { accepted, left } = acceptance;
   const rows = [
-    ...accepted.map(({ cell, runs, afresh }) => [
-      cell,
-      `${counted(runs, 'run')}${afresh ? ', replacing the earlier history' : ''}`,
-    ]),
+    ...accepted.map((each) => [each.cell, acceptedText(each)]),
     ...left.map(({ cell, why }) => [cell, `not accepted: ${why}`]),
   ];
   const text = `Accepted ${counted(accepted.length, 'cell')} of ${night.id}\n${table(rows)}`;
   printResult(context, options, { night: night.id, accepted, left }, text);
+}
+
+function acceptedText({ runs, afresh, largestLoss }: Acceptance['accepted'][number]): string {
+  const text = afresh ? `${counted(runs, 'run')}, replacing the earlier history` : counted(runs, 'run');
+  if (largestLoss === 0) return text;
+  return `${text}; a loss of ${counted(largestLoss, 'write')} is now a known failure`;
 }
 
 async function reset(context: CliContext, { folder, name, options }: BaselineRequest): Promise<void> {

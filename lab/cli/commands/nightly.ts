@@ -1,4 +1,5 @@
 import { Option } from '@commander-js/extra-typings';
+import { resolve } from 'node:path';
 import { cacheFolder } from '../../machines/host/folders.ts';
 import type { NightHost } from '../../campaigns/nightly/plan-night.ts';
 import {
@@ -13,14 +14,17 @@ import { isVirtual } from '../../results/host-class.ts';
 import type { Night } from '../../results/night.ts';
 import { labsHome } from '../../run/lab-folder.ts';
 import { UsageError } from '../../util/errors.ts';
+import { shellQuote } from '../../util/shell-quote.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { listLabs } from '../labs/known-labs.ts';
+import { builtInFailureOf } from '../nights/built-in-failure.ts';
 import { listFormats, printPlan } from '../nights/night-list.ts';
 import { nightProvider, nightRequest, loadUserFiles, type NightRequest } from '../nights/night-request.ts';
 import { nightView } from '../nights/night-view.ts';
-import { configuredOutOption, notifyOption, setOption, withRunOptions } from '../options.ts';
+import { configuredOutOption, defaultOut, notifyOption, setOption, withRunOptions } from '../options.ts';
 import { print, printResult, printNote } from '../output.ts';
 import { finishNight } from '../nights/print-night.ts';
+import { displayPath } from '../results/print-run.ts';
 import { withRunner } from '../workers/runner.ts';
 import { styleOf } from '../terminal/progress.ts';
 
@@ -73,6 +77,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     const home = labsHome(context.cwd);
     const host: NightHost = {
       ...parts,
+      builtInFailureOf,
       home,
       cache: cacheFolder(context.env),
       out: request.out,
@@ -113,8 +118,16 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     });
     if (options.json !== true && failedCells(report.night, report.runs).length > 0)
       print(context, 'Repeat: lab nightly --failed');
+    if (options.json !== true && report.judgement.verdict === 'regressed')
+      print(context, `Accept as normal: lab baseline accept ${night.id}${outFlag(context, request.out)}`);
     context.exitWith(exitCode);
   });
+}
+
+/** Returns the option that `lab baseline` needs to find this results folder; it does not read nightly.yaml. */
+function outFlag(context: CliContext, out: string): string {
+  if (out === resolve(context.cwd, defaultOut)) return '';
+  return ` --out ${shellQuote(displayPath(context, out))}`;
 }
 
 /**

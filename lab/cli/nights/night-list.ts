@@ -49,7 +49,7 @@ export function printPlan(
   else print(context, textOf(data));
 }
 
-function planSummary(request: NightRequest, { night, plan, without: notApplicable }: PreparedNight) {
+function planSummary(request: NightRequest, { night, plan, without }: PreparedNight) {
   const tasks = plan.tasks.filter(({ cell, repeat }) => nextAttempt(night, cell.key, repeat) !== null);
   const { budgetSeconds } = request;
   const expected = forecast(tasks, { fits: plan.fits, budgetSeconds });
@@ -66,7 +66,7 @@ function planSummary(request: NightRequest, { night, plan, without: notApplicabl
     seconds: Math.round(expected.seconds),
     budgetSeconds: budgetSeconds ?? null,
     leftOut: countSkipped(expected.leftOut),
-    without: notApplicable,
+    without,
     shard: night.shard,
     seed: night.seed,
     provider: night.provider,
@@ -77,7 +77,7 @@ function planSummary(request: NightRequest, { night, plan, without: notApplicabl
 }
 
 function textOf(data: ReturnType<typeof planSummary>): string {
-  const { runs, cells, leftOut, without: notApplicable, labsAtOnce, host, shard } = data;
+  const { runs, cells, leftOut, without, labsAtOnce, host, shard } = data;
   const part = shard === null ? '' : `, part ${shard.index} of ${shard.of}`;
   const labs = `${counted(Math.max(1, labsAtOnce), 'cluster')} at a time`;
   const resources = `${host.cores} cores${host.emulated ? ' without hardware virtualisation' : ''}, ${host.memoryMib} MiB free`;
@@ -98,7 +98,9 @@ function textOf(data: ReturnType<typeof planSummary>): string {
       ? ['nothing to run']
       : [table([['#', 'stack/scenario', 'run', 'start', 'time', 'estimated from'], ...rows])],
     leftOut.map(({ cell, repeats, why }) => `skipped: ${cell}, ${counted(repeats, 'run')}: ${why}`),
-    notApplicable.map(({ cell, why }) => `not applicable: ${cell}: ${why}`),
+    without.map(({ cell, why, isExcluded }) =>
+      isExcluded ? `skipped: ${cell}: ${why}` : `not applicable: ${cell}: ${why}`,
+    ),
   ]);
 }
 

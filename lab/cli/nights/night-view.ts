@@ -130,7 +130,12 @@ export function nightView(options: NightViewOptions): NightDisplay {
 function titleOf({ cell, repeat }: Task, attempt: number): string {
   const planned = cell.repeats === 1 ? '' : `, run ${repeat} of ${cell.repeats}`;
   const run = repeat > cell.repeats ? `, confirming run ${repeat - cell.repeats}` : planned;
-  return `${cell.key}${run}${attempt === 1 ? '' : ', second attempt'}`;
+  return `${cell.key}${run}${attemptText(attempt)}`;
+}
+
+function attemptText(attempt: number): string {
+  if (attempt === 1) return '';
+  return attempt === 2 ? ', second attempt' : `, attempt ${attempt}`;
 }
 
 function resultText({ outcome, verdict, stallSeconds, why }: AttemptResult): string {

@@ -32,6 +32,8 @@ a{color:var(--accent);text-underline-offset:.15em}
 .first-night .word{color:var(--accent)}
 .unchanged .word,.rate{color:var(--soft)}
 .rate{display:block;font-size:.8125rem}
+.rate.known{color:var(--unknown)}
+.known-failures li{margin:.35rem 0;overflow-wrap:anywhere}
 .spark{position:relative;display:block;height:1.6rem;max-width:10rem;margin-top:.3rem}
 .trend{stroke:var(--soft);stroke-width:1.5;stroke-linecap:round;stroke-linejoin:round}
 .worse{stroke:var(--fail);stroke-width:5;stroke-linecap:square}

@@ -39,7 +39,7 @@ describe('lab baseline', () => {
       const second = await runLab(folder, ['baseline', 'accept', '--json']);
       expect(JSON.parse(second.stdout)).to.deep.equal({
         night: 'night-2',
-        accepted: [{ cell: key, runs: 2, afresh: false }],
+        accepted: [{ cell: key, runs: 2, afresh: false, largestLoss: 0 }],
         left: [],
       });
       expect(await acceptedRuns(results)).to.have.length(4);

@@ -3,10 +3,13 @@ import { mkdir, readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { stacks } from '../../../lab/cli/registry.ts';
+import { hostClassOf } from '../../../lab/results/host-class.ts';
 import { Night } from '../../../lab/results/night.ts';
 import { saveNight } from '../../../lab/results/store/night-files.ts';
 import { openStore } from '../../../lab/results/store/open-store.ts';
+import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { holdLock } from '../../../lab/util/file-lock.ts';
+import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
 import { exampleCell, exampleNight } from '../../fixtures/night-plans.ts';
 import { smallRecord } from '../../fixtures/runs.ts';
 import { expectGolden } from '../../golden.ts';
@@ -17,6 +20,7 @@ const qemu = ['nightly', '--provider', 'qemu'];
 const small = ['--stacks', 'heartbeat-sarge', '--scenarios', 'hard-halt,link-flap'];
 
 interface Listed {
+  cells: Night['cells'];
   runs: { cell: string; repeat: number; seconds: number; from: string }[];
   leftOut: { cell: string; repeats: number }[];
   without: { cell: string; why: string }[];
@@ -46,6 +50,20 @@ describe('lab nightly --list', () => {
       expect(runs.length).to.be.greaterThan(30);
       expect(without.map(({ cell }) => cell)).to.include('heartbeat-sarge/kill-corosync');
       expect(labsAtOnce).to.be.greaterThan(0);
+    }));
+
+  it('gives a cell its known failure only with default settings, and shows what is excluded', () =>
+    inFolder(async (folder) => {
+      const variant = '{stack: heartbeat-sarge, label: slow, settings: {deadtime: 30}}';
+      const text = `stacks: [heartbeat-sarge, ${variant}]\nscenarios: [split-brain, reboot]\nexclude: ['*/reboot']\n`;
+      await writeFile(join(folder, 'nightly.yaml'), text);
+      const { cells } = await listed(folder, []);
+      expect(cells.map(({ key, builtInFailure }) => [key, builtInFailure !== undefined])).to.deep.equal([
+        ['heartbeat-sarge/split-brain', true],
+        ['heartbeat-sarge+slow/split-brain', false],
+      ]);
+      const { stdout } = await runLab(folder, [...qemu, '--list']);
+      expect(stdout).to.contain('skipped: heartbeat-sarge/reboot: excluded at nightly.yaml, line 3');
     }));
 
   it('goes by nightly.yaml; flags win', () =>
@@ -83,8 +101,6 @@ describe('lab nightly --list', () => {
       ]);
       const { cpus } = await import('node:os');
       const host = { cpu: cpus()[0]?.model ?? 'unknown', cores: String(cpus().length) };
-      const { resolveSettings } = await import('../../../lab/stack/settings.ts');
-      const { heartbeatSarge } = await import('../../../provisioners/heartbeat-sarge.ts');
       const settings = resolveSettings(heartbeatSarge, 'current', {});
       await openStore(join(folder, 'lab-results')).keep({ ...before, host, settings });
       const { runs } = await listed(folder, [...small, '--time', 'real']);
@@ -93,6 +109,13 @@ describe('lab nightly --list', () => {
         ['heartbeat-sarge/hard-halt', 210],
       ]);
       expect(runs[0]?.from).to.contain('1 earlier run,');
+
+      // Once it is accepted, the failure is known, and the cell no longer goes first.
+      const accepted = { runs: ['r1'], anchor: ['r1'], last: { night: 'night-1', by: 'unchanged' } };
+      const cells = { 'heartbeat-sarge/link-flap': { [hostClassOf({ ...before, host })]: accepted } };
+      await writeFile(join(folder, 'lab-results', 'baseline.json'), JSON.stringify({ schema: 1, cells }));
+      const later = await listed(folder, [...small, '--time', 'real']);
+      expect(later.runs[0]?.cell).to.equal('heartbeat-sarge/hard-halt');
     }));
 
   it('has in all shards together what the whole has', () =>
@@ -294,8 +317,6 @@ describe('lab nightly --resume', () => {
   it('does not run again what was kept and not noted', () =>
     inFolder(async (folder) => {
       const results = join(folder, 'lab-results');
-      const { resolveSettings } = await import('../../../lab/stack/settings.ts');
-      const { heartbeatSarge } = await import('../../../provisioners/heartbeat-sarge.ts');
       const settings = resolveSettings(heartbeatSarge, 'current', {});
       const blow = { seed: 7, run: 1, of: 1, heartbeatIntervalMs: 2000, waitMs: 5 };
       await saveNight(results, exampleNight(cells, { provider: 'libvirt' }));

@@ -1,12 +1,15 @@
 import type { AcceptedRuns, Baseline } from '../../../results/baseline.ts';
 import { Rules, type CellJudgement } from '../../../results/judgement.ts';
 import { measuredRuns, type Night } from '../../../results/night.ts';
+import { hasLoss, lossOf } from '../../../results/record.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import { emptyBaseline, changeBaseline } from '../../../results/store/baseline-file.ts';
 import { nightNamed } from '../../../results/store/night-files.ts';
 import { openStore } from '../../../results/store/open-store.ts';
 import { UsageError } from '../../../util/errors.ts';
+import { groupBy } from '../../../util/group-by.ts';
 import { judgeNight } from './judge-night.ts';
+import { canBeAccepted, idsOf } from './night-figures.ts';
 import { nightsInOrder, readJudgement } from './read-nights.ts';
 import type { NightReport } from '../../../results/night-report.ts';
 
@@ -18,8 +21,10 @@ const fullAnchorRuns = 10;
 
 export interface Acceptance {
   baseline: Baseline;
-  /** `afresh` is true if the runs replaced the cell's earlier history. */
-  accepted: { cell: string; runs: number; afresh: boolean }[];
+  /**
+   * `afresh` is true if the runs replaced the cell's earlier history. `largestLoss` is the most writes that one of them lost or damaged.
+   */
+  accepted: { cell: string; runs: number; afresh: boolean; largestLoss: number }[];
   /** The cells without a measured run. */
   left: { cell: string; why: string }[];
 }
@@ -32,35 +37,54 @@ interface NightToAccept extends Pick<NightReport, 'night' | 'runs' | 'judgement'
 /**
  * Adds a night to the accepted history.
  * - by `hand`: a person accepts all measured runs. A cell that has changed starts a new history with them.
- * - by `unchanged`: automatically, after a night without regressions. Adds unchanged cells and cells without history. Improved cells and
- * cells whose stall grows slowly must be accepted by hand.
+ * - by `unchanged`: automatically. Adds unchanged cells and cells without history, whatever happened to the others. Regressed and
+ * improved cells, and those whose stall grows slowly, must be accepted by hand.
  *
  * Accepting a night twice has no further effect.
  */
 export function acceptNight({ baseline, night, runs, judgement, by }: NightToAccept): Acceptance {
   const acceptance: Acceptance = { baseline: structuredClone(baseline), accepted: [], left: [] };
   const byId = new Map(runs.map((run) => [run.id, run]));
+  // Keep twice as many runs as a night is compared with (`mostHistory`), so that earlier nights can be judged again.
+  const keptRuns = 2 * judgement.rules.mostHistory;
   for (const judged of judgement.cells) {
-    const measured = measuredRuns(night, judged.cell, byId).filter(({ verdict }) => verdict !== 'unknown');
-    if (measured.length === 0) acceptance.left.push({ cell: judged.cell, why: 'no run measured' });
-    const needsPerson = judgement.verdict === 'regressed' || !isUnchanged(judged);
-    if (measured.length === 0 || (by !== 'hand' && needsPerson)) continue;
-    const afresh = by === 'hand' && !isUnchanged(judged);
-    const byHostClass = (acceptance.baseline.cells[judged.cell] ??= {});
-    for (const hostClass of new Set(measured.map((run) => run.hostClass))) {
-      const ids = measured.flatMap((run) => (run.hostClass === hostClass ? run.id : []));
-      const earlier = afresh ? undefined : byHostClass[hostClass];
-      // Keep twice as many runs as a night is compared with (`mostHistory`), so that earlier nights can be judged again.
-      const keptRuns = 2 * judgement.rules.mostHistory;
-      byHostClass[hostClass] = {
-        runs: appendedOnce(earlier?.runs ?? [], ids).slice(-keptRuns),
-        anchor: by === 'hand' ? ids : extendedAnchor(earlier?.anchor ?? [], ids),
-        last: { night: night.id, by },
-      };
+    const measured = measuredRuns(night, judged.cell, byId).filter(canBeAccepted);
+    if (measured.length === 0) {
+      acceptance.left.push({ cell: judged.cell, why: 'no run measured' });
+      continue;
     }
-    acceptance.accepted.push({ cell: judged.cell, runs: measured.length, afresh });
+    const hasChanged = !isUnchanged(judged);
+    if (hasChanged && by !== 'hand') continue;
+    const byHostClass = (acceptance.baseline.cells[judged.cell] ??= {});
+    for (const [hostClass, added] of groupBy(measured, (run) => run.hostClass)) {
+      const earlier = hasChanged ? undefined : byHostClass[hostClass];
+      byHostClass[hostClass] = withRuns(earlier, added, { night: night.id, by }, keptRuns);
+    }
+    const largestLoss = Math.max(...measured.map(lossOf));
+    acceptance.accepted.push({ cell: judged.cell, runs: measured.length, afresh: hasChanged, largestLoss });
   }
   return acceptance;
+}
+
+function withRuns(
+  earlier: AcceptedRuns | undefined,
+  added: readonly RunSummary[],
+  last: AcceptedRuns['last'],
+  keptRuns: number,
+): AcceptedRuns {
+  const ids = idsOf(added);
+  const earlierRuns = earlier?.runs ?? [];
+  const runs = appendedOnce(earlierRuns, ids).slice(-keptRuns);
+  const anchor = last.by === 'hand' ? ids : extendedAnchor(earlier?.anchor ?? [], ids);
+
+  const automatic = new Set(earlier?.automaticLosses);
+  for (const id of idsOf(added.filter(lossOf))) {
+    if (last.by === 'hand') automatic.delete(id);
+    else if (!earlierRuns.includes(id)) automatic.add(id);
+  }
+  const automaticLosses = [...automatic].filter((id) => runs.includes(id) || anchor.includes(id));
+  if (automaticLosses.length === 0) return { runs, anchor, last };
+  return { runs, anchor, automaticLosses, last };
 }
 
 function isUnchanged({ verdict, findings }: CellJudgement): boolean {
@@ -116,6 +140,32 @@ export function historyOf(
 }
 
 /**
+ * Returns the runs whose loss a person has accepted, by the key of the cell: those of this night and of earlier nights, on any kind of
+ * host. A loss is forgotten once the newest `mostHistory` accepted runs have lost nothing, so that its return is a regression.
+ * @param runs all runs of the results folder, oldest first
+ */
+export function acceptedLossesOf(
+  baseline: Baseline,
+  runs: readonly RunSummary[],
+  night: Night,
+  { mostHistory }: Rules,
+): Map<string, RunSummary[]> {
+  const nightEnd = runs.findLastIndex((run) => run.night === night.id);
+  const query = { baseline, runs: nightEnd === -1 ? runs : runs.slice(0, nightEnd + 1) };
+  const anchors = historyOf(query, 'anchor');
+  const losses = new Map<string, RunSummary[]>();
+  for (const [cell, accepted] of historyOf(query)) {
+    if (!hasLoss(accepted.slice(-mostHistory))) continue;
+    const entries = Object.values(baseline.cells[cell] ?? {});
+    const automatic = new Set(entries.flatMap(({ automaticLosses }) => automaticLosses ?? []));
+    const withLoss = [...new Set([...(anchors.get(cell) ?? []), ...accepted])].filter(lossOf);
+    const byHand = withLoss.filter(({ id }) => !automatic.has(id));
+    losses.set(cell, byHand);
+  }
+  return losses;
+}
+
+/**
  * Accepts all measured runs of a night as the new normal.
  * @param id default: the newest night
  * @param note called with a message for each record or night that cannot be read
@@ -138,7 +188,16 @@ export async function acceptByHand(
     const query = { baseline, runs, before: night.id };
     const history = historyOf(query);
     const anchors = historyOf(query, 'anchor');
-    const judgement = judgeNight({ night, runs, rules, history, anchors, versionsOf: () => undefined });
+    const acceptedLosses = acceptedLossesOf(baseline, runs, night, rules);
+    const judgement = judgeNight({
+      night,
+      runs,
+      rules,
+      history,
+      anchors,
+      acceptedLosses,
+      versionsOf: () => undefined,
+    });
     acceptance = acceptNight({ baseline, night, runs, judgement, by: 'hand' });
     return acceptance.baseline;
   });

@@ -1,5 +1,5 @@
 import type { Baseline } from '../../../results/baseline.ts';
-import { historyOf } from './accept.ts';
+import { acceptedLossesOf, historyOf } from './accept.ts';
 import { figuresOf, stallsOf } from './night-figures.ts';
 import type { CellJudgement, Judgement, Rules } from '../../../results/judgement.ts';
 import type { NightPoint, NightReport } from '../../../results/night-report.ts';
@@ -29,6 +29,10 @@ export interface NightSources {
 export interface GatheredNight extends Omit<NightReport, 'judgement'> {
   /** Fixed reference runs, which reveal a slow drift. */
   anchors: ReadonlyMap<string, readonly RunSummary[]>;
+  /** All accepted runs before the night. `history` has only those that its runs are compared with. */
+  accepted: ReadonlyMap<string, readonly RunSummary[]>;
+  /** Runs whose loss of writes a person has accepted. */
+  acceptedLosses: ReadonlyMap<string, readonly RunSummary[]>;
 }
 
 /**
@@ -43,11 +47,12 @@ export function gatherNight(id: string, sources: NightSources, rules: Rules): Ga
   const nights = [...all.slice(0, all.indexOf(found)), night].slice(-trendNights);
   const byId = new Map(sources.runs.map((run) => [run.id, run]));
   const runs = night.attempts.flatMap(({ run }) => byId.get(run) ?? []);
-  const accepted = { baseline: sources.baseline, runs: runsBefore(night, sources.runs) };
+  const query = { baseline: sources.baseline, runs: runsBefore(night, sources.runs) };
+  const accepted = historyOf(query);
 
   const history = new Map<string, readonly RunSummary[]>();
   const trend = new Map<string, readonly NightPoint[]>();
-  for (const figures of figuresOf({ night, runs, history: historyOf(accepted), rules })) {
+  for (const figures of figuresOf({ night, runs, history: accepted, rules })) {
     const { key } = figures.cell;
     history.set(key, figures.history);
     const hostClass = [...figures.runs, ...figures.unknown][0]?.hostClass ?? night.hostClass;
@@ -59,7 +64,9 @@ export function gatherNight(id: string, sources: NightSources, rules: Rules): Ga
     night,
     runs,
     history,
-    anchors: historyOf(accepted, 'anchor'),
+    anchors: historyOf(query, 'anchor'),
+    accepted,
+    acceptedLosses: acceptedLossesOf(sources.baseline, sources.runs, night, rules),
     trend,
     // The links are relative to the night's page in `nights/<night>/`.
     pages: new Map(linked.map((run) => [run.id, `../../${encodeURIComponent(run.id)}/report.html`])),
@@ -69,7 +76,7 @@ export function gatherNight(id: string, sources: NightSources, rules: Rules): Ga
 
 /** Adds the judgement to the report, and each cell's verdict to the last point of its trend. */
 export function judgedNight(
-  { anchors: _anchors, ...gathered }: GatheredNight,
+  { anchors: _anchors, accepted: _accepted, acceptedLosses: _losses, ...gathered }: GatheredNight,
   judgement: Judgement,
 ): NightReport {
   const verdictOf = new Map(judgement.cells.map(({ cell, verdict }) => [cell, verdict]));

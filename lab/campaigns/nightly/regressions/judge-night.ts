@@ -1,6 +1,15 @@
 import type { CellJudgement, NightFinding, Judgement } from '../../../results/judgement.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import { isSuspicious, type Significance } from './compare-stalls.ts';
+import { lossCheck } from './failed-checks.ts';
+import { failureRateFindings } from './failure-rates.ts';
+import {
+  failuresWithoutHistory,
+  intermittentNotices,
+  knownCheckFailures,
+  knownChecksOf,
+} from './known-checks.ts';
+import { judgeLoss } from './lost-writes.ts';
 import {
   figuresOf,
   isComparable,
@@ -11,22 +20,21 @@ import {
 import {
   infrastructureNotices,
   lostLocks,
-  lostWrites,
   newErrors,
   newlyUnknownChecks,
   notRun,
   outsidePrediction,
   brieflyTwoActive,
-  failureRateFindings,
 } from './other-findings.ts';
 import { verdictSentence } from './sentence.ts';
 import { driftFindings, virtualTimeFindings, stallFindings } from './stall-findings.ts';
 import { onlyChangeOfLab, suspectsOf, type VersionsOf } from './suspects.ts';
-import { counted } from '../../../util/counted.ts';
 
 export interface JudgeInput extends NightRuns {
   /** For each cell, the reference runs that reveal a slowly growing stall: those last accepted by hand, else its first runs. */
   anchors?: ReadonlyMap<string, readonly RunSummary[]>;
+  /** For each cell, the runs whose loss of writes a person has accepted. */
+  acceptedLosses?: ReadonlyMap<string, readonly RunSummary[]>;
   /** Returns the package versions of a run. It is called only for runs whose versions differ from those of the accepted run. */
   versionsOf: VersionsOf;
 }
@@ -53,7 +61,7 @@ function nightVerdict(cells: readonly CellJudgement[], night: NightRuns['night']
 }
 
 function judgeCell(figures: CellFigures, significance: Significance, input: JudgeInput): CellJudgement {
-  const { night, anchors, versionsOf } = input;
+  const { night, anchors, acceptedLosses, versionsOf } = input;
   const { cell, series, isVirtual } = figures;
   // Virtual time is deterministic, so require only one accepted run to compare with.
   const rules = isVirtual ? { ...input.rules, leastHistory: 1 } : input.rules;
@@ -62,14 +70,19 @@ function judgeCell(figures: CellFigures, significance: Significance, input: Judg
     ? virtualTimeFindings(figures, rules, suspects.length > 0)
     : stallFindings(figures, significance, rules);
   const maxPValue = rules.falseAlarmsPerNight / Math.max(1, night.cells.length);
+  const loss = judgeLoss(figures, acceptedLosses?.get(cell.key) ?? []);
+  const known = knownChecksOf(figures, night, rules);
+  const excused = [...known.builtIn, ...known.intermittent];
+  if (loss.knownFailures.length > 0) excused.push(lossCheck);
   const findings = [
-    ...lostWrites(figures, rules),
+    ...loss.findings,
     ...lostLocks(figures, rules),
     ...brieflyTwoActive(figures),
-    ...failureRateFindings(figures, maxPValue, rules),
+    ...failureRateFindings(figures, excused, maxPValue, rules),
+    ...intermittentNotices(figures, known, rules),
     ...newErrors(figures, rules),
     ...stalls.findings.map((finding) => downgradeIfCausedByLab(finding, onlyChangeOfLab(suspects))),
-    ...failuresWithoutHistory(figures, rules.leastHistory),
+    ...failuresWithoutHistory(figures, known, rules),
     ...outsidePrediction(figures),
     ...infrastructureNotices(figures),
     ...notRun(figures, night),
@@ -80,6 +93,7 @@ function judgeCell(figures: CellFigures, significance: Significance, input: Judg
     cell: cell.key,
     verdict: cellVerdict(figures, findings, rules.leastHistory),
     findings,
+    knownFailures: [...loss.knownFailures, ...knownCheckFailures(figures, known)],
     now: series[0]?.now ?? [],
     before: series[0]?.before ?? [],
     shift: stalls.shift,
@@ -92,13 +106,6 @@ function downgradeIfCausedByLab(finding: NightFinding, reason: string | undefine
   if (reason === undefined) return finding;
   const message = `${finding.message}; this may be due to ${reason}`;
   return { ...finding, kind: 'moved', weight: 'notice', message };
-}
-
-function failuresWithoutHistory({ runs, history }: CellFigures, leastHistory: number): NightFinding[] {
-  const fails = runs.filter(({ verdict }) => verdict === 'fail');
-  if (history.length >= leastHistory || fails.length === 0) return [];
-  const message = `${fails.length} of ${counted(runs.length, 'run')} failed; no history to compare with`;
-  return [{ kind: 'verdict-rate', weight: 'notice', message, runs: fails.map(({ id }) => id) }];
 }
 
 function cellVerdict(

@@ -1,6 +1,7 @@
 import type { Rules } from '../../../results/judgement.ts';
 import { isVirtual } from '../../../results/host-class.ts';
-import { isRunOf, type Night, type NightCell } from '../../../results/night.ts';
+import { withImplied } from '../../../results/implied-settings.ts';
+import { isRunOf, sameSettings, type Night, type NightCell } from '../../../results/night.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import type { Significance } from './compare-stalls.ts';
 import { pooledSpread, spreadWithin } from './small-samples.ts';
@@ -30,6 +31,8 @@ export interface CellFigures {
   missingRecords: string[];
   /** Accepted runs on the same kind of host, oldest first. In virtual time, only the counterparts of tonight's runs, in their order. */
   history: RunSummary[];
+  /** The newest accepted runs on the same kind of host that have tonight's settings, whatever their seed. */
+  withSameSettings: RunSummary[];
   series: Series[];
 }
 
@@ -53,7 +56,7 @@ export function figuresOf({ night, runs, history, rules }: NightRuns): CellFigur
     const judged = onSameHost.filter(({ verdict }) => verdict !== 'unknown');
     const tonight = new Set(attempts.map(({ run }) => run));
     const candidates = (history.get(cell.key) ?? [])
-      .filter((run) => run.hostClass === hostClass && run.verdict !== 'unknown')
+      .filter((run) => run.hostClass === hostClass && canBeAccepted(run))
       .filter((run) => run.night !== night.id && !tonight.has(run.id) && isRunOf(run, cell));
     const accepted = isVirtual(hostClass)
       ? judged.flatMap((run) => counterpart(candidates, run) ?? [])
@@ -69,9 +72,25 @@ export function figuresOf({ night, runs, history, rules }: NightRuns): CellFigur
       otherHost: found.filter((run) => run.hostClass !== hostClass),
       missingRecords: measured.map(({ run }) => run).filter((run) => !byId.has(run)),
       history: accepted,
+      withSameSettings: candidates
+        .filter((run) => judged.some((each) => haveSameSettings(each, run)))
+        .slice(-rules.mostHistory),
       series: seriesOf(judged, accepted),
     };
   });
+}
+
+/** Returns true if a run may be part of a baseline. A run that broke or was interrupted may not, even if its verdict is `fail`. */
+export function canBeAccepted({ verdict, broken }: RunSummary): boolean {
+  return verdict !== 'unknown' && broken === null;
+}
+
+export function haveSameSettings(a: RunSummary, b: RunSummary): boolean {
+  return sameSettings(withImplied(a.settings), withImplied(b.settings));
+}
+
+export function idsOf(runs: readonly { id: string }[]): string[] {
+  return runs.map(({ id }) => id);
 }
 
 /** Returns the newest of `runs` that has the same fault timing as `run`, i.e. the same seed, repeat number and kind of host. */

@@ -15,19 +15,21 @@ export function verdictSentence(
     missing.length > 0 && `${counted(missing.length, 'cell')} not run (${keysOf(missing)})`,
     unknown.length > 0 && `${counted(unknown.length, 'cell')} without a result (${keysOf(unknown)})`,
   );
+  const known = knownFailuresText(cells);
   switch (verdict) {
     case 'regressed':
-      return sentence(`Regressed: ${regressionText(cellsWith('regressed'), cells.length)}`, gaps);
+      return sentence(`Regressed: ${regressionText(cellsWith('regressed'), cells.length)}`, gaps, known);
     case 'incomplete':
-      return sentence(`Incomplete: ${gaps}`, comparedText(cells));
+      return sentence(`Incomplete: ${gaps}`, comparedText(cells), known);
     case 'first-night':
       return sentence(
         `First night: ${counted(cells.length, 'cell')} measured, without an earlier night to compare with`,
         failingText(cells),
+        known,
       );
     case 'unchanged':
       if (cells.length === 0) return 'Unchanged: this part of the night has nothing to run.';
-      return sentence(`Unchanged: ${comparedText(cells)}`, failingText(cellsWith('first-night')));
+      return sentence(`Unchanged: ${comparedText(cells)}`, failingText(cellsWith('first-night')), known);
   }
 }
 
@@ -97,6 +99,16 @@ function comparedText(cells: readonly CellJudgement[]): string {
     improved.length > 0 && `improved: ${keysOf(improved)}`,
     first.length > 0 && `${counted(first.length, 'cell')} measured for the first time`,
   );
+}
+
+function knownFailuresText(cells: readonly CellJudgement[]): string {
+  const failing = cells.filter(({ knownFailures }) => knownFailures.length > 0);
+  if (failing.length === 0) return '';
+  const losing = failing.filter(({ knownFailures }) =>
+    knownFailures.some(({ kind }) => kind === 'lost-write'),
+  );
+  if (losing.length === 0) return `known failures in ${counted(failing.length, 'cell')}`;
+  return `known failures in ${counted(failing.length, 'cell')}, with lost writes in ${losing.length}`;
 }
 
 /** Describes the failed runs of cells that have no history. Such failures are not regressions. */

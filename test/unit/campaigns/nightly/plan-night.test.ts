@@ -11,7 +11,7 @@ describe('the plan of a night', () => {
   const cells = [{ cell, stack, scenario, settings: resolveSettings(stack, 'current', {}) }];
   const planned = (provider: Parameters<typeof planNight>[2], jobs: number, notes: string[] = []) =>
     inFolder((folder) => {
-      const host = { home: folder, cache: folder, jobs, listLabs: () => Promise.resolve([]) };
+      const host = { home: folder, cache: folder, out: folder, jobs, listLabs: () => Promise.resolve([]) };
       return planNight({ ...host, note: (text) => notes.push(text) }, cells, provider, []);
     });
   const expectedHost = () => Promise.resolve({ accelerator: 'virtual', host: { qemu: '10.0.13' } });

@@ -20,6 +20,7 @@ const body: Notification = {
   hostClass: 'tcg / A processor / 2 cores',
   startedAt: '2026-11-22T01:00:00.000Z',
   regressions: [{ cell: 'heartbeat-sarge/hard-halt', kind: 'slower', message: '48 s, before 28 s' }],
+  knownFailures: [],
   counts: { cells: 1, measured: 2, infrastructure: 0, leftOut: 0 },
   page: '/somewhere/night.html',
 };
@@ -271,6 +272,9 @@ describe('what a webhook is told', () => {
             { kind: 'slower', weight: 'regression', message: '48 s, before 28 s', runs: ['r'] },
             { kind: 'infrastructure', weight: 'notice', message: 'the fabric died', runs: [] },
           ],
+          knownFailures: [
+            { kind: 'lost-write', source: 'baseline', checks: [], message: '9 lost', runs: ['r'] },
+          ],
           now: [48],
           before: [28],
           shift: null,
@@ -287,6 +291,7 @@ describe('what a webhook is told', () => {
       hostClass: night.hostClass,
       startedAt: night.startedAt,
       regressions: [{ cell: 'a/x', kind: 'slower', message: '48 s, before 28 s' }],
+      knownFailures: [{ cell: 'a/x', kind: 'lost-write', message: '9 lost' }],
       counts: { cells: 1, measured: 1, infrastructure: 1, leftOut: 2 },
       page: '/x/night.html',
     });

@@ -84,7 +84,7 @@ describe('accepting a night', () => {
 
   it('begins a cell anew by hand where it is not as before, and adds to it where it is', () => {
     const anew = accepted('hand', 'regressed');
-    expect(anew.accepted).to.deep.equal([{ cell: key, runs: 3, afresh: true }]);
+    expect(anew.accepted).to.deep.equal([{ cell: key, runs: 3, afresh: true, largestLoss: 0 }]);
     expect(entry(anew)?.runs).to.deep.equal(['tonight-1', 'tonight-2', 'tonight-3']);
     const added = accepted('hand', 'unchanged');
     expect(entry(added)?.runs).to.have.length(5);

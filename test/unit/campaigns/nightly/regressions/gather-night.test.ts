@@ -137,7 +137,15 @@ describe('what the reports of a night are drawn from', () => {
     ]);
     const gathered = gatherNight('night-2', sourcesOf(nights, { earlierVerdicts: judged }), rules);
     const judgement: Judgement = { night: 'night-2', verdict: 'regressed', sentence: '', rules, cells: [] };
-    const cell = { findings: [], now: [], before: [], shift: null, phase: null, suspects: [] };
+    const cell = {
+      findings: [],
+      knownFailures: [],
+      now: [],
+      before: [],
+      shift: null,
+      phase: null,
+      suspects: [],
+    };
     const cells = [{ ...cell, cell: 'a/hard-halt', verdict: 'regressed' as const }];
     const { trend } = judgedNight(gathered, { ...judgement, cells });
     expect(trend.get('a/hard-halt')?.map((point) => point.judged)).to.deep.equal([

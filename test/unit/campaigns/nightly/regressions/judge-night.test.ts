@@ -72,12 +72,6 @@ describe('a cell that always fails', () => {
     expect(verdictOf(unverified, usual)).to.equal('incomplete');
     expect(verdictOf(unverified, usual, runsOf('once', [28], unverified))).to.equal('unchanged');
   });
-
-  it('regresses if a rare split brain becomes the rule', () => {
-    const split = failing({ name: 'never-two-active', verdict: 'fail', message: '' });
-    expect(verdictOf(split, usual, runsOf('once', [28], split))).to.equal('regressed');
-    expect(verdictOf(split, usual, runsOf('often', usualStalls, split))).to.equal('unchanged');
-  });
 });
 
 describe('a night that lacks one of its records', () => {
@@ -210,32 +204,6 @@ describe('verdicts, errors and losses', () => {
     }
   });
 
-  it('mention a loss that an older version let pass', () => {
-    const lossy = oneWith({ ...failed('no-acknowledged-write-lost'), lost: 3 });
-    const history = new Map([[key, runsOf('before', usualStalls, { lost: 2 })]]);
-    expect(finding(nightWith(lossy, { history }), 'lost-write')).to.include({
-      weight: 'notice',
-      message: '3 acknowledged writes lost in 1 run; an accepted run passed despite a loss',
-    });
-  });
-
-  it('regress if the loss is much larger than the one that an older version let pass', () => {
-    const lossy = oneWith({ ...failed('no-acknowledged-write-lost'), lost: 5 });
-    const history = new Map([[key, runsOf('before', usualStalls, { lost: 2 })]]);
-    expect(finding(nightWith(lossy, { history }), 'lost-write')).to.include({
-      weight: 'regression',
-      message: '5 acknowledged writes lost in 1 run',
-    });
-  });
-
-  it('let a scenario lose what it always loses by design', () => {
-    const lossy = runsOf('tonight', asBefore, { lost: 40 });
-    const always = new Map([[key, runsOf('before', usualStalls, { lost: 55 })]]);
-    expect(finding(nightWith(lossy, { history: always }), 'lost-write')).to.equal(undefined);
-    expect(finding(nightWith(lossy), 'lost-write')?.weight).to.equal('regression');
-    expect(finding(nightWith(lossy, { history: new Map() }), 'lost-write')?.weight).to.equal('notice');
-  });
-
   it('condemn a lock that was always kept and is lost now; with little to compare it is told', () => {
     const judged = nightWith(oneWith({ lock: 'lost' }));
     expect(finding(judged, 'lost-lock')).to.deep.include({
@@ -276,7 +244,8 @@ describe('verdicts, errors and losses', () => {
     const sometimes = runsOf('before', [...usualStalls, ...usualStalls, ...usualStalls]).map((run, i) =>
       i % 10 === 0 ? { ...run, id: `b-${i}`, ...failed('stall-within-budget') } : run,
     );
-    const history = new Map([[key, sometimes]]);
+    // With tonight's settings, a check that sometimes fails would give only a notice.
+    const history = new Map([[key, sometimes.map((run) => ({ ...run, settings: { deadtime: 30 } }))]]);
     const one = nightWith(oneWith(failed('stall-within-budget')), { history });
     expect(finding(one, 'verdict-rate')).to.equal(undefined);
     const all = nightWith(runsOf('tonight', asBefore, failed('stall-within-budget')), { history });
@@ -303,7 +272,7 @@ describe('verdicts, errors and losses', () => {
     expect(finding(soft, 'verdict-rate')?.message).to.contain('the rules are stricter');
 
     const split = failing({ lost: 40, lossExpected: true }, ['no-acknowledged-write-lost']);
-    expect(cellOf(split).verdict).to.equal('unchanged');
+    expect(cellOf({ ...split, acceptedLosses: split.history }).verdict).to.equal('unchanged');
     const untested = failing({ lock: 'lost' }, ['locks-kept'], { lock: null });
     expect(cellOf(untested).verdict).to.equal('unchanged');
 

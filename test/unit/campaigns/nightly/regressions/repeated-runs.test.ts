@@ -149,7 +149,7 @@ describe('a night in virtual time', () => {
     ]);
   });
 
-  it('regresses if a check fails in more of the same repeats, but not in another or a new one', () => {
+  it('regresses if other settings make a check fail in more of the same repeats, but not in another or a new one', () => {
     const failed = [{ name: 'locks-kept', verdict: 'fail' as const, message: 'lost' }];
     const failingIn = (night: string, ...fails: boolean[]) =>
       repeats(
@@ -158,7 +158,9 @@ describe('a night in virtual time', () => {
       ).map((run, n) =>
         fails[n] ? { ...run, verdict: 'fail' as const, lock: 'lost' as const, failed } : run,
       );
-    const history = new Map([[key, failingIn('before', true, false)]]);
+    const history = new Map([
+      [key, failingIn('before', true, false).map((run) => ({ ...run, settings: { deadtime: 30 } }))],
+    ]);
     const verdictOf = (...fails: boolean[]) => judged(failingIn('tonight', ...fails), { history }).verdict;
     expect([verdictOf(true, true), verdictOf(false, true), verdictOf(true, false, true)]).to.deep.equal([
       'regressed',
