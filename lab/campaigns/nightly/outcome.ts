@@ -1,5 +1,4 @@
 import type { Attempt, Night } from '../../results/night.ts';
-import type { RunRecord } from '../../results/record.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 
 /**
@@ -14,8 +13,9 @@ export function outcomeOf(
   return run.verdict === 'unknown' && unsound ? 'infrastructure' : 'measured';
 }
 
-export function isInterrupted(record: RunRecord): boolean {
-  return 'interrupted' in record && record.interrupted === true;
+/** Returns true for a run that Ctrl-C or SIGTERM ended. Its record has this reason in `broken`. */
+export function isInterrupted({ broken }: Pick<RunSummary, 'broken'>): boolean {
+  return broken === 'it was interrupted';
 }
 
 /** A run is repeated once after an infrastructure failure. */
@@ -39,7 +39,6 @@ export interface UnlistedRun {
   cells: readonly string[];
   /** Number of the repeat; null if the run failed too early to record it. */
   repeat: number | null;
-  interrupted?: boolean;
 }
 
 /**
@@ -48,7 +47,7 @@ export interface UnlistedRun {
  */
 export function withUnlistedRuns(night: Night, found: readonly UnlistedRun[]): Night {
   const attempts = [...night.attempts];
-  for (const { run, cells, repeat, interrupted = false } of found) {
+  for (const { run, cells, repeat } of found) {
     if (attempts.some((each) => each.run === run.id)) continue;
     const slot = cells
       .flatMap((key) => {
@@ -60,7 +59,7 @@ export function withUnlistedRuns(night: Night, found: readonly UnlistedRun[]): N
       .find((each) => each.attempt !== null);
     if (slot === undefined || slot.attempt === null) continue;
     const attempt = { ...slot, attempt: slot.attempt, run: run.id, outcome: outcomeOf(run) };
-    attempts.push(interrupted ? { ...attempt, interrupted } : attempt);
+    attempts.push(isInterrupted(run) ? { ...attempt, interrupted: true } : attempt);
   }
   return { ...night, attempts };
 }

@@ -12,7 +12,7 @@ import { idTime } from '../../util/id-time.ts';
 import type { LoadedNightConfig } from './config.ts';
 import { nightMatrix, type Matrix, type NightOverrides, type PlannedCell } from './matrix.ts';
 import { planNight, type NightHost, type NightPlan } from './plan-night.ts';
-import { isInterrupted, withUnlistedRuns, type UnlistedRun } from './outcome.ts';
+import { withUnlistedRuns, type UnlistedRun } from './outcome.ts';
 import { splitCells, type Shard } from './shard.ts';
 import { nightsInOrder } from './regressions/read-nights.ts';
 
@@ -137,7 +137,7 @@ export async function resumedNight(
   const provider = await openProvider(interrupted);
   const plan = await planNight(host, planned, provider, runs);
   ensureSameHost(interrupted, plan.hostClass);
-  const night = withUnlistedRuns(interrupted, await runsOf(host.out, interrupted, planned, runs));
+  const night = withUnlistedRuns(interrupted, runsOf(interrupted, planned, runs));
   return { night: { ...night, cells: plan.cells, hostClass: plan.hostClass }, plan, provider, without: [] };
 }
 
@@ -168,27 +168,13 @@ function resolveCells({ stacks, scenarios }: NightHost, cells: readonly NightCel
 }
 
 /** Returns the stored runs of a night. Those that finished just before it was killed are missing from night.json. */
-async function runsOf(
-  out: string,
-  night: Night,
-  planned: readonly PlannedCell[],
-  runs: readonly RunSummary[],
-): Promise<UnlistedRun[]> {
-  const found: UnlistedRun[] = [];
-  for (const run of runs.filter((each) => each.night === night.id)) {
-    const matching = planned.filter(({ cell, settings }) => isRunOf(run, cell, settings));
-    const cells = matching.map(({ cell }) => cell.key);
-    found.push({ run, cells, repeat: run.repeat, interrupted: await wasInterrupted(out, run) });
-  }
-  return found;
-}
-
-async function wasInterrupted(out: string, run: RunSummary): Promise<boolean> {
-  if (run.broken === null) return false;
-  const record = await openStore(out)
-    .readRecord(run.id)
-    .catch(() => undefined);
-  return record !== undefined && isInterrupted(record);
+function runsOf(night: Night, planned: readonly PlannedCell[], runs: readonly RunSummary[]): UnlistedRun[] {
+  return runs
+    .filter((run) => run.night === night.id)
+    .map((run) => {
+      const matching = planned.filter(({ cell, settings }) => isRunOf(run, cell, settings));
+      return { run, cells: matching.map(({ cell }) => cell.key), repeat: run.repeat };
+    });
 }
 
 /** Returns the night with an unused id. Its id may be taken if another night started in the same second, or if a clock was set back. */

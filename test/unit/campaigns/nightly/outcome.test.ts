@@ -60,8 +60,8 @@ describe('runs that a killed night has not noted', () => {
 
   it('do not finish a repeat if they were interrupted, even if they failed', () => {
     const stopped = (id: string) => {
-      const run = { ...passed, id, verdict: 'fail' as const, broken: 'the run was interrupted' };
-      return { run, cells: ['a/x'], repeat: 1, interrupted: true };
+      const run = { ...passed, id, verdict: 'fail' as const, broken: 'it was interrupted' };
+      return { run, cells: ['a/x'], repeat: 1 };
     };
     const resumed = withUnlistedRuns(night, [stopped('r1'), stopped('r2')]);
     const attempt = { cell: 'a/x', repeat: 1, outcome: 'infrastructure', interrupted: true };
