@@ -41,8 +41,10 @@ describe(`${stack} with KVM`, () => {
     // With LAB_KVM=on, a host without KVM fails at once.
     const args = ['scenario', 'hard-halt', '--stack', stack, '--json'];
     const { exitCode, stdout, stderr } = await startLab(args, undefined, { LAB_KVM: 'on' });
-    expect(exitCode, `${stderr}\n${stdout.slice(0, 4000)}`).to.equal(0);
+    expect(stdout, stderr).not.to.equal('');
     const [record] = JSON.parse(stdout) as [RunRecord];
+    const notPassed = record.checks.filter(({ verdict }) => verdict !== 'pass');
+    expect(exitCode, record.broken ?? JSON.stringify(notPassed)).to.equal(0);
     expect(record).to.include({ accelerator: 'kvm', verdict: 'pass' });
     expect(record.windows.map(({ name }) => name)).to.deep.equal(['failover', 'failback']);
     expect(record.stallSeconds, 'the failover waits for deadtime').to.be.greaterThan(8);

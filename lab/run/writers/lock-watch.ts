@@ -22,8 +22,8 @@ export type StartLockWatch = (
   at: { runStartMs: number; signal: AbortSignal },
 ) => Promise<LockWatch>;
 
-/** How long to wait for the first lock, which a server delays while it is in its grace period. */
-const lockTimeoutMs = 75_000;
+/** How long to wait for the first lock. A server grants none in its grace period of 90 s, which may have just begun on a fast host. */
+const lockTimeoutMs = 120_000;
 const stopTimeoutMs = 3000;
 
 /** Starts the NFS lock test: the first client locks a file on the export, and the second keeps trying to lock it too. */

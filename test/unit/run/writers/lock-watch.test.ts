@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { hostClock } from '../../../../lab/util/lab-clock.ts';
+import { hostClock, setLabClock } from '../../../../lab/util/lab-clock.ts';
 import { InterruptedError } from '../../../../lab/util/errors.ts';
 import { startLockContender } from '../../../../lab/run/writers/lock-clients.ts';
 import { startLockWatch, type LockWatch } from '../../../../lab/run/writers/lock-watch.ts';
@@ -36,6 +36,28 @@ describe('a lock that is watched', () => {
     expect(
       [...fake.machine('sv01').streams, ...fake.machine('sv02').streams].every((each) => each.stopped),
     ).to.equal(true);
+  });
+
+  it('is awaited for a whole grace period of the server', async () => {
+    const fake = fakeLab();
+    let nowMs = 0;
+    const restore = setLabClock({
+      nowMs: () => nowMs,
+      after: (ms, callback) => {
+        // Only the short pauses between polls pass. The client asks again every 5 s, so it gets the lock after 95 s at most.
+        if (ms > 1000) return () => undefined;
+        const timer = setImmediate(() => {
+          nowMs += ms;
+          if (nowMs >= 95_000) say(fake, 'sv01', 'H', '-');
+          callback();
+        });
+        return () => {
+          clearImmediate(timer);
+        };
+      },
+    });
+    const watch = await startLockWatch(fake.lab, workload, { runStartMs: 0, signal: never }).finally(restore);
+    expect((await watch.stop()).takenMs).to.be.a('number');
   });
 
   it('is kept when it is refused, given back, and granted', async () => {
