@@ -52,6 +52,15 @@ export function drawProgress(options: ScreenOptions & { durations: Durations }):
   const screen = openScreen(options);
   const { line, paint, nowMs } = screen;
 
+  const timesBegun = new Map<string, number>();
+  /** Returns the key of a step's duration. Steps with the same title, such as two waits for the clients, are numbered. */
+  const keyOf = (path: readonly string[]): string => {
+    const key = path.join(' > ');
+    const times = (timesBegun.get(key) ?? 0) + 1;
+    timesBegun.set(key, times);
+    return times === 1 ? key : `${key} (${times})`;
+  };
+
   /** @param onStep called when a substep begins, which turns the parent step into a section */
   const progressAt = (path: readonly string[], onStep: () => void): Progress => ({
     note: (text) => {
@@ -61,7 +70,7 @@ export function drawProgress(options: ScreenOptions & { durations: Durations }):
       onStep();
       let isSection = path.length === 0;
       const title = printable(rawTitle);
-      const key = [...path, title].join(' > ');
+      const key = keyOf([...path, title]);
       const expectedMs = durations.expectedMs(key);
       const indent = '  '.repeat(path.length);
       const startedMs = nowMs();

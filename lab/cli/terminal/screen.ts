@@ -14,10 +14,14 @@ export interface ScreenOptions {
   stream: OutputStream;
   style: 'live' | 'plain';
   nowMs?: () => number;
+  /** How often a `plain` screen checks whether it has been silent for too long. */
+  checkEveryMs?: number;
 }
 
 const frames = ['⠋', '⠙', '⠹', '⠸', '⠼', '⠴', '⠦', '⠧', '⠇', '⠏'];
 const redrawEveryMs = 100;
+/** A `plain` screen says what is still running if it has printed nothing for this long. */
+const longestSilenceMs = 45_000;
 
 /**
  * A `live` screen redraws one row per running step at the bottom of the terminal; the lines above them are permanent. A `plain` screen
@@ -25,7 +29,7 @@ const redrawEveryMs = 100;
  * @param head returns header lines, which are redrawn above the rows; they are omitted if the terminal has too few lines
  */
 export function openScreen(
-  { stream, style, nowMs = () => performance.now() }: ScreenOptions,
+  { stream, style, nowMs = () => performance.now(), checkEveryMs = 5000 }: ScreenOptions,
   head: () => readonly string[] = () => [],
 ) {
   const openedMs = nowMs();
@@ -33,6 +37,7 @@ export function openScreen(
   let drawnLines = 0;
   let frame = 0;
   let hideCount = 0;
+  let lastLineMs = openedMs;
   let timer: NodeJS.Timeout | undefined;
 
   /** Truncates a line to the terminal's width. A wrapped line would take two rows, and the next redraw would erase only one. */
@@ -60,6 +65,15 @@ export function openScreen(
     frame += 1;
     redraw();
   };
+  const printPlain = (text: string): void => {
+    lastLineMs = nowMs();
+    stream.write(`[+${((lastLineMs - openedMs) / 1000).toFixed(1)} s] ${text}\n`);
+  };
+  const endSilence = (): void => {
+    const newest = [...rows].at(-1);
+    if (newest === undefined || hideCount > 0 || nowMs() - lastLineMs < longestSilenceMs) return;
+    printPlain(`${newest.text}: still running after ${((nowMs() - newest.startedMs) / 1000).toFixed(0)} s`);
+  };
 
   return {
     nowMs,
@@ -67,11 +81,13 @@ export function openScreen(
     /** Prints a permanent line above the rows. */
     line: (text: string) => {
       if (style === 'live') redraw(`${text}\n`);
-      else stream.write(`[+${((nowMs() - openedMs) / 1000).toFixed(1)} s] ${text}\n`);
+      else printPlain(text);
     },
     /** Shows a row until it is removed. */
     add: (row: Row) => {
-      if (style === 'live') timer ??= setInterval(animate, redrawEveryMs).unref();
+      timer ??=
+        style === 'live' ? setInterval(animate, redrawEveryMs) : setInterval(endSilence, checkEveryMs);
+      timer.unref();
       rows.add(row);
       redraw();
     },

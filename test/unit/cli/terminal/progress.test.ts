@@ -3,6 +3,7 @@ import { stripVTControlCharacters } from 'node:util';
 import type { Durations } from '../../../../lab/util/durations.ts';
 import { allowsAnimation } from '../../../../lab/cli/output.ts';
 import { drawProgress } from '../../../../lab/cli/terminal/progress.ts';
+import { eventually } from '../../../fakes/failure.ts';
 import { collector } from '../run-lab.ts';
 
 const none: Durations = { expectedMs: () => undefined, remember: () => undefined, save: () => undefined };
@@ -35,6 +36,41 @@ describe('plain progress', () => {
     expect(text()).to.equal(
       '[+0.0 s] build\n[+1.5 s]   a note\n[+1.5 s]   unpack\n[+2.5 s]   unpack: done in 1.0 s\n[+2.5 s] build: done in 2.5 s\n',
     );
+  });
+
+  it('names the innermost step that is still running after 45 s of silence', async () => {
+    const { stream, text } = collector();
+    const clock = handClock();
+    const progress = drawProgress({
+      stream,
+      style: 'plain',
+      durations: none,
+      nowMs: clock.nowMs,
+      checkEveryMs: 1,
+    });
+    await progress.step('run', (inner) =>
+      inner.step('wait', async () => {
+        clock.pass(45_000);
+        await eventually('a sign of life', () => text().includes('still running'));
+      }),
+    );
+    progress.end();
+    expect(text().split('\n').slice(2, 4)).to.deep.equal([
+      '[+45.0 s]   wait: still running after 45 s',
+      '[+45.0 s]   wait: done in 45.0 s',
+    ]);
+  });
+
+  it('keeps separate estimates for steps with the same title', async () => {
+    const learnt: string[] = [];
+    const durations = { ...none, remember: (path: string) => learnt.push(path) };
+    const progress = drawProgress({ stream: collector().stream, style: 'plain', durations });
+    await progress.step('run', async (inner) => {
+      await inner.step('wait', () => Promise.resolve());
+      await inner.step('wait', () => Promise.resolve());
+    });
+    progress.end();
+    expect(learnt).to.deep.equal(['run > wait', 'run > wait (2)', 'run']);
   });
 
   it('says how long a step failed after, passes the error on, and learns nothing from it', async () => {
