@@ -16,8 +16,8 @@ export const Samples = z.strictObject({
 export type Samples = z.infer<typeof Samples>;
 
 /**
- * One operation of a writer. Times are milliseconds on the run's clock. `dueMs` follows a fixed schedule, which does not shift
- * when earlier operations are slow.
+ * One operation of a writer. Times are milliseconds on the run's clock. `dueMs` follows a fixed schedule, which shifts only
+ * if the writer is more than a minute behind.
  */
 export interface Sample {
   dueMs: number;
