@@ -48,7 +48,8 @@ export interface RunningWriter {
   leave(): void;
   /** Starts the program again if a reboot of the client has ended it; it continues with the next record of the same file. */
   restart(): Promise<void>;
-  stop(): Promise<WriterData>;
+  /** Waits for the operation in progress, and ends the program. With `hurry`, an operation that hangs is soon given up. */
+  stop(options?: { hurry: boolean }): Promise<WriterData>;
 }
 
 /**

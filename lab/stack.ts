@@ -145,6 +145,8 @@ export interface Waits {
   failback?: { server: string; nameInLog?: string; afterReturnMs?: number; afterBanMs?: number };
   /** Delays after which the cluster manager retries a failed resource, or failed fencing. */
   retryMs: { resource: readonly number[]; fencing: readonly number[] };
+  /** How often the cluster manager retries a failed resource, or failed fencing, before it does something else. */
+  retryLimits?: { resource: number; fencing: number };
   /** By phase name, the settings that reports cite for the phases after a boot: `wait-for-peer` and `form` (a cluster). */
   governedBy: Readonly<Record<string, string>>;
 }
@@ -171,7 +173,8 @@ export interface MeasuredService {
 }
 
 export type Budget = Window['budget'];
-export type Health = FinalState['health'];
+/** `needsOperator` marks a problem that will not end until someone acts, so that there is no point in waiting. */
+export type Health = (FinalState['health'][number] & { needsOperator?: true })[];
 
 export interface Takeover {
   cause: 'node-lost' | 'planned';

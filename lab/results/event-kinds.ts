@@ -12,8 +12,9 @@ export type EventKind =
   | 'window-opened'
   | 'window-closed'
   | 'both-active'
-  | 'broken' // lab or the test setup failed, so the run was aborted
+  | 'broken' // the run was aborted, because lab or the test setup failed, or because it was interrupted
   | 'not-recovered' // a wait for the cluster timed out, so the scenario ended early
+  | 'repeats' // the cluster does the same again and again
   | 'never-at-rest' // the cluster kept changing after the scenario
   | 'moved-unmeasured' // the service moved after the writers had stopped
   | 'whole-again' // a health check that failed at the end of the scenario passed soon after

@@ -12,6 +12,8 @@ import { waitFor, type PollResult } from '../util/wait.ts';
 import type { StartWatch } from './failed-start.ts';
 
 const secretBytes = 16;
+/** Following the logs shifts the timing of a start in virtual time, so it is done only if a wait takes unusually long. */
+export const usualWaitMs = 30_000;
 
 /**
  * Returns a hex value for each of a stack's secrets. In virtual time the value is derived from the name instead of being random, because
@@ -25,7 +27,7 @@ export function secretsOf(names: readonly string[]): Secrets {
 
 /**
  * Applies the steps of a plan in order. Each step runs on its nodes in parallel, and is aborted on all of them if it fails on one.
- * @param watch starts following the servers' logs as soon as a wait step loses contact with its node or suspects a failure
+ * @param watch starts following the servers' logs as soon as a wait step loses contact with its node, suspects a failure or takes long
  * @throws StartError or another InfrastructureError for the first step that fails
  */
 export async function applyPlan(
@@ -87,7 +89,9 @@ async function applyWait(
   followLogs: () => void,
 ): Promise<void> {
   const awaited = `${step.awaited} on ${machine.name}`;
-  let [seen, sinceMs] = ['', labClock.nowMs()];
+  const beganMs = labClock.nowMs();
+  let seen = '';
+  let sinceMs = beganMs;
   const exec = (input: string): Promise<ExecResult> =>
     machine
       .exec('sh -s', { input, allowFailure: true, timeoutMs: 30_000, signal })
@@ -105,7 +109,9 @@ async function applyWait(
   const poll = async (): Promise<PollResult<StartError | undefined>> => {
     const { status, stdout, stderr } = await exec(step.until);
     if (status === 0) return { done: true, value: undefined };
-    if (seen !== stdout + stderr) [seen, sinceMs] = [stdout + stderr, labClock.nowMs()];
+    if (labClock.nowMs() - beganMs > (step.usualMs ?? usualWaitMs)) followLogs();
+    if (seen !== stdout + stderr) sinceMs = labClock.nowMs();
+    seen = stdout + stderr;
     const end = await step.hopeless?.({ seen, sameForMs: labClock.nowMs() - sinceMs, ask });
     return end === undefined
       ? { done: false, state: seen }

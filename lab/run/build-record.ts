@@ -44,36 +44,57 @@ export interface RunMaterial extends Pick<
   logs: ReadonlyMap<string, string>;
 }
 
-/** Builds the record of a run, without checks and verdict. */
+/** Builds the record of a run, with the phases and the prediction of each stall, but without checks and verdict. */
 export function buildRecord(material: RunMaterial): RunRecord {
-  const { spec, scenario, lab, journal, data, stage, hostFacts } = material;
+  const { spec, lab, stage, journal, earlier } = material;
   const { stack, settings } = spec;
-  const durationMs = round(journal.nowMs());
-  const seen = [...journal.events, ...writerEvents(material), ...lockEvents(material.locks)].sort(
-    (a, b) => a.atMs - b.atMs,
-  );
-  const empty = { ...emptyRecord(spec, scenario, material.broken), accelerator: lab.accelerator };
-  const predictedRun = { stack, settings, record: { ...empty, host: hostFacts, faults: stage.faults } };
-  const history = historyOf({ events: seen });
+  const facts = recordOfFacts(material);
+  const { events: seen, durationMs } = facts;
+  const history = historyOf(facts);
   const timeo = timeoOf(settings);
-  const measured = stage.windows.map((opened) => {
-    const window = withDecidingTimer(measureWindow(opened, material, seen, history), seen, timeo);
-    const prediction = predictWindow(opened, predictedRun, material.earlier);
-    return explainByRetries({ ...window, prediction }, seen);
+  const analysed = stage.windows.map((opened) => {
+    const phased = withPhases(measureWindow(opened, material, seen), opened, material, seen, history);
+    const prediction = predictWindow(opened, { stack, settings, record: facts }, earlier);
+    return explainByRetries({ ...withDecidingTimer(phased, seen, timeo), prediction }, seen);
   });
-  const windows = measured.map(({ window }) => window);
-  const events = [...seen, ...measured.flatMap(({ retries }) => retries)].sort((a, b) => a.atMs - b.atMs);
-  const first = windows[0];
+  const windows = analysed.map(({ window }) => window);
+  const events = [...seen, ...analysed.flatMap(({ retries }) => retries)].sort((a, b) => a.atMs - b.atMs);
   for (const fault of stage.faults) fault.proof.push(...detectionEvidence(fault, events));
   const syslogs = [...material.logs].filter(([file]) => isLog(file));
   return withVerifiedPhases({
-    ...empty,
+    ...facts,
+    phases: windows[0]?.phases ?? [],
+    windows,
+    tenures: holdingPeriodsOf(events, durationMs).map((period) =>
+      lab.accelerator === 'virtual' ? withUncertainty(period, events) : period,
+    ),
+    events,
+    logs: runLogsOf({ events, durationMs }, [...syslogs, ...journal.lines], ({ node, atMs }) => {
+      const hostTime = lab.machines
+        .find(({ name }) => name === node)
+        ?.wallClock.toHost(atMs, journal.runStartMs);
+      return hostTime && hostTime.hostMs - journal.runStartMs;
+    }),
+  });
+}
+
+/** Returns what was seen in a run: its events, writes and stalls. Nothing is interpreted, so this works even if the analysis fails. */
+export function recordOfFacts(material: RunMaterial): RunRecord {
+  const { spec, scenario, lab, journal, data, stage, hostFacts } = material;
+  const { stack, settings } = spec;
+  const events = [...journal.events, ...writerEvents(material), ...lockEvents(material.locks)].sort(
+    (a, b) => a.atMs - b.atMs,
+  );
+  const windows = stage.windows.map((opened) => measureWindow(opened, material, events));
+  return {
+    ...emptyRecord(spec, scenario, material.broken),
+    accelerator: lab.accelerator,
     id: runId(journal.startedAt, spec, scenario),
     // The random delay before the first fault.
     blow: material.blow,
     startedAt: journal.startedAt.toISOString(),
-    durationMs,
-    stallSeconds: first?.stallSeconds ?? null,
+    durationMs: round(journal.nowMs()),
+    stallSeconds: windows[0]?.stallSeconds ?? null,
     clients: data.map((writer) => {
       const service = stack.services?.(settings).find(({ clients }) => clients.includes(writer.client));
       return {
@@ -84,19 +105,9 @@ export function buildRecord(material: RunMaterial): RunRecord {
     }),
     ...(material.applications && { applications: material.applications }),
     faults: stage.faults,
-    phases: first?.phases ?? [],
     windows,
-    tenures: holdingPeriodsOf(events, durationMs).map((period) =>
-      lab.accelerator === 'virtual' ? withUncertainty(period, events) : period,
-    ),
     final: material.final,
     events,
-    logs: runLogsOf({ events, durationMs }, [...syslogs, ...journal.lines], ({ node, atMs }) => {
-      const hostTime = lab.machines
-        .find(({ name }) => name === node)
-        ?.wallClock.toHost(atMs, journal.runStartMs);
-      return hostTime && hostTime.hostMs - journal.runStartMs;
-    }),
     clocks: lab.machines.map((machine) => ({
       node: machine.name,
       readings: machine.wallClock.count,
@@ -107,7 +118,7 @@ export function buildRecord(material: RunMaterial): RunRecord {
     load: material.load,
     locks: material.locks,
     files: material.files,
-  });
+  };
 }
 
 /** Returns the record of a run that never began. */
@@ -154,22 +165,15 @@ function runId(startedAt: Date, spec: LabSpec, scenario: Scenario): string {
   return `${idTime(startedAt)}-${spec.stack.name}-${scenario.name}-${randomBytes(2).toString('hex')}`;
 }
 
+/** Returns the longest stall of each client in a window, without phases. */
 function measureWindow(
   window: OpenedWindow,
-  { data, spec, lab }: RunMaterial,
+  { data, spec }: RunMaterial,
   events: readonly TimelineEvent[],
-  history: readonly StateChange[],
-): Omit<Window, 'prediction'> {
+): Window {
   const { name, title, startMs, endMs, without: ignoredClient } = window;
-  const { stack, settings } = spec;
-  const inWindow = eventsDuring(events, { startMs: startMs - 1000, endMs });
-  const [firstService, ...additionalServices] = stack.services?.(settings) ?? [];
-  // The phases describe the first service, so leave out the events that only concern other services.
-  const ownSubjects = [...(firstService?.subjects ?? []), ...lab.machines.map((machine) => machine.name)];
-  const otherSubjects = additionalServices.flatMap(({ subjects = [] }) => subjects);
-  const ownEvents = inWindow.filter(
-    ({ subject }) => !subject || ownSubjects.includes(subject) || !otherSubjects.includes(subject),
-  );
+  const additionalServices = spec.stack.services?.(spec.settings).slice(1) ?? [];
+  const inWindow = eventsOfWindow(window, events);
   const stalls = data.flatMap((writer): Window['stalls'] => {
     if (writer.client === ignoredClient) return [];
     const stall = longestStall(writer.samples, writer.intervalMs, { fromMs: startMs, toMs: endMs });
@@ -180,20 +184,6 @@ function measureWindow(
   });
   const firstServiceStalls = stalls.filter(({ budget }) => budget === undefined);
   const worst = highest(firstServiceStalls, ({ seconds }) => seconds);
-  const phases =
-    worst === undefined
-      ? []
-      : explainStall(worst, {
-          events: ownEvents,
-          history,
-          governedBy: stack.waits?.(settings).governedBy ?? {},
-          markersOf: (episode) =>
-            withStaleArp(
-              markersOf(window, episode, ownEvents, (seen) => stack.phases(seen, settings)),
-              episode,
-              events,
-            ),
-        });
   return {
     name,
     title,
@@ -203,9 +193,53 @@ function measureWindow(
     ...(ignoredClient !== undefined && { without: ignoredClient }),
     worst: worst?.client ?? null,
     stallSeconds: worst?.seconds ?? null,
-    phases,
-    budget: budgetOf(window, spec, lab.accelerator === 'virtual' ? phases : undefined),
+    phases: [],
+    budget: budgetOf(window, spec, undefined),
+    prediction: null,
   };
+}
+
+/** Divides the longest stall of a window into phases. In virtual time, the phases also tighten its budget. */
+function withPhases(
+  window: Window,
+  opened: OpenedWindow,
+  { spec, lab }: RunMaterial,
+  events: readonly TimelineEvent[],
+  history: readonly StateChange[],
+): Window {
+  const { stack, settings } = spec;
+  const [firstService, ...additionalServices] = stack.services?.(settings) ?? [];
+  // The phases describe the first service, so leave out the events that only concern other services.
+  const ownSubjects = [...(firstService?.subjects ?? []), ...lab.machines.map((machine) => machine.name)];
+  const otherSubjects = additionalServices.flatMap(({ subjects = [] }) => subjects);
+  const ownEvents = eventsOfWindow(opened, events).filter(
+    ({ subject }) => !subject || ownSubjects.includes(subject) || !otherSubjects.includes(subject),
+  );
+  const worst = window.stalls.find(({ client }) => client === window.worst);
+  const phases =
+    worst === undefined
+      ? []
+      : explainStall(worst, {
+          events: ownEvents,
+          history,
+          governedBy: stack.waits?.(settings).governedBy ?? {},
+          markersOf: (episode) =>
+            withStaleArp(
+              markersOf(opened, episode, ownEvents, (seen) => stack.phases(seen, settings)),
+              episode,
+              events,
+            ),
+        });
+  return {
+    ...window,
+    phases,
+    budget: budgetOf(opened, spec, lab.accelerator === 'virtual' ? phases : undefined),
+  };
+}
+
+/** Includes the second before the window, because a stall that began just before it is counted in full. */
+function eventsOfWindow({ startMs, endMs }: OpenedWindow, events: readonly TimelineEvent[]): TimelineEvent[] {
+  return eventsDuring(events, { startMs: startMs - 1000, endMs });
 }
 
 function clientResult(

@@ -1,7 +1,8 @@
 import type { ClusterState } from '../results/state/cluster-state.ts';
+import { loopInWords } from '../results/state/loops.ts';
 import { NotRecoveredError, TimeoutError } from '../util/errors.ts';
 import { pause, waitFor, type PollResult } from '../util/wait.ts';
-import { resetsInLoop, type ClusterWatch } from './cluster-watch.ts';
+import type { ClusterWatch } from './cluster-watch.ts';
 
 /** The context that all waits of a run share. */
 export interface WaitContext {
@@ -43,8 +44,10 @@ export async function waitForCluster<T>(
   const { watch, signal, showProgress, isOnlyRunningStep, everyMs = 1000 } = waiting;
   const beganMs = watch.nowMs();
   const deadlineMs = beganMs + timeoutMs;
-  const settlesAtMs = (): number =>
-    isOnlyRunningStep() && dueMs?.() === undefined ? watch.settlesAtMs(deadlineMs) : Infinity;
+  const settlesAtMs = (): number => {
+    const mayGiveUp = dueMs?.() === undefined || watch.loop?.interruptsService === true;
+    return isOnlyRunningStep() && mayGiveUp ? watch.settlesAtMs(deadlineMs) : Infinity;
+  };
   let [polledMs, stateAtLastPoll, shown] = [0, watch.state, ''];
   const untilNextPoll = async (found: string): Promise<void> => {
     if (polledMs >= settlesAtMs()) throw abandonedWaitError(what, found, watch);
@@ -80,7 +83,7 @@ export async function waitForCluster<T>(
   return await timeoutAsNotRecovered(waitFor(what, pollOnce, { timeoutMs, signal, between: untilNextPoll }));
 }
 
-/** Returns the error for a wait that is abandoned because the cluster has stopped changing, or is in a reset loop. */
+/** Returns the error for a wait that is abandoned because the cluster has stopped changing, or repeats itself. */
 export function abandonedWaitError(
   what: string,
   found: string,
@@ -88,10 +91,8 @@ export function abandonedWaitError(
   ErrorClass = NotRecoveredError,
 ): NotRecoveredError {
   const seconds = Math.round((watch.nowMs() - watch.changedMs) / 1000);
-  const why =
-    watch.looping === undefined
-      ? `the cluster has done nothing for ${seconds} s`
-      : `${watch.looping} has reset itself ${resetsInLoop} times`;
+  const { loop } = watch;
+  const why = loop === undefined ? `the cluster has done nothing for ${seconds} s` : loopInWords(loop);
   return new ErrorClass(`stopped waiting for ${what}, because ${why}; last seen: ${found}`);
 }
 

@@ -1,15 +1,20 @@
 import type { TimelineEvent } from '../results/timeline.ts';
 import type { Waits } from '../stack.ts';
 import {
+  hasAddress,
   hasFault,
+  hasPrimary,
   initialState,
   isResyncing,
   runningServers,
   type ClusterState,
+  type ServerState,
 } from '../results/state/cluster-state.ts';
+import { isLabAction, loopInWords, rebootsServer, type Loop } from '../results/state/loops.ts';
 import { nextState } from '../results/state/next-state.ts';
 import { pause } from '../util/wait.ts';
 import type { Journal } from './journal.ts';
+import { watchForLoops } from './loop-watch.ts';
 
 /** The current state of the cluster during a run. Times are on the clock of the run. */
 export interface ClusterWatch {
@@ -18,15 +23,18 @@ export interface ClusterWatch {
   readonly changedMs: number;
   /** True if the stack declares its timers and every running server reports its events. Otherwise `state` may be wrong. */
   readonly isFullyObserved: boolean;
-  /** A server that resets itself again and again, so that the cluster never comes to rest. */
-  readonly looping: string | undefined;
+  /** What the cluster does again and again, so that it never comes to rest. */
+  readonly loop: Loop | undefined;
+  /** False if a client cannot reach the service, however often it retries. */
+  readonly mayBeServing: boolean;
   /** Returns how many times a server has booted in this run. */
   bootsOf(server: string): number;
   nowMs(): number;
   /** Returns when the preferred server may take the service back after a delay; -Infinity if there is no such delay. */
   failbackDueMs(): number;
   /**
-   * Returns when the cluster will have come to rest if nothing more happens; Infinity if it is busy, or if that is not known.
+   * Returns when the cluster will have come to rest if nothing more happens, or when nothing can end its loop any more. Infinity if
+   * it is busy, or if that is not known.
    * @param repeatsSinceMs changes after this time are treated as repeats of earlier changes, and do not restart any timer
    */
   settlesAtMs(deadlineMs?: number, repeatsSinceMs?: number): number;
@@ -36,13 +44,12 @@ export interface ClusterWatch {
 
 /** Time for the cluster to report its reaction after a timer expires. */
 const reactionMs = 10_000;
-/** A server that resets itself this many times, without a fault or command in between, is in a reset loop. */
-export const resetsInLoop = 3;
 
 export function watchCluster(
   journal: Journal,
   servers: readonly string[],
   waits: Waits | undefined,
+  failsBack = true,
 ): ClusterWatch {
   let state = initialState(servers);
   const at = { changedMs: 0, startedMs: -Infinity, failedMs: -Infinity };
@@ -50,9 +57,10 @@ export function watchCluster(
   const ofPreferred = { rejoinedMs: -Infinity, banEndsMs: -Infinity };
   const waiting = new Set<AbortController>();
   const boots: string[] = [];
-  let resets: string[] = [];
-  const looping = (): string | undefined =>
-    servers.find((server) => resets.filter((each) => each === server).length >= resetsInLoop);
+  let isAddressWatched = false;
+  const loops = watchForLoops(waits?.retryLimits, (loop) => {
+    journal.note({ source: 'lab', kind: 'repeats', text: loopInWords(loop) });
+  });
   const applyEvent = (event: TimelineEvent): void => {
     const before = state;
     // These events arrive seconds late, possibly after the node was fenced, so replay all events in order of time.
@@ -72,8 +80,9 @@ export function watchCluster(
     if (event.shows === 'barred' && event.server === nameInLog && nowMs > ofPreferred.banEndsMs + reactionMs)
       ofPreferred.banEndsMs = nowMs + afterBanMs;
     if (booted.includes(preferred)) ofPreferred.banEndsMs = -Infinity;
-    if (event.kind === 'reset-itself') resets.push(event.subject ?? '');
-    if (event.source === 'lab' && isActivity(event, servers)) resets = [];
+    if (event.kind === 'address-added') isAddressWatched = true;
+    if (isLabAction(event)) loops.forget();
+    else loops.see(event);
     for (const waiter of waiting) waiter.abort();
   };
   journal.events.forEach(applyEvent);
@@ -82,6 +91,11 @@ export function watchCluster(
     waits !== undefined &&
     Object.values(state.servers).some(({ replicas }) => Object.keys(replicas).length > 0) &&
     Object.values(state.servers).every(({ power, watched }) => power !== 'up' || watched);
+  const failbackDueMs = (): number => {
+    if (afterReturnMs !== undefined) return Math.max(at.startedMs, ofPreferred.rejoinedMs) + afterReturnMs;
+    // While a fault lasts, the resource may fail again after each ban, so there is no last failback to wait for.
+    return runningServers(state, hasFault).includes(preferred) ? -Infinity : ofPreferred.banEndsMs;
+  };
   return {
     get state() {
       return state;
@@ -92,20 +106,28 @@ export function watchCluster(
     get isFullyObserved() {
       return isFullyObserved();
     },
-    get looping() {
-      return looping();
+    get loop() {
+      return loops.loopAt(journal.nowMs());
+    },
+    get mayBeServing() {
+      // The address of a virtual machine that the cluster moves is never seen on a server.
+      const isAddressUp = !isAddressWatched || runningServers(state, hasAddress).length > 0;
+      return isAddressUp && hasPrimary(state);
     },
     bootsOf: (server) => boots.filter((each) => each === server).length,
     nowMs: () => journal.nowMs(),
-    failbackDueMs: () => {
-      if (afterReturnMs !== undefined) return Math.max(at.startedMs, ofPreferred.rejoinedMs) + afterReturnMs;
-      // While a fault lasts, the resource may fail again after each ban, so there is no last failback to wait for.
-      return runningServers(state, hasFault).includes(preferred) ? -Infinity : ofPreferred.banEndsMs;
-    },
+    failbackDueMs,
     settlesAtMs: (deadlineMs = Infinity, repeatsSinceMs = Infinity) => {
-      if (looping() !== undefined) return at.changedMs;
+      const loop = loops.loopAt(journal.nowMs());
+      if (loop !== undefined && rebootsServer(loop)) return at.changedMs;
+      if (waits === undefined || !isFullyObserved()) return Infinity;
+      if (loop !== undefined)
+        return Math.max(
+          loopIsFinalMs(state, loop, { startedMs: at.startedMs, failsBack }, waits),
+          failbackDueMs(),
+        );
       const times = { ...at, changedMs: Math.min(at.changedMs, repeatsSinceMs) };
-      return waits === undefined || !isFullyObserved() ? Infinity : restMsOf(state, times, waits, deadlineMs);
+      return restMsOf(state, times, waits, deadlineMs);
     },
     next: async (untilMs, signal) => {
       const waiter = new AbortController();
@@ -122,8 +144,9 @@ export function watchCluster(
 }
 
 /** Returns true for faults, operator commands (`order`) and cluster actions, but not for client retries or repeated warnings. */
-function isActivity({ source, kind, node = '' }: TimelineEvent, servers: readonly string[]): boolean {
-  if (source === 'lab') return kind === 'order' || kind.startsWith('fault-');
+function isActivity(event: TimelineEvent, servers: readonly string[]): boolean {
+  const { source, kind, node = '' } = event;
+  if (source === 'lab') return isLabAction(event);
   return kind !== 'log' && servers.includes(node) && (source === 'cluster' || kind.startsWith('fence'));
 }
 
@@ -147,8 +170,33 @@ function restMsOf(
   const timersMs = [
     changedMs + waits.quietMs,
     startedMs + waits.startMs,
-    ...(up.some(hasFault) ? [changedMs + waits.faultyMs] : []),
+    ...(up.some(mayHaveHangingOperation) ? [changedMs + waits.faultyMs] : []),
     ...retriesMs.map((ms) => failedMs + ms).filter((ms) => ms < deadlineMs),
   ];
   return Math.max(...timersMs) + reactionMs;
+}
+
+/** A broken fence device can only hold up fencing, and the server's state shows that. */
+function mayHaveHangingOperation({ faults, downBy }: ServerState): boolean {
+  return faults.some((name) => name !== downBy && name !== 'fence-device');
+}
+
+/** Returns when it is clear that a loop will go on: no server is about to join or to get current data, and could then take over. */
+function loopIsFinalMs(
+  { servers }: ClusterState,
+  loop: Loop,
+  { startedMs, failsBack }: { startedMs: number; failsBack: boolean },
+  waits: Waits,
+): number {
+  const all = Object.values(servers);
+  const up = all.filter(({ power }) => power === 'up');
+  // Without failback, the service stays in its loop when the other server has caught up.
+  const mayResyncHelp = up.some(isResyncing) && (failsBack || !loop.interruptsService);
+  if (all.some(({ power }) => power === 'booting') || mayResyncHelp) return Infinity;
+  const [beganMs = 0] = loop.timesMs;
+  const joinedMs = up.some(({ joining }) => joining !== null) ? startedMs + waits.startMs + reactionMs : 0;
+  if (loop.interruptsService) return Math.max(beganMs, joinedMs);
+  // The loop may have nothing to do with the service, so the usual timers must expire too.
+  const quietMs = up.some(mayHaveHangingOperation) ? Math.max(waits.quietMs, waits.faultyMs) : waits.quietMs;
+  return Math.max(beganMs + quietMs + reactionMs, joinedMs);
 }

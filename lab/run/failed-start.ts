@@ -8,11 +8,13 @@ import {
   syslogLine,
   type LogLine,
 } from '../results/log-lines.ts';
+import { loopInWords, resetsInLoop } from '../results/state/loops.ts';
+import { withResolvers } from '../util/concurrent.ts';
 import { StartError, TimeoutError, type LabError } from '../util/errors.ts';
 import { labClock } from '../util/lab-clock.ts';
 import { withoutSecrets } from '../util/secrets.ts';
 import { pause } from '../util/wait.ts';
-import { resetsInLoop } from './cluster-watch.ts';
+import { loopFinder, type LogReading } from './start-loop.ts';
 
 const statusFile = 'last-status.txt';
 const maxLines = 4;
@@ -21,8 +23,8 @@ const maxLines = 4;
 export interface StartWatch {
   /** Starts streaming the servers' logs, because a reset loses the last lines. Not called while the start goes well. */
   follow: () => void;
-  /** Rejects when the servers keep being reset. */
-  readonly rejectsOnResetLoop: Promise<never>;
+  /** Rejects when the servers keep being reset, or when the cluster repeats itself in another way. */
+  readonly rejectsOnLoop: Promise<never>;
   readonly servers: ReadonlyMap<string, { resets: number; log: string }>;
   /** The start time of the last successful command. Earlier log lines are not related to the failure. */
   lastCommandAtMs: number;
@@ -31,12 +33,14 @@ export interface StartWatch {
   stop: () => void;
 }
 
-export function watchStart(lab: Lab): StartWatch {
+export function watchStart(lab: Lab, logReading: () => LogReading): StartWatch {
   const beganMs = labClock.nowMs();
   const stopper = new AbortController();
   const { signal } = stopper;
   const servers = new Map(serversOf(lab.topology).map(({ name }) => [name, { resets: 0, log: '' }]));
-  let giveUp: (error: StartError) => void = () => undefined;
+  const { promise: rejectsOnLoop, reject: giveUp } = withResolvers<never>();
+  // A loop may be found while nothing waits for it, between two steps of the start.
+  rejectsOnLoop.catch(() => undefined);
   let resets = 0;
   const follow = async ([name, server]: [string, { resets: number; log: string }]): Promise<void> => {
     const machine = lab.machine(name);
@@ -55,10 +59,20 @@ export function watchStart(lab: Lab): StartWatch {
         await pause(1000, signal);
       }
   };
+  const lookForLoop = async (): Promise<void> => {
+    const findLoop = loopFinder(logReading());
+    for (;;) {
+      await pause(1000, signal);
+      const loop = findLoop(new Map([...servers].map(([name, { log }]) => [name, log])));
+      if (loop === undefined) continue;
+      giveUp(new StartError(`the cluster repeats itself: ${loopInWords(loop)}`, '', loop.round.subject));
+      return;
+    }
+  };
   let following: Promise<unknown> | undefined;
   return {
-    follow: () => void (following ??= Promise.allSettled([...servers].map(follow))),
-    rejectsOnResetLoop: new Promise((_, reject) => (giveUp = reject)),
+    follow: () => void (following ??= Promise.allSettled([...[...servers].map(follow), lookForLoop()])),
+    rejectsOnLoop,
     servers,
     lastCommandAtMs: -Infinity,
     async commandOnNodesMs() {
@@ -89,10 +103,12 @@ export async function withLogQuotes(
     return parseLog(node, [...new Set(own)].join('\n'));
   });
   const sinceMs = await watch.commandOnNodesMs();
-  const quotes = quotesOf(
+  const allQuotes = quotesOf(
     logged.filter(({ atMs }) => atMs >= sinceMs).sort((a, b) => a.atMs - b.atMs),
     resource,
   );
+  // The message about a loop already has its reason.
+  const quotes = allQuotes.filter((quote) => !error.message.includes(quote.replace(/^\S+ logged: /, '')));
   // Leave out syslog lines, because the relevant ones are in `quotes`.
   const own = printed.filter((text) => syslogLine(text) === undefined);
   const complaints = quotes.length > 0 ? [] : own.filter((text) => reportsTrouble({ text }));
@@ -102,7 +118,7 @@ export async function withLogQuotes(
     ...[...watch.servers].flatMap(([node, { resets }]) =>
       resets === 0 ? [] : `${node} was reset ${resets === 1 ? 'once' : `${resets} times`}.`,
     ),
-    ...(quotes.length === 0 ? ['lab found no errors in the server logs from that time.'] : quotes),
+    ...(allQuotes.length === 0 ? ['lab found no errors in the server logs from that time.'] : quotes),
     ...(files.has(statusFile) ? [`The full output is in ${statusFile}, beside the logs.`] : []),
   ];
   return new StartError([error.message, ...lines].join('\n  '));

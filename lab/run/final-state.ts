@@ -5,7 +5,7 @@ import { problemsOf } from '../results/health.ts';
 import type { FinalState, RunRecord } from '../results/record.ts';
 import { shellQuote } from '../util/shell-quote.ts';
 import type { PollResult } from '../util/wait.ts';
-import type { ReadBackResult } from '../stack.ts';
+import type { Health, ReadBackResult } from '../stack.ts';
 import { waitForCluster, type WaitContext } from './cluster-waits.ts';
 import { isRedundant } from '../results/state/cluster-state.ts';
 import type { Journal } from './journal.ts';
@@ -34,23 +34,26 @@ type FinalParts = Pick<FinalState, 'expectedActive' | 'replicas'> & {
   waiting: WaitContext;
 };
 
-/** Reads the cluster's final state. First gives it time to become healthy, unless it has replicas that could not be compared. */
+/**
+ * Reads the cluster's final state. First gives it time to become healthy, unless that takes an operator, or the
+ * replicas could not be compared.
+ */
 export async function gatherFinalState(
   { stack, settings }: Pick<LabSpec, 'stack' | 'settings'>,
   lab: Lab,
   { expectedActive, replicas, journal, waiting }: FinalParts,
 ): Promise<FinalState> {
-  const check = (): Promise<FinalState['health']> =>
+  const check = (): Promise<Health> =>
     stack.health(lab, settings, { thorough: true, signal: waiting.signal });
   let health = await check();
   const firstProblems = problemsOf(health);
   let polls = 0;
   const poll = async (): Promise<PollResult<undefined>> => {
     if (polls++ > 0) health = await check();
-    const problems = problemsOf(health);
-    return problems.length === 0
-      ? { done: true, value: undefined }
-      : { done: false, state: problems.join('; ') };
+    const mayImprove = health.some(({ ok, needsOperator }) => !ok && needsOperator !== true);
+    return mayImprove
+      ? { done: false, state: problemsOf(health).join('; ') }
+      : { done: true, value: undefined };
   };
   const awaited = {
     what: 'a healthy cluster',
@@ -66,7 +69,8 @@ export async function gatherFinalState(
       kind: 'whole-again',
       text: `healthy after a delay; until then: ${firstProblems.join('; ')}`,
     });
-  return { active: await stack.active(lab), expectedActive, health, replicas };
+  const conditions = health.map(({ needsOperator: _, ...condition }) => condition);
+  return { active: await stack.active(lab), expectedActive, health: conditions, replicas };
 }
 
 /** Runs `command` on each node, and parses its `name version` lines. A node that does not answer gets an empty table. */
@@ -89,7 +93,11 @@ export async function readVersions(lab: Lab, command: string): Promise<RunRecord
 const keptBytes = 2_000_000;
 
 /** Returns console output and log files of every node. The keys are paths below the folder of the run. */
-export async function collectLogs(lab: Lab, paths: readonly string[]): Promise<Map<string, string>> {
+export async function collectLogs(
+  lab: Lab,
+  paths: readonly string[],
+  { hurry = false } = {},
+): Promise<Map<string, string>> {
   const files = new Map<string, string>();
   // Read the consoles (files on the host) first, so that host I/O timing cannot change the order in which the guests are queried.
   for (const machine of lab.machines)
@@ -101,7 +109,7 @@ export async function collectLogs(lab: Lab, paths: readonly string[]): Promise<M
         try {
           const { stdout } = await machine.exec(
             `[ ! -r ${shellQuote(path)} ] || tail -c ${keptBytes} ${shellQuote(path)}`,
-            { timeoutMs: 30_000 },
+            { timeoutMs: hurry ? 5000 : 30_000 },
           );
           if (stdout !== '') files.set(name, stdout);
         } catch (error) {

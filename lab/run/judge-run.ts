@@ -5,6 +5,7 @@ import { locksKept } from '../checks/locks-kept.ts';
 import { noAcknowledgedWriteLost } from '../checks/no-acknowledged-write-lost.ts';
 import { noFailedOperation } from '../checks/no-failed-operation.ts';
 import { noKernelCrash } from '../checks/no-kernel-crash.ts';
+import { serviceReturns } from '../checks/service-returns.ts';
 import { serviceStays } from '../checks/service-stays.ts';
 import { stallWhenOwed } from '../checks/stall-when-owed.ts';
 import { stallWithinBudget } from '../checks/stall-within-budget.ts';
@@ -16,6 +17,8 @@ import { replicasIdentical } from '../checks/replicas-identical.ts';
 import { cameToRest } from '../checks/came-to-rest.ts';
 
 const stallChecks = [stallWithinBudget, stallWhenOwed];
+/** If one of these fails, `service-returns` would only report the same outage again. */
+const outageChecks = [stallWithinBudget.name, 'served-when-owed'];
 const commonChecks = [noAcknowledgedWriteLost, noFailedOperation, locksKept];
 
 /**
@@ -49,11 +52,15 @@ export function judgeRun(
   // List these two checks only if they find something. Older records lack the events they need, so a pass would mislead.
   const crash = judgeAlso([noKernelCrash]).filter(({ verdict }) => verdict === 'fail');
   const notAtRest = judgeAlso([cameToRest]).filter(({ verdict }) => verdict !== 'pass');
+  const isOutageReported = own.some(({ name, verdict }) => verdict === 'fail' && outageChecks.includes(name));
+  const notReturned = isOutageReported
+    ? []
+    : judgeAlso([serviceReturns]).filter(({ verdict }) => verdict !== 'pass');
   const inapplicable = [
     ...(record.twin?.writes === false ? [noAcknowledgedWriteLost] : []),
     ...(lacksReplicas(record.twin) ? [replicasIdentical] : []),
   ];
-  const runResults = [...crash, ...own, ...others, ...notAtRest, ...extraResults].filter(
+  const runResults = [...crash, ...own, ...notReturned, ...others, ...notAtRest, ...extraResults].filter(
     (each) => !isNamedIn(inapplicable, each),
   );
   // If a wait ran out, the remaining steps were skipped. Such a run must not pass, even if the cluster recovered later.

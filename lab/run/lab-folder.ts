@@ -53,6 +53,7 @@ export function labDirectory(home: string, name: string): string {
   return join(home, name);
 }
 
+const unfinishedFile = 'unfinished.json';
 const failedSuffix = '.failed';
 
 /** Returns the folder for the logs of a lab that did not come up. Its name cannot clash with a lab's name. */
@@ -104,13 +105,37 @@ export async function readLabs(
 }
 
 /** Reads lab.json. Returns undefined if provisioning never finished, or if the file is unreadable or belongs to another lab. */
-export async function readLabJson(directory: string): Promise<LabDescription | undefined> {
-  const description = await readJson(join(directory, 'lab.json'), LabDescription);
+export function readLabJson(directory: string): Promise<LabDescription | undefined> {
+  return readDescription(directory, 'lab.json');
+}
+
+/** Reads the description of a lab whose first start is under way, or has failed. */
+export function readUnfinishedJson(directory: string): Promise<LabDescription | undefined> {
+  return readDescription(directory, unfinishedFile);
+}
+
+/** Returns the file from which the description of a lab comes. */
+export function descriptionFile(directory: string): string {
+  const finished = join(directory, 'lab.json');
+  return existsSync(finished) ? finished : join(directory, unfinishedFile);
+}
+
+async function readDescription(directory: string, file: string): Promise<LabDescription | undefined> {
+  const description = await readJson(join(directory, file), LabDescription);
   return description?.name === basename(resolve(directory)) ? description : undefined;
 }
 
 export async function writeLabJson(directory: string, description: LabDescription): Promise<void> {
-  const file = join(directory, 'lab.json');
+  await writeDescription(join(directory, 'lab.json'), description);
+  await rm(join(directory, unfinishedFile), { force: true });
+}
+
+/** Describes a lab that is about to be provisioned, so that `lab ssh` and `lab logs` can reach it if its start hangs or fails. */
+export async function writeUnfinishedJson(directory: string, description: LabDescription): Promise<void> {
+  await writeDescription(join(directory, unfinishedFile), description);
+}
+
+async function writeDescription(file: string, description: LabDescription): Promise<void> {
   await writeFile(`${file}.new`, `${JSON.stringify(description, null, 2)}\n`);
   await rename(`${file}.new`, file);
 }

@@ -2,7 +2,14 @@ import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Fault } from '../fault.ts';
-import { failedLogsDirectory, labDirectory, markDirty, readLabJson, withLock } from './lab-folder.ts';
+import {
+  failedLogsDirectory,
+  labDirectory,
+  markDirty,
+  readLabJson,
+  readUnfinishedJson,
+  withLock,
+} from './lab-folder.ts';
 import type { Progress } from '../util/progress.ts';
 import type { Lab, Provider } from '../provider.ts';
 import { injectManually, ensureSupported, type ManualFaultOptions } from './manual-fault.ts';
@@ -11,13 +18,12 @@ import { letSettle } from './settle.ts';
 import { bringUp, labRequestOf } from './up.ts';
 import { shellQuote } from '../util/shell-quote.ts';
 import { InfrastructureError, UsageError } from '../util/errors.ts';
-import { writeFiles } from '../util/files.ts';
 
 const directoryOf = ({ home, name }: LabSpec): string => labDirectory(home, name);
 
 /**
- * Returns a healthy lab. `fresh` provisions it again even if it exists. A lab that cannot be provisioned is removed, unless Vagrant can
- * resume it. Its logs are kept until a later `up` succeeds or the lab is purged.
+ * Returns a healthy lab. `fresh` provisions it again even if it exists. If the cluster does not start, its machines keep running, so that
+ * the user can look at them.
  */
 export async function up(
   spec: LabSpec,
@@ -25,29 +31,19 @@ export async function up(
   signal: AbortSignal,
   { fresh = false }: { fresh?: boolean } = {},
 ): Promise<UpOutcome> {
-  const logs = failedLogsDirectory(spec.home, spec.name);
-  return await withLock(directoryOf(spec), 'bringing it up', async () => {
-    const outcome = await bringUp(spec, progress, signal, {
-      fresh,
-      onFailedLogs: async (files) => {
-        await rm(logs, { recursive: true, force: true });
-        await writeFiles(logs, files);
-        progress.note(`the logs of its nodes are in ${logs}`);
-      },
-    });
-    await rm(logs, { recursive: true, force: true });
-    return outcome;
-  });
+  return await withLock(directoryOf(spec), 'bringing it up', () =>
+    bringUp(spec, progress, signal, { fresh, keepsFailedStart: true }),
+  );
 }
 
 /**
- * Attaches to a running lab, even if it is not healthy or some of its machines are off.
+ * Attaches to a running lab, even if it is unfinished or not healthy, or if some of its machines are off.
  * @throws UsageError if there is no such lab, InfrastructureError if it is not running
  */
 export async function attach(spec: LabSpec, signal: AbortSignal): Promise<Lab & Disposable> {
   const nameOption = spec.name === spec.stack.name ? '' : ` --name ${spec.name}`;
   const hint = `start it with: lab up ${shellQuote(spec.ownStack?.file ?? spec.stack.name)}${nameOption}`;
-  const stored = await readLabJson(directoryOf(spec));
+  const stored = (await readLabJson(directoryOf(spec))) ?? (await readUnfinishedJson(directoryOf(spec)));
   if (stored === undefined) throw new UsageError(`there is no lab '${spec.name}'`, hint);
   const lab = await spec.provider.attach(labRequestOf(spec), signal, { evenBroken: true });
   if (lab === undefined) throw new InfrastructureError(`lab '${spec.name}' is not running`, hint);

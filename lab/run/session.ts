@@ -25,16 +25,18 @@ interface SessionParts {
 }
 
 /** What runs in the background of a scenario: monitors, packet captures, a client with a file lock, and the writers. */
-interface Session {
+export interface Session {
   /** Starts everything, and returns what `openStage` needs to build the scenario's API. */
-  start(
-    signal: AbortSignal,
-  ): Promise<Pick<FaultParts, 'observers' | 'writers'> & { applications: Applications }>;
+  start(signal: AbortSignal): Promise<RunningSession>;
   /** Waits until the clients have found out whether the file lock survived. */
   checkLock(timeoutMs: number, signal: AbortSignal): Promise<void>;
-  stopWriters(): Promise<readonly WriterData[]>;
+  stopWriters(options: { hurry: boolean }): Promise<readonly WriterData[]>;
   /** Stops whatever was started, even if `start` failed halfway. */
   close(options: { hurry: boolean }): Promise<SessionResult>;
+}
+
+export interface RunningSession extends Pick<FaultParts, 'observers' | 'writers'> {
+  applications: Applications;
 }
 
 interface SessionResult extends Pick<RunRecord, 'load' | 'locks' | 'applications'> {
@@ -73,15 +75,15 @@ export function newSession(parts: SessionParts): Session {
       await lock?.conclude({ timeoutMs, signal });
     },
 
-    stopWriters: async () => {
+    stopWriters: async (options) => {
       ensureRunning(writers);
-      data = await together(writers.map((writer) => () => writer.stop()));
+      data = await together(writers.map((writer) => () => writer.stop(options)));
       return data;
     },
 
     close: async ({ hurry }) => {
       const results = await applications.stop();
-      data ??= await salvage(writers);
+      data ??= await salvage(writers, hurry);
       const locks = (await lock?.stop()) ?? null;
       const load = (await watchdogs?.stop()) ?? null;
       await observers?.stop({ hurry });
@@ -106,8 +108,8 @@ function combineObservers(observers: Observers, watchdogs: Watchdogs | undefined
 }
 
 /** Stops the writers of a run that broke, and returns the data of those that still answer. */
-async function salvage(writers: readonly RunningWriter[]): Promise<WriterData[]> {
-  const stopped = await Promise.allSettled(writers.map((writer) => writer.stop()));
+async function salvage(writers: readonly RunningWriter[], hurry: boolean): Promise<WriterData[]> {
+  const stopped = await Promise.allSettled(writers.map((writer) => writer.stop({ hurry })));
   return stopped.flatMap((result) => (result.status === 'fulfilled' ? [result.value] : []));
 }
 

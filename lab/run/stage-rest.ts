@@ -20,8 +20,9 @@ function isHealthy(state: ClusterState): boolean {
   return isIdle && isRedundant(state) && runningServers(state, isActive).length === 1;
 }
 
-/** Returns true if the service is stopping, starting, or down but may still return. Starting DRBD on the standby does not count. */
+/** Returns true if the service is stopping, starting, in a loop, or down but may still return. Starting DRBD on the standby does not count. */
 export function isMoving({ watch }: WaitContext): boolean {
+  if (watch.loop !== undefined) return true;
   const active = runningServers(watch.state, isActive);
   // heartbeat does not log the end of its scripts, so 'takeover' can stay in `busy` after the service is up. Ignore such a server.
   // A takeover that is still running is caught by `active.length === 0`.
@@ -49,7 +50,7 @@ export function wasReleasedAfter(ms: number, events: readonly TimelineEvent[]): 
 /**
  * Waits until the cluster stops changing. If a reboot has cleared a fault, records that fault as healed. While a link is
  * flapping, the state never stops changing, so only a state that was not seen before counts as a change.
- * @returns false if the cluster was still changing at the timeout
+ * @returns false if the cluster repeats itself, or was still changing at the timeout
  */
 export async function untilRest(
   { watch, signal }: WaitContext,
@@ -73,10 +74,12 @@ export async function untilRest(
     if (isFlapping && !seenStates.has(state)) lastNewStateMs = watch.nowMs();
     seenStates.add(state);
     const ignoreChangesAfterMs = isFlapping ? lastNewStateMs : Infinity;
-    const settlesAtMs = isHealthy(watch.state)
-      ? Math.max(watch.changedMs, watch.failbackDueMs()) + healthyForMs
-      : watch.settlesAtMs(deadlineMs, ignoreChangesAfterMs);
-    if (watch.nowMs() >= settlesAtMs) return true;
+    const isLooping = watch.loop !== undefined;
+    const settlesAtMs =
+      isHealthy(watch.state) && !isLooping
+        ? Math.max(watch.changedMs, watch.failbackDueMs()) + healthyForMs
+        : watch.settlesAtMs(deadlineMs, ignoreChangesAfterMs);
+    if (watch.nowMs() >= settlesAtMs) return !isLooping;
     // Not every cluster manager logs the end of each action, so count the cluster as at rest if nothing changed for half the timeout.
     if (watch.nowMs() >= deadlineMs) return watch.changedMs < deadlineMs - timeoutMs / 2;
     await watch.next(Math.min(settlesAtMs, deadlineMs), signal);

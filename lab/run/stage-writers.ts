@@ -1,7 +1,7 @@
 import type { RunningWriter } from '../probe.ts';
 import type { Stage } from '../scenario.ts';
 import type { Timeouts } from '../stack.ts';
-import { isPrimary, serversInWords, runningServers } from '../results/state/cluster-state.ts';
+import { serversInWords } from '../results/state/cluster-state.ts';
 import { ClientsBlockedError, UsageError } from '../util/errors.ts';
 import { pause } from '../util/wait.ts';
 import { abandonedWaitError, timeoutAsNotRecovered, type WaitContext } from './cluster-waits.ts';
@@ -28,17 +28,27 @@ export function stageWriters(
   const waitOptions = (timeoutMs: number): WriterWaitOptions => {
     const deadlineMs = watch.nowMs() + timeoutMs;
     let lastShown = '';
+    const giveUpAfter = (clientRetryMs: number, awaited: string, found: string): void => {
+      if (isOnlyRunningStep() && watch.nowMs() >= watch.settlesAtMs(deadlineMs) + clientRetryMs)
+        throw abandonedWaitError(
+          awaited,
+          `${found}; ${serversInWords(watch.state)}`,
+          watch,
+          ClientsBlockedError,
+        );
+    };
     const whileBlocked = (awaited: string, found: string): void => {
       const servers = serversInWords(watch.state);
       if (watch.isFullyObserved && servers !== lastShown && watch.nowMs() - watch.changedMs > 5000)
         showProgress(`clients are blocked; now: ${(lastShown = servers)}`);
-      // If a server is primary, a client's next retry may still succeed, so wait longer. `takeoverMs` is three times the stall budget.
-      const clientRetryMs =
-        runningServers(watch.state, isPrimary).length === 0 ? 0 : Math.max(slowestClientMs, takeoverMs / 3);
-      if (isOnlyRunningStep() && watch.nowMs() >= watch.settlesAtMs(deadlineMs) + clientRetryMs)
-        throw abandonedWaitError(awaited, `${found}; ${servers}`, watch, ClientsBlockedError);
+      // If the service may be up, a client's next retry may still succeed, so wait longer. `takeoverMs` is three times the stall budget.
+      giveUpAfter(watch.mayBeServing ? Math.max(slowestClientMs, takeoverMs / 3) : 0, awaited, found);
     };
-    return { timeoutMs, signal, whileBlocked };
+    // A few writes may get through between two restarts of the service. They are not worth waiting for.
+    const whileWaiting = (awaited: string, found: string): void => {
+      if (watch.loop?.interruptsService === true) giveUpAfter(0, awaited, found);
+    };
+    return { timeoutMs, signal, whileBlocked, whileWaiting };
   };
   return {
     clients: writers.map(({ client }) => client),

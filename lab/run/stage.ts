@@ -55,12 +55,15 @@ export function openStage(parts: StageParts): OpenStage {
   const log = stageLog(journal, progress, signal);
   const servers = serversOf(lab.topology).map(({ name }) => name);
   const waiting: WaitContext = {
-    watch: watchCluster(journal, servers, stack.waits?.(settings)),
+    watch: watchCluster(journal, servers, stack.waits?.(settings), stack.failsBack(settings)),
     signal,
     showProgress: progress.note.bind(progress),
     isOnlyRunningStep: () => log.running() <= 1,
   };
   const { watch } = waiting;
+  journal.listen(({ kind, text }) => {
+    if (kind === 'repeats') progress.note(`the cluster repeats itself: ${text}`);
+  });
   const { until, forget } = stageUntil(journal, waiting, log, timeouts.failbackMs);
   /** Wraps an action, so that the next `stage.until` ignores the events from before that action. */
   const afterForgettingEvents =
@@ -177,10 +180,11 @@ export function openStage(parts: StageParts): OpenStage {
     log.step('wait until the service has stopped moving', async () => {
       if (await untilRest(waiting, timeouts.failbackMs, noteEndedFaults)) return true;
       const seconds = Math.round(timeouts.failbackMs / 1000);
-      log.note(
-        `the cluster was still changing ${seconds} s after the scenario, so its final state was not judged`,
-        'never-at-rest',
-      );
+      const text =
+        watch.loop === undefined
+          ? `the cluster was still changing ${seconds} s after the scenario, so its final state was not judged`
+          : 'the cluster was still repeating itself after the scenario, so its final state was not judged';
+      log.note(text, 'never-at-rest');
       return false;
     });
   return { stage, result, waiting, healAll, noteEndedFaults, finishMove };

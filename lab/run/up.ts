@@ -1,16 +1,19 @@
+import { rm } from 'node:fs/promises';
 import { buildSettingsOf, platformOf } from '../stack/application-settings.ts';
 import { ensureProviderSupports } from '../stack/provider-support.ts';
 import { fenceAgentPath } from '../machines/fabric/fencing.ts';
 import type { Plan } from '../stack/plans/plan.ts';
-import { hostClock } from '../util/lab-clock.ts';
+import { hostClock, labClock } from '../util/lab-clock.ts';
 import { HostError, LabError, InfrastructureError, messageOf } from '../util/errors.ts';
 import {
+  failedLogsDirectory,
   isDirty,
   labDirectory,
   markClean,
   readLabJson,
   removeLabJson,
   writeLabJson,
+  writeUnfinishedJson,
   type LabDescription,
 } from './lab-folder.ts';
 import type { Progress } from '../util/progress.ts';
@@ -22,8 +25,9 @@ import { shortHash } from '../util/short-hash.ts';
 import { waitFor } from '../util/wait.ts';
 import { withLogQuotes, watchStart, type StartWatch } from './failed-start.ts';
 import { collectLogs } from './final-state.ts';
-import { applyPlan, secretsOf } from './apply-plan.ts';
 import { tryRestore } from './restore.ts';
+import { applyPlan, secretsOf, usualWaitMs } from './apply-plan.ts';
+import { writeFiles } from '../util/files.ts';
 import type { LabSpec, UpOutcome } from './spec.ts';
 import { sameSettings } from '../results/night.ts';
 
@@ -36,6 +40,8 @@ interface UpOptions {
   fresh?: boolean;
   /** Restores the lab from its snapshot, even if it is running and healthy. */
   pristine?: boolean;
+  /** Leaves the machines running if the cluster cannot be provisioned. */
+  keepsFailedStart?: boolean;
   /** Called with the console output and log files of a lab that did not become healthy. */
   onFailedLogs?: (files: ReadonlyMap<string, string>) => Promise<void> | void;
 }
@@ -44,6 +50,7 @@ interface Startup {
   spec: LabSpec;
   progress: Progress;
   signal: AbortSignal;
+  keepsFailedStart: boolean;
   onFailedLogs: UpOptions['onFailedLogs'];
 }
 
@@ -64,11 +71,11 @@ export async function bringUp(
   spec: LabSpec,
   progress: Progress,
   signal: AbortSignal,
-  { fresh = false, pristine = false, onFailedLogs }: UpOptions = {},
+  { fresh = false, pristine = false, keepsFailedStart = false, onFailedLogs }: UpOptions = {},
 ): Promise<UpOutcome> {
   const { provider, stack, settings } = spec;
   ensureProviderSupports(provider, stack, settings);
-  const startup = { spec, progress, signal, onFailedLogs };
+  const startup = { spec, progress, signal, keepsFailedStart, onFailedLogs };
   const startedMs = hostClock.nowMs();
   const directory = labDirectory(spec.home, spec.name);
   const outcome = (lab: Lab, how: UpOutcome['how'], health: Health): UpOutcome => ({
@@ -130,6 +137,7 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
   if ((await readLabJson(directory)) !== undefined)
     await spec.provider.prepareReplacement?.(labRequestOf(spec), progress, signal);
   await removeLabJson(directory);
+  await writeUnfinishedJson(directory, descriptionOf(spec, null));
   let opened: Lab | undefined;
   let watch: StartWatch | undefined;
   try {
@@ -141,16 +149,16 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
     const lab = (opened = await spec.provider.up({ ...labRequestOf(spec), fences }, progress, signal));
     // Rebuild the plan: virtual time uses fixed passwords, and we only know after `up` whether the lab runs in virtual time.
     const plan = planOf();
-    const startWatch = (watch = watchStart(lab));
+    const startWatch = (watch = watchStartOf(spec, lab));
     await progress.step(
       `provision ${spec.stack.name}`,
       (inner) =>
-        unlessBroken(Promise.race([lab.broken, startWatch.rejectsOnResetLoop]), signal, (workSignal) =>
+        unlessBroken(Promise.race([lab.broken, startWatch.rejectsOnLoop]), signal, (workSignal) =>
           applyPlan(lab, plan, inner, workSignal, startWatch),
         ),
       'provision', // The id by which time estimates recognise this step.
     );
-    const health = await untilHealthy(startup, lab, { thorough: true });
+    const health = await untilHealthy(startup, lab, { thorough: true, watch: startWatch });
     startWatch.stop();
     // The first fault may come within seconds. A node that loses power would lose what was just installed, so sync now.
     await Promise.all(
@@ -158,26 +166,19 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
     );
     const hasSnapshots = spec.provider.capabilities.has('snapshot');
     if (hasSnapshots) await lab.snapshot(healthySnapshot, progress, signal);
-    await writeLabJson(directory, {
-      schema: 1,
-      name: spec.name,
-      stack: spec.stack.name,
-      ...(spec.ownStack === undefined ? {} : { ownStack: spec.ownStack }),
-      builtFrom: buildHash(spec),
-      edition: spec.edition,
-      provider: spec.provider.name,
-      settings: buildSettingsOf(spec.settings),
-      createdAt: new Date().toISOString(),
-      snapshot: hasSnapshots ? healthySnapshot : null,
-    });
+    await writeLabJson(directory, descriptionOf(spec, hasSnapshots ? healthySnapshot : null));
+    await rm(failedLogsDirectory(spec.home, spec.name), { recursive: true, force: true });
     await markClean(directory);
     return { lab, health };
   } catch (error) {
     const failure = opened && (await withLogs(startup, opened, error, watch));
     watch?.stop();
     opened?.close();
-    // Keep the machines only if the provider failed to start them and its next `up` can resume. A partly provisioned lab is useless.
-    if (opened !== undefined || !spec.provider.resumesUp)
+    const isKept =
+      opened === undefined
+        ? spec.provider.resumesUp // The provider failed to start the machines, and its next `up` can go on from there.
+        : startup.keepsFailedStart && error instanceof InfrastructureError && !signal.aborted;
+    if (!isKept)
       await spec.provider.destroy(spec.name, { purge: true }).catch((destroyError: unknown) => {
         progress.note(`cannot remove the unfinished lab: ${messageOf(destroyError)}`);
       });
@@ -185,19 +186,48 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
   }
 }
 
-/** Saves the logs of a lab that did not become healthy, and returns the error with the relevant log lines added. */
+function descriptionOf(spec: LabSpec, snapshot: string | null): LabDescription {
+  return {
+    schema: 1,
+    name: spec.name,
+    stack: spec.stack.name,
+    ...(spec.ownStack === undefined ? {} : { ownStack: spec.ownStack }),
+    builtFrom: buildHash(spec),
+    edition: spec.edition,
+    provider: spec.provider.name,
+    settings: buildSettingsOf(spec.settings),
+    createdAt: new Date().toISOString(),
+    snapshot,
+  };
+}
+
+function watchStartOf({ stack, settings }: LabSpec, lab: Lab): StartWatch {
+  return watchStart(lab, () => ({
+    monitors: stack.monitors(lab, settings),
+    retryLimits: stack.waits?.(settings).retryLimits,
+  }));
+}
+
+/**
+ * Saves the logs of a lab whose start failed or was interrupted, and returns the error with the relevant log lines added. The logs are
+ * kept until the lab is provisioned or purged.
+ */
 async function withLogs(
   { spec, progress, signal, onFailedLogs }: Startup,
   lab: Lab,
   error: unknown,
-  watch = watchStart(lab),
+  watch = watchStartOf(spec, lab),
 ): Promise<unknown> {
-  if (!(error instanceof LabError) || signal.aborted) return error;
+  if (!(error instanceof LabError)) return error;
   let failure = error;
   try {
-    const files = await collectLogs(lab, spec.stack.logFiles);
-    failure = await withLogQuotes(error, files, watch);
+    const files = await collectLogs(lab, spec.stack.logFiles, { hurry: signal.aborted });
+    if (!signal.aborted) failure = await withLogQuotes(error, files, watch);
     await onFailedLogs?.(files);
+    const folder = failedLogsDirectory(spec.home, spec.name);
+    await rm(folder, { recursive: true, force: true });
+    await writeFiles(folder, files);
+    progress.note(`the logs of its nodes are in ${folder}`);
   } catch (logError) {
     progress.note(`cannot save its logs: ${messageOf(logError)}`);
   }
@@ -208,12 +238,14 @@ async function withLogs(
 async function untilHealthy(
   { spec: { stack, settings }, progress, signal }: Startup,
   lab: Lab,
-  { thorough }: { thorough: boolean },
+  { thorough, watch }: { thorough: boolean; watch?: StartWatch },
 ): Promise<Health> {
+  const beganMs = labClock.nowMs();
   const wait = (inner: AbortSignal): Promise<Health> =>
     waitFor(
       `${stack.name} to be healthy`,
       async () => {
+        if (labClock.nowMs() - beganMs > usualWaitMs) watch?.follow();
         const health = await stack.health(lab, settings, { thorough, isStarting: true, signal: inner });
         return health.every((condition) => condition.ok)
           ? { done: true, value: health }
@@ -221,7 +253,8 @@ async function untilHealthy(
       },
       { timeoutMs: healthTimeoutMs, everyMs: 500, signal: inner },
     );
-  return await progress.step('wait until it is healthy', () => unlessBroken(lab.broken, signal, wait));
+  const failures = watch === undefined ? lab.broken : Promise.race([lab.broken, watch.rejectsOnLoop]);
+  return await progress.step('wait until it is healthy', () => unlessBroken(failures, signal, wait));
 }
 
 /** Returns a hash that changes if an update of `lab`, or an edit of the user's stack, would build a different cluster. */

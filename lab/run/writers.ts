@@ -21,6 +21,8 @@ export interface WriterWaitOptions {
   timeoutMs: number;
   /** Called repeatedly while the writers are blocked. It may throw to end the wait early. */
   whileBlocked?: (awaited: string, found: string) => void;
+  /** Like `whileBlocked`, but also called while the writers make progress. */
+  whileWaiting?: (awaited: string, found: string) => void;
   signal: AbortSignal;
 }
 
@@ -111,7 +113,7 @@ function lateness({ behindMs }: RunningWriter, toleranceMs: number): string | un
 async function waitForAll(
   writers: readonly RunningWriter[],
   awaited: string,
-  { timeoutMs, signal, whileBlocked }: WriterWaitOptions,
+  { timeoutMs, signal, whileBlocked, whileWaiting }: WriterWaitOptions,
   whyNotDone: (writer: RunningWriter) => string | undefined,
 ): Promise<void> {
   const waitedFor = new Map<RunningWriter, string>();
@@ -129,6 +131,7 @@ async function waitForAll(
     writers.map((writer) => (waitedFor.has(writer) ? writer.acknowledged : '')).join();
   let [lastProgress, lastProgressMs] = [progress(), labClock.nowMs()];
   const between = async (found: string): Promise<void> => {
+    whileWaiting?.(awaited, found);
     if (progress() !== lastProgress) [lastProgress, lastProgressMs] = [progress(), labClock.nowMs()];
     else if (labClock.nowMs() - lastProgressMs >= blockedMs) whileBlocked?.(awaited, found);
     await pause(100, signal);

@@ -1,3 +1,4 @@
+import { withStallsUntilRepair } from '../../lab/results/final-repair.ts';
 import { digestOf } from '../../lab/results/digest.ts';
 import { withImplied } from '../../lab/results/implied-settings.ts';
 import type { RunRecord, Window } from '../../lab/results/record.ts';
@@ -78,7 +79,11 @@ export function compareRuns(a: ComparedRun, b: ComparedRun): RunComparison {
         broken === null ? [] : [`infrastructure failure in ${id}: ${broken}`],
       ),
     ],
-    windows: windowsOf(a.record.windows, b.record.windows, comparable),
+    windows: windowsOf(
+      withStallsUntilRepair(a.record).windows,
+      withStallsUntilRepair(b.record).windows,
+      comparable,
+    ),
     errors: errorsOf(a.summary.errors, b.summary.errors),
     settings: differing(withImplied(a.summary.settings), withImplied(b.summary.settings)),
     versions: differing(flatVersions(versionsOfRun(a.record)), flatVersions(versionsOfRun(b.record))),

@@ -4,6 +4,7 @@ import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { isSurprising } from '../run/explain/prediction.ts';
 import { distributionOf, type Distribution } from '../../lab/util/statistics.ts';
 import { countVerdicts, shownVerdict, isStallUnfinished } from '../run/verdict.ts';
+import { withStallsUntilRepair } from '../../lab/results/final-repair.ts';
 import { windowsOfAllServices } from '../../lab/results/service-windows.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 
@@ -51,7 +52,7 @@ function summaryOf(records: readonly [RunRecord, ...RunRecord[]], hostClass: str
   // A run that broke before its machines started has the accelerator 'none', so prefer another run.
   const first = records.find((record) => record.accelerator !== 'none') ?? records[0];
   const judged = records.filter((record) => shownVerdict(record) !== 'unknown');
-  const windows = judged.flatMap(windowsOfAllServices);
+  const windows = judged.map(withStallsUntilRepair).flatMap(windowsOfAllServices);
   return {
     stack: first.stack,
     edition: first.edition,

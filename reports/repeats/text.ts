@@ -60,7 +60,9 @@ function windowLines(window: WindowSummary, width: number, paint: Paint): string
   const notes = [
     ...(open === 0
       ? []
-      : [`${counted(open, 'stall')} had not ended when the run did, and would have been longer`]),
+      : [
+          `${counted(open, 'stall')} had not ended when the run did or when lab stepped in, and would have been longer`,
+        ]),
     ...(surprising === 0 ? [] : [`${counted(surprising, 'run')} outside the prediction`]),
     ...(stallSeconds.count === 1 ? ['Only one run: use --repeat to see the spread.'] : []),
   ].flatMap((note) => wrap(note, width));

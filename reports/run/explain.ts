@@ -3,6 +3,7 @@ import { timeoOf } from '../../lab/results/tuning.ts';
 import { longestLockWait } from '../../lab/results/lock-wait.ts';
 import type { RunRecord, Window } from '../../lab/results/record.ts';
 import { confirmedFindings, splitBrainAdvice, type ConfirmedFinding } from './findings.ts';
+import { includesRepairSentence } from './repair-sentences.ts';
 import { rowsOf, storiesOf, type Story } from './story.ts';
 import { outagesOf } from '../../lab/results/state/story/outages.ts';
 import {
@@ -128,7 +129,7 @@ function explainWindow(window: Window, record: RunRecord): ExplainedWindow {
     stallSeconds: window.stallSeconds,
     beganAfterSeconds:
       stall === undefined ? null : Math.max(0, Math.round(stall.startMs - window.startMs)) / 1000,
-    lead: longestStallSentence(window, stall),
+    lead: `${longestStallSentence(window, stall)} ${includesRepairSentence(window, record)}`.trim(),
     parts: partsOf(window, record),
     faults: rowsOf(outage?.story ?? [], outage?.startMs ?? 0).map(({ at, event }) => ({
       afterSeconds: at,

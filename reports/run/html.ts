@@ -1,3 +1,4 @@
+import { withStallsUntilRepair } from '../../lab/results/final-repair.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 import { h, raw, type Html } from '../shared/html.ts';
 import * as facts from './html/facts.ts';
@@ -24,7 +25,7 @@ export function renderHtml(record: RunRecord): string {
 ${storySection(record)}${latencySection(record)}
 ${changeSection(record)}
 ${stallSections(record)}
-${facts.standInSection(record)}${facts.clientSection(record)}
+${facts.standInSection(record)}${facts.clientSection(withStallsUntilRepair(record))}
 ${holderSection(record)}
 ${facts.eventSection(record)}
 ${facts.checkSection(record)}

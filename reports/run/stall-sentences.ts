@@ -1,8 +1,10 @@
 import { highest, sum } from '../../lab/results/figures.ts';
+import { secondsUntilRepair } from '../../lab/results/final-repair.ts';
 import { isClientPhase, phaseLabel } from '../../lab/results/phases.ts';
 import { maxStallIn, worstOf, type RunRecord, type Window } from '../../lab/results/record.ts';
 import { limitOutsideWindows, toleratedSeconds } from '../../lab/results/stalls-outside-windows.ts';
-import { historyOf, secondsWithoutSafeServer } from '../../lab/results/state/history.ts';
+import { historyOf } from '../../lab/results/state/history.ts';
+import { secondsWithoutSafeServer } from '../../lab/results/state/owed-service.ts';
 import { outagesOf, type Outage } from '../../lab/results/state/story/outages.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { listed, moment, shortSeconds } from '../shared/figures.ts';
@@ -37,6 +39,13 @@ export function isOverLimit(outage: Outage, record: RunRecord): boolean {
     : outage.seconds > (budgetOf(outage, record)?.seconds ?? limitOutsideWindows(record));
 }
 
+/** Returns the length of an outage. If the outage never ended, or lab had to step in, that is only a lower bound. */
+export function lengthOf(outage: Outage, record: RunRecord): string {
+  const untilRepair = secondsUntilRepair(record, outage);
+  if (untilRepair !== undefined) return `at least ${shortSeconds(untilRepair)}`;
+  return `${outage.open ? 'at least ' : ''}${shortSeconds(outage.seconds)}`;
+}
+
 export function stallSentences(record: RunRecord): string[] {
   const [outages, main] = [outagesOf(record), mainOutage(record)];
   if (main === undefined) {
@@ -44,13 +53,14 @@ export function stallSentences(record: RunRecord): string[] {
     if (worstOf(record.windows) === undefined) return ['No stall was measured.'];
     return ['Writes stall for less than a second.'];
   }
-  const length = ({ open, seconds }: Outage): string => `${open ? 'at least ' : ''}${shortSeconds(seconds)}`;
+  const length = (outage: Outage): string => lengthOf(outage, record);
+  const hasSteppedIn = (outage: Outage): boolean => secondsUntilRepair(record, outage) !== undefined;
   const clauses = (toList: readonly Outage[]): string =>
     listed(toList.slice(0, 3).map((each, n) => length(each) + whenClause(each, toList[n - 1], record))) +
     (toList.length > 3
       ? `, and ${counted(toList.length - 3, 'more time')} (the longest: ${length(highest(toList.slice(3), ({ seconds }) => seconds) ?? main)})`
       : '');
-  if (outages.every(({ isClean }) => isClean) && !failedStallCheck(record))
+  if (outages.every((each) => each.isClean && !hasSteppedIn(each)) && !failedStallCheck(record))
     return [`Writes stall for ${outages[0]?.open === true ? '' : 'up to '}${clauses(outages)}.`];
   const others = outages.filter((each) => each !== main);
   const services = [...new Set(others.flatMap(({ service }) => service ?? []))];
@@ -61,7 +71,7 @@ export function stallSentences(record: RunRecord): string[] {
     main.causes.length > 0 && others.every((each) => each.causes.join() === main.causes.join());
   return [
     `Writes${main.service === undefined ? '' : ` to ${main.service}`} stall for ${clauses([main])}${becauseClause({ ...main, causes })}.`,
-    ...(main.open ? ['They are still stalled at the end of the run.'] : []),
+    ...(main.open && !hasSteppedIn(main) ? ['They are still stalled at the end of the run.'] : []),
     ...(others.length === 0
       ? []
       : [`Writes${toOthers} also stall for ${clauses(others)}${sameCause ? ', for the same reason' : ''}.`]),
@@ -130,7 +140,7 @@ export function limitSentence(record: RunRecord): string {
   const which =
     main === undefined || outagesOf(record).length < 2
       ? 'this stall'
-      : `the ${shortSeconds(main.seconds)} stall`;
+      : `the ${shortSeconds(secondsUntilRepair(record, main) ?? main.seconds)} stall`;
   return `The limit for ${which} is ${shortSeconds(budget.seconds)}, ${source}.`;
 }
 

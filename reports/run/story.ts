@@ -1,12 +1,13 @@
+import { secondsUntilRepair } from '../../lab/results/final-repair.ts';
 import { withoutNumbers, type Quote } from '../../lab/results/log-lines.ts';
 import { hasLoss, type RunRecord } from '../../lab/results/record.ts';
 import { isSame, isTrouble, longWaitMs, type StoryLine } from '../../lab/results/state/story/story-line.ts';
 import { storyLinesOf } from '../../lab/results/state/story/story-lines.ts';
-import { outagesOf } from '../../lab/results/state/story/outages.ts';
+import { outagesOf, type Outage } from '../../lab/results/state/story/outages.ts';
 import { printable } from '../../lab/util/printable.ts';
-import { moment, shortSeconds } from '../shared/figures.ts';
+import { moment } from '../shared/figures.ts';
 import { hanging, type Screen } from '../shared/terminal-text.ts';
-import { failedStallCheck, mainOutage } from './stall-sentences.ts';
+import { failedStallCheck, lengthOf, mainOutage } from './stall-sentences.ts';
 
 /** The story of an outage: its timeline of events, as reports show it. */
 export interface Story {
@@ -54,16 +55,31 @@ export function storiesOf(record: RunRecord): Story[] {
     shown.find((each) => each === worstOutage) ??
     shown.find(({ story }) => story.some(isTrouble));
   return shown.map((outage) => {
-    const { service, seconds, open, startMs, windows, story } = outage;
-    const length = `${open ? 'at least ' : ''}${shortSeconds(seconds)}`;
+    const { service, seconds, startMs, windows } = outage;
+    const length = lengthOf(outage, record);
     return {
       title: `Outage${service === undefined ? '' : ` of ${service}`}: ${length}, starting ${moment(startMs)} into the run`,
       seconds,
       windows: windows.map(({ name }) => name),
       isMain: outage === main,
-      rows: rowsOf(story, startMs),
+      rows: withRepairRow(outage, record),
     };
   });
+}
+
+/** Returns the rows of an outage, and marks the moment from which the cluster had lab's help. */
+function withRepairRow(outage: Outage, record: RunRecord): StoryRow[] {
+  const rows = rowsOf(outage.story, outage.startMs);
+  const at = secondsUntilRepair(record, outage);
+  if (at === undefined) return rows;
+  const row: StoryRow = {
+    at,
+    event: 'lab steps in to repair the cluster',
+    note: '',
+    quotes: [],
+    category: 'trigger',
+  };
+  return [...rows.filter((each) => each.at < at), row, ...rows.filter((each) => each.at >= at)];
 }
 
 /**

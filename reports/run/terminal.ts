@@ -1,3 +1,4 @@
+import { withStallsUntilRepair } from '../../lab/results/final-repair.ts';
 import { phaseColour } from '../../lab/results/phases.ts';
 import { hasLoss, worstOf, type RunRecord } from '../../lab/results/record.ts';
 import type { Script } from '../../lab/results/twin-facts.ts';
@@ -49,7 +50,7 @@ export function renderTerminal(record: RunRecord, options: Layout, scripts: Scri
   const room = screenLines - sum([head, advice, surprises].map(heightWithBlankLine));
   const middle =
     story === undefined
-      ? [clientLines(record, screen), stallLines(record, screen)]
+      ? [clientLines(withStallsUntilRepair(record), screen), stallLines(record, screen)]
       : storyAndExcerpts(record, story, scripts, room, screen);
   // If a run did not pass and its report overflows the screen, drop the phase bars first, then the client table. If a stall was
   // too long, drop the table first, because the bars explain that stall.

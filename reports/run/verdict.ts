@@ -16,7 +16,8 @@ import {
   type Verdict,
   type Window,
 } from '../../lab/results/record.ts';
-import { historyOf, secondsWithoutSafeServer } from '../../lab/results/state/history.ts';
+import { historyOf } from '../../lab/results/state/history.ts';
+import { secondsWithoutSafeServer } from '../../lab/results/state/owed-service.ts';
 import { isLostInSplitBrain, isLostInStaleTakeover } from '../../lab/results/state/loss-causes.ts';
 import { isTrouble } from '../../lab/results/state/story/story-line.ts';
 import { storyLinesOf } from '../../lab/results/state/story/story-lines.ts';
@@ -25,6 +26,7 @@ import { sum } from '../../lab/results/figures.ts';
 import { capitalised, listed, shortSeconds } from '../shared/figures.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { sumByName } from '../../lab/util/statistics.ts';
+import { loopSentences, steppedInSentence } from './repair-sentences.ts';
 import { storiesOf } from './story.ts';
 import { confirmedFindings } from './findings.ts';
 import {
@@ -59,11 +61,12 @@ export function verdictSentence(record: RunRecord): string {
 export function verdictSentences(record: RunRecord): string[] {
   if (record.broken !== null)
     return [
+      ...loopSentences(record),
       ...incidentSentences(record, ''),
       `The run could not be judged: ${record.broken.split('\n')[0] ?? ''}`,
     ];
   const harms = harmSentences(record);
-  const stalls = stallSentences(record);
+  const stalls = [...stallSentences(record), steppedInSentence(record)];
   const incidents = incidentSentences(record, [...harms, ...stalls].join(' '));
   const check = leadingCheck(record);
   const main = mainOutage(record);
@@ -73,10 +76,12 @@ export function verdictSentences(record: RunRecord): string[] {
   const isStallFirst =
     check === undefined
       ? harms.length === 0 || (isDataSafe && (failedStallCheck(record) || hasCause))
-      : hasCause && ['no-failed-operation', 'served-when-owed'].includes(check.name);
+      : hasCause && ['no-failed-operation', 'served-when-owed', 'service-returns'].includes(check.name);
   const results = [...harms, ...incidents, ...(check ? [sentence(check.message)] : [])];
   const unchecked = uncheckedSentence(record);
   const isFailed = record.verdict === 'fail';
+  const loops = loopSentences(record);
+  const isLoopFirst = isDataSafe && record.verdict !== 'pass';
   const applications = record.checks.filter(isApplicationCheck);
   const leading = applications.filter(
     ({ verdict }) =>
@@ -85,7 +90,9 @@ export function verdictSentences(record: RunRecord): string[] {
   return [
     ...leading.map(({ message }) => sentence(message)),
     isFailed ? '' : unchecked,
+    ...(isLoopFirst ? loops : []),
     ...(isStallFirst ? [...stalls, ...results] : [...results, ...stalls]),
+    ...(isLoopFirst ? [] : loops),
     neverWroteSentence(record.clients),
     record.checks.some(({ name, verdict }) => name === 'no-failed-operation' && verdict === 'fail')
       ? ''

@@ -1,3 +1,4 @@
+import { withStallsUntilRepair } from '../../lab/results/final-repair.ts';
 import { worstOf, type RunRecord, type Verdict } from '../../lab/results/record.ts';
 import { windowsOfAllServices } from '../../lab/results/service-windows.ts';
 import { stallsOutside } from '../../lab/results/stalls-outside-windows.ts';
@@ -33,7 +34,7 @@ export function runsSentence(runs: readonly ListedRun[], missing: number): strin
 
 /** Returns the longest stall of each service in each window, and the stalls that no window measured. */
 export function stallsOf(record: RunRecord): { where: string; stallSeconds: number | null; open: boolean }[] {
-  const inside = windowsOfAllServices(record).map((window) => ({
+  const inside = windowsOfAllServices(withStallsUntilRepair(record)).map((window) => ({
     where: `in ${window.name}`,
     stallSeconds: window.stallSeconds,
     open: isStallUnfinished(window),

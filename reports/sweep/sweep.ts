@@ -1,3 +1,4 @@
+import { withStallsUntilRepair } from '../../lab/results/final-repair.ts';
 import { withImplied } from '../../lab/results/implied-settings.ts';
 import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { standingOf, type Standing } from '../run/explain/prediction.ts';
@@ -97,7 +98,9 @@ export function sweepOf(records: readonly RunRecord[]): Sweep {
 
 function cellOf(at: Record<string, Value>, records: readonly RunRecord[]): SweptCell {
   const runs = [...records].sort((a, b) => (a.id < b.id ? -1 : 1));
-  const windows = runs.flatMap((run) => windowsOfAllServices(run).map((window) => ({ run, window })));
+  const windows = runs.flatMap((run) =>
+    windowsOfAllServices(withStallsUntilRepair(run)).map((window) => ({ run, window })),
+  );
   return {
     at,
     verdicts: countVerdicts(runs),

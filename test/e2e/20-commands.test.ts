@@ -110,6 +110,9 @@ describe('a run that has injected its fault [long]', () => {
     expect(outcome.acted.status, outcome.acted.stderr).to.equal(69);
     expect(outcome.acted.stderr).to.match(/running hard-halt/);
     expect(outcome.status, outcome.stderr).to.equal(130);
+    const explained = await lab('explain', '--json');
+    expect(JSON.parse(explained.stdout), explained.stderr).to.include({ verdict: 'unknown' });
+    expect(explained.stdout).to.include('it was interrupted');
     const again = await lab('up', 'heartbeat-sarge', '--json');
     expect(again.status, again.stderr).to.equal(0);
     expect((JSON.parse(again.stdout) as { how: string }).how).to.equal('restored');

@@ -72,7 +72,7 @@ describe('runs side by side', () => {
     ['SIGINT', 130],
     ['SIGKILL', undefined],
   ] as const)
-    it(`end with their command after ${signal}, and record nothing of unfinished runs [long]`, async () => {
+    it(`end with their command after ${signal}, and let no unfinished run pass [long]`, async () => {
       const stop = ({ kill }: { kill: (signal: NodeJS.Signals) => void }) => {
         kill(signal);
       };
@@ -80,9 +80,9 @@ describe('runs side by side', () => {
       expect(status, stderr).to.equal(expected);
       await expectNothingLeft();
       const { stdout } = await lab('list', 'runs', '--json', '--out', signal);
-      expect((JSON.parse(stdout) as RunRecord[]).filter(({ verdict }) => verdict !== 'pass')).to.deep.equal(
-        [],
-      );
+      const unfinished = (JSON.parse(stdout) as RunRecord[]).filter(({ verdict }) => verdict !== 'pass');
+      for (const { broken } of unfinished) expect(broken).to.equal('it was interrupted');
+      if (signal === 'SIGINT') expect(unfinished).not.to.deep.equal([]);
     });
 
   it('are unknown if the disk of the host fills up [long]', async () => {

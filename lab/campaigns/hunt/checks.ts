@@ -1,24 +1,15 @@
 import type { Check } from '../../check.ts';
+import { blockedMs, faultsWindow, stepsEndedMs } from '../../results/final-repair.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { isCurrent, serversInWords, runningServers } from '../../results/state/cluster-state.ts';
 import { historyOf, periodsOf } from '../../results/state/history.ts';
-
-/** Name of the window that covers the steps of a try (one run of a hunt) and the wait after them. */
-export const faultsWindow = 'faults';
-
-/** Clients count as blocked after this long without an acknowledgement. */
-const blockedMs = 10_000;
+import { takenDownByCluster } from '../../results/state/owed-service.ts';
 
 const pass = (message: string) => ({ verdict: 'pass', message }) as const;
 const fail = (message: string) => ({ verdict: 'fail', message }) as const;
 const unknown = (message: string) => ({ verdict: 'unknown', message }) as const;
 
 const isFenceFault = (name: string | undefined): boolean => name === 'fence-device';
-
-/** Returns when the steps ended, which is marked by an event with the label (`shows`) `rest`; undefined if there is none. */
-export function stepsEndedMs({ events }: RunRecord): number | undefined {
-  return events.find(({ shows }) => shows === 'rest')?.atMs;
-}
 
 /** Returns true if the try skipped a step, because its server went down. */
 export function skippedStep(record: RunRecord): boolean {
@@ -51,9 +42,11 @@ export const servedWhenOwed: Check = {
     );
     const sinceMs = Math.min(...lastAckMs);
     if (window.endMs - sinceMs < blockedMs) return pass('the clients could write despite the faults');
-    const state = periodsOf(historyOf(record), window.startMs, window.endMs).at(-1)?.state;
-    if (state === undefined)
+    const history = historyOf(record);
+    const beforeRepair = periodsOf(history, window.startMs, window.endMs).at(-1);
+    if (beforeRepair === undefined)
       return unknown('the clients were blocked, and the states of the servers were not recorded');
+    const { state } = beforeRepair;
     // A fence device that is only slow does not justify an outage. `heal` ends all faults of a server, so those that remain are the newest.
     const fenceFaults = record.events.filter(
       (each) => each.kind === 'fault-injected' && isFenceFault(each.subject),
@@ -74,10 +67,31 @@ export const servedWhenOwed: Check = {
     const who = allBlocked
       ? 'the clients were'
       : `${record.clients[lastAckMs.indexOf(sinceMs)]?.name ?? ''} was`;
-    const blocked = `${who} blocked for ${Math.round((window.endMs - sinceMs) / 1000)} s`;
+    // Like every stall, this one begins when the next write was due.
+    const stalledMs = window.endMs - sinceMs - (record.clients[0]?.samples.intervalMs ?? 0);
+    const blocked = `${who} blocked for ${Math.round(stalledMs / 1000)} s`;
     const servers = serversInWords(state);
-    return healthyServer === undefined
-      ? pass(`${blocked}, but no server could have served safely (${servers})`)
-      : fail(`${blocked} or more, although ${healthyServer} had current data and no fault (${servers})`);
+    if (healthyServer !== undefined)
+      return fail(`${blocked} or more, although ${healthyServer} had current data and no fault (${servers})`);
+    const fenced = takenDownByCluster(history, beforeRepair, sinceMs).find(
+      (name) => canFence && state.servers[name]?.faults.every(isFenceFault),
+    );
+    if (fenced !== undefined)
+      return fail(
+        `${blocked} or more, after the cluster had taken down ${fenced}, which had current data and no fault (${servers})`,
+      );
+    if (!canFence) return pass(`${blocked}, while a fence device was broken (${servers})`);
+    return pass(`${blocked}, but no server could have served safely (${servers})`);
   },
 };
+
+/** Returns a check that passes where the given one fails, for a scenario with `expect: outage`. */
+export function allowingOutage(check: Check): Check {
+  return {
+    name: check.name,
+    judge(record) {
+      const result = check.judge(record);
+      return result.verdict === 'fail' ? pass(`the scenario expects an outage: ${result.message}`) : result;
+    },
+  };
+}

@@ -1,5 +1,7 @@
 import { faultsProven } from '../../checks/faults-proven.ts';
+import { serviceReturns } from '../../checks/service-returns.ts';
 import { digestOf } from '../../results/digest.ts';
+import { faultsWindow, stepsEndedMs } from '../../results/final-repair.ts';
 import { Situation, causes, type CauseId } from '../../results/hunt-ids.ts';
 import { roles, type Role, type Step } from '../../results/hunt-steps.ts';
 import { violationKinds, type Violation, type Moment, type Outcome } from '../../results/hunt.ts';
@@ -22,7 +24,7 @@ import {
 } from '../../results/state/cluster-state.ts';
 import { historyOf, type StateChange } from '../../results/state/history.ts';
 import { isLostInSplitBrain, isLostInStaleTakeover } from '../../results/state/loss-causes.ts';
-import { faultsWindow, servedWhenOwed, skippedStep, stepsEndedMs, stepsTaken } from './checks.ts';
+import { servedWhenOwed, skippedStep, stepsTaken } from './checks.ts';
 import { wasUnavoidable } from './unavoidable.ts';
 import { becauseIn } from '../../results/state/story/outages.ts';
 import { cameToRest } from '../../checks/came-to-rest.ts';
@@ -96,7 +98,9 @@ function whyInconclusive(record: RunRecord, eventNeverCame: boolean): string | u
     : skippedStep(record)
       ? [stepsTaken, faultsProven]
       : [];
-  const inconclusiveCheck = checks.find(({ name, verdict }) =>
+  // A hunt makes no finding of an outage that only `service-returns` objects to, such as one after the failure of a fence device.
+  const relevant = checks.filter(({ name }) => name !== serviceReturns.name);
+  const inconclusiveCheck = relevant.find(({ name, verdict }) =>
     verdict === 'fail'
       ? !Object.values(checkByViolation).includes(name)
       : verdict === 'unknown' && !mayBeUnknown.some((check) => check.name === name),

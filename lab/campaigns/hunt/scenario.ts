@@ -23,7 +23,9 @@ import {
 } from '../../util/errors.ts';
 import { measurementSound } from '../../checks/measurement-sound.ts';
 import { stallWhenOwed } from '../../checks/stall-when-owed.ts';
-import { faultsWindow, servedWhenOwed, stepsTaken } from './checks.ts';
+import { serviceReturns } from '../../checks/service-returns.ts';
+import { faultsWindow, repairWindow } from '../../results/final-repair.ts';
+import { allowingOutage, servedWhenOwed, stepsTaken } from './checks.ts';
 import { slowStart } from './slow-start.ts';
 
 const operatorActions = ['heal', 'move', 'reattach', 'run'];
@@ -39,6 +41,8 @@ type Servers = Record<Role, string>;
 interface NamedSteps {
   name: string;
   title?: string | undefined;
+  /** `outage` allows that the service comes back only through the repair. */
+  expect?: 'outage' | undefined;
   steps: readonly Step[];
 }
 
@@ -46,7 +50,7 @@ interface NamedSteps {
  * Returns the scenario that takes these steps, waits until the cluster has settled, and repairs everything. Every try starts from the
  * healthy cluster: a snapshot in the middle would save time, but it flushes the disks, which changes the run.
  */
-export function scenarioOf({ name, title, steps }: NamedSteps): Scenario {
+export function scenarioOf({ name, title, expect, steps }: NamedSteps): Scenario {
   return {
     name,
     title: title ?? steps.map(stepInWords).join('; '),
@@ -78,7 +82,7 @@ export function scenarioOf({ name, title, steps }: NamedSteps): Scenario {
       ...(steps.every((each) => operatorActions.includes(each.do)) ? [] : [faultsProven]),
       measurementSound,
       neverTwoActive,
-      servedWhenOwed,
+      ...(expect === 'outage' ? [servedWhenOwed, serviceReturns].map(allowingOutage) : [servedWhenOwed]),
       stallWhenOwed,
       replicasIdentical,
       redundancyRestored,
@@ -207,7 +211,7 @@ async function runStepsAndRepair(stage: Stage, steps: readonly Step[]): Promise<
       })
       .catch(ignoring(NotRecoveredError));
   });
-  await stage.window({ name: 'repair', title: 'everything is repaired', ...outage }, async () => {
+  await stage.window({ name: repairWindow, title: 'everything is repaired', ...outage }, async () => {
     await heal(stage.topology.nodes.flatMap(({ name, role }) => (role === 'helper' ? name : [])));
     await heal(stage.servers);
     for (const node of runningServers(stage.state(), lacksDisk))

@@ -7,11 +7,12 @@ import type { Scenario } from '../../scenario.ts';
 import { readConfigFile } from '../../util/config-file.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
-import { strictShape } from '../../util/strict-schema.ts';
+import { oneOf, strictShape } from '../../util/strict-schema.ts';
 import { readYaml, yamlErrorOf } from '../../util/yaml.ts';
 
 const StepsFile = strictShape({
   title: z.string().min(1).optional(),
+  expect: oneOf(['outage']).optional(),
   steps: z.array(OwnStep).min(1).max(50),
 });
 

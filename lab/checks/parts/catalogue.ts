@@ -78,9 +78,18 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
   },
   'came-to-rest': {
     question: 'Did the cluster settle after the scenario?',
-    failsIf: 'the cluster keeps changing',
+    failsIf: 'the cluster keeps changing, or [repeats itself](scenario-reference.md#loops)',
     unknownIf: 'the service moved after `lab` had stopped the writers',
     judges: everyRunIfProblem,
+  },
+  'service-returns': {
+    question: 'Did the service come back without the help of `lab`?',
+    failsIf:
+      'a client has been blocked for 10 s or more, or the service keeps restarting, when [`lab` steps in](scenario-reference.md#the-final-repair), ' +
+      'although a running server has current data and no fault except one of its fence device',
+    unknownIf: "the servers' states were not recorded",
+    judges: everyRunIfProblem,
+    note: 'It is left out if `served-when-owed` or `stall-within-budget` has already failed. `expect: outage` makes it pass.',
   },
   'no-kernel-crash': {
     question: 'Did every kernel survive?',
@@ -125,10 +134,10 @@ export const checkCatalogue: Readonly<Record<string, CheckDescription>> = {
     question: 'Did a server take over if one could?',
     failsIf:
       'a client has been blocked for 10 s or more when the repair begins, although all fence devices work, ' +
-      'and a running member of the cluster has current data and no fault',
+      'and a server with current data and no fault is a running member of the cluster, or was taken down by the cluster itself',
     unknownIf: "not all steps were taken, or the servers' states were not recorded",
     judges: yamlSteps,
-    note: 'The cluster "owes" its clients the service whenever a server could serve them safely.',
+    note: 'The cluster "owes" its clients the service whenever a server could serve them safely. `expect: outage` makes this check pass.',
   },
   'stall-when-owed': {
     question: 'Did the clients continue in time once a server could serve them?',

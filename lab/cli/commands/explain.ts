@@ -1,6 +1,8 @@
 import { UsageError } from '../../util/errors.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
-import { explain } from '../../../reports/run/explain.ts';
+import type { RunRecord } from '../../results/record.ts';
+import { explain, type Explanation } from '../../../reports/run/explain.ts';
+import { renderPlainFacts } from '../../../reports/run/plain-facts.ts';
 import { renderExplanation } from '../../../reports/run/explain/text.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { outOption } from '../options.ts';
@@ -35,17 +37,31 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         return;
       }
       const record = await readRunOrLatest(context, options.out, asked);
-      if (record.windows.length === 0) {
+      const wasAborted = record.events.some(({ kind }) => kind === 'broken');
+      if (record.windows.length === 0 && !wasAborted) {
         const why = record.broken?.split('\n')[0] ?? 'its scenario measured no window';
         throw new UsageError(`${record.id} has no stall to explain: ${why}`, `see 'lab report ${record.id}'`);
       }
-      const explanation = explain(judgedAgain(record));
       const layout = {
         ...layoutOf(context, options),
         evidence: options.evidence === true || options.verbose === true,
         command: asked === undefined ? 'lab explain' : `lab explain ${shellQuote(asked)}`,
       };
-      if (options.json === true) printJson(context, explanation);
-      else printColoured(context, renderExplanation(explanation, layout));
+      const printFacts = (): void => {
+        printColoured(context, renderPlainFacts(record, layout));
+      };
+      if (options.json === true) printJson(context, explain(judgedAgain(record)));
+      else if (record.windows.length === 0) printFacts();
+      else printColoured(context, renderExplanation(explainOr(record, printFacts), layout));
     });
+}
+
+/** If a bug in lab keeps it from explaining a run, calls `showFacts` before the error is reported. */
+function explainOr(record: RunRecord, showFacts: () => void): Explanation {
+  try {
+    return explain(judgedAgain(record));
+  } catch (error) {
+    showFacts();
+    throw error;
+  }
 }

@@ -1,18 +1,13 @@
+import { labsHome } from '../../run/lab-folder.ts';
 import { messageOf } from '../../util/errors.ts';
 import type { Lab } from '../../provider.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { attach } from '../../run/run.ts';
-import type { CliContext, Examples, Subcommand } from '../program.ts';
-import { countOf } from '../options.ts';
-import { print, printJson } from '../output.ts';
-import { ensureNodeExists, existingLab, specOf } from '../labs/request.ts';
-
-interface LogPart {
-  node: string;
-  /** `console`, or the path of a file of the node. */
-  source: string;
-  text: string;
-}
+import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
+import { choiceOf, countOf } from '../options.ts';
+import { print, printJson, printNote } from '../output.ts';
+import { ensureNodeExists, labToInspect, specOf } from '../labs/request.ts';
+import { RemovedLabError, savedLogs, type LogPart } from '../labs/saved-logs.ts';
 
 export const examples: Examples = [
   ['lab logs nfs01', 'console and log files of one node'],
@@ -28,18 +23,51 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .action(async (node, _options, command) => {
       const options = command.optsWithGlobals();
       const lines = countOf('--lines', options.lines, 1, 100_000);
-      const spec = await specOf(await existingLab(context, options), context);
-      if (node !== undefined) ensureNodeExists(spec, node);
-      using lab = await attach(spec, context.signal);
-      const nodes = node === undefined ? lab.topology.nodes.map((each) => each.name) : [node];
-      const files = options.console === true ? [] : spec.stack.logFiles;
-      const reading = nodes.map((each) => readLogs(lab, each, files, lines, context.signal));
-      const parts = (await Promise.all(reading)).flat();
+      const wanted = { node, lines, onlyConsoles: options.console === true };
+      const parts = await logsOfRunningLab(context, options, wanted).catch((error: unknown) =>
+        logsOfFailedStart(context, wanted, error),
+      );
       if (options.json === true) printJson(context, parts);
       else
         for (const part of parts)
           print(context, `==> ${part.node}: ${part.source} <==\n${part.text.trimEnd()}\n`);
     });
+}
+
+interface WantedLogs {
+  node: string | undefined;
+  lines: number;
+  onlyConsoles: boolean;
+}
+
+async function logsOfRunningLab(
+  context: CliContext,
+  options: GlobalOptions,
+  { node, lines, onlyConsoles }: WantedLogs,
+): Promise<LogPart[]> {
+  const spec = await specOf(await labToInspect(context, options), context);
+  if (node !== undefined) ensureNodeExists(spec, node);
+  using lab = await attach(spec, context.signal);
+  const nodes = node === undefined ? lab.topology.nodes.map((each) => each.name) : [node];
+  const files = onlyConsoles ? [] : spec.stack.logFiles;
+  const reading = nodes.map((each) => readLogs(lab, each, files, lines, context.signal));
+  return (await Promise.all(reading)).flat();
+}
+
+/** Returns the logs that a failed start has left, if its machines are gone. Otherwise throws `error`. */
+async function logsOfFailedStart(
+  context: CliContext,
+  { node, lines, onlyConsoles }: WantedLogs,
+  error: unknown,
+): Promise<LogPart[]> {
+  if (!(error instanceof RemovedLabError)) throw error;
+  const name = error.lab;
+  const parts = await savedLogs(labsHome(context.cwd), name, lines);
+  if (node !== undefined) choiceOf([...new Set(parts.map((part) => part.node))], node, `${name} has no node`);
+  printNote(context, `note: these logs were saved when the start of ${name} failed`);
+  return parts.filter(
+    (part) => part.node === (node ?? part.node) && (!onlyConsoles || part.source === 'console'),
+  );
 }
 
 /** Returns the last lines of a node's console and log files. The console is available even if the node does not respond. */

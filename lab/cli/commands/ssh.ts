@@ -13,7 +13,7 @@ import { attach } from '../../run/run.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { parseSecondsToMs } from '../options.ts';
 import { printJson } from '../output.ts';
-import { ensureNodeExists, existingLab, specOf } from '../labs/request.ts';
+import { ensureNodeExists, labToInspect, specOf } from '../labs/request.ts';
 
 export const examples: Examples = [
   ['lab ssh nfs01', 'open a shell'],
@@ -34,7 +34,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .action(async (node, words, _options, command) => {
       const options = command.optsWithGlobals();
       const timeoutMs = parseSecondsToMs('--timeout', options.timeout);
-      const spec = await specOf(await existingLab(context, options), context);
+      const spec = await specOf(await labToInspect(context, options), context);
       ensureNodeExists(spec, node);
       using lab = await attach(spec, context.signal);
       if (words.length === 0) {

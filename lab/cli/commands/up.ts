@@ -1,7 +1,9 @@
 import { up } from '../../run/run.ts';
+import { InfrastructureError } from '../../util/errors.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { oneStack, withStackArgument } from '../options.ts';
 import { healthLines, printNote, printResult } from '../output.ts';
+import { failedStartState, hasRunningMachines, keptClusterHelp } from '../labs/kept-cluster.ts';
 import { prepareHost } from '../labs/ready-host.ts';
 import { labRequest } from '../labs/request.ts';
 import { checkOwn } from '../load/check-own.ts';
@@ -39,7 +41,13 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const { lab, how, seconds, health } = await withProgress(context, options, async (progress) => {
         if (options.quiet !== true) printNote(context, `provider: ${spec.provider.name} (${provider.why})`);
         await prepareHost(context, spec, progress);
-        return await up(spec, progress, context.signal, { fresh: options.fresh === true });
+        try {
+          return await up(spec, progress, context.signal, { fresh: options.fresh === true });
+        } catch (error) {
+          if (error instanceof InfrastructureError && (await hasRunningMachines(spec)))
+            progress.note(keptClusterHelp(spec, failedStartState));
+          throw error;
+        }
       });
       const nodes = lab.topology.nodes.map((node) => node.name);
       lab.close();

@@ -3,10 +3,18 @@ import type { RunRecord } from '../../results/record.ts';
 import { cameUp } from '../../run/run-once.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import { columns } from '../help.ts';
+import { isRunning } from './known-labs.ts';
 
 /** True if --keep-failed applies: the run did not pass, and there is a cluster to look at. */
 export function isWorthKeeping(record: Pick<RunRecord, 'verdict' | 'broken' | 'accelerator'>): boolean {
   return record.verdict !== 'pass' && cameUp(record);
+}
+
+export const failedStartState = 'did not start, and its machines are still running';
+
+/** Returns true if machines of the lab are running. Unlike a finished lab, it need not have a lab.json. */
+export function hasRunningMachines({ home, name, provider }: LabSpec): Promise<boolean> {
+  return isRunning(home, { name, provider: provider.name }).catch(() => false);
 }
 
 /**

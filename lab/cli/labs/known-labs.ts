@@ -1,7 +1,14 @@
 import { existsSync } from 'node:fs';
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join, dirname, isAbsolute } from 'node:path';
-import { labDirectory, readLabJson, readLabs, labsHome, type KnownLab } from '../../run/lab-folder.ts';
+import {
+  labDirectory,
+  readLabJson,
+  readLabs,
+  readUnfinishedJson,
+  labsHome,
+  type KnownLab,
+} from '../../run/lab-folder.ts';
 import type { ProviderName } from '../../provider.ts';
 import { runsOnQemu } from '../../providers/qemu/process.ts';
 import { stateFolder } from '../../machines/host/folders.ts';
@@ -15,7 +22,7 @@ export async function listLabs(home: string): Promise<KnownLab[]> {
   return await readLabs(home, (lab) => isRunning(home, lab));
 }
 
-/** Returns the names of the labs that have machines but no lab.json: their first start was interrupted, or is under way. */
+/** Returns the names of the labs that have machines but no lab.json: their first start is under way, has failed or was killed. */
 export async function unfinishedLabs(home: string, wanted?: string): Promise<string[]> {
   const names: string[] = [];
   for (const name of await readdir(home).catch(() => []))
@@ -23,8 +30,21 @@ export async function unfinishedLabs(home: string, wanted?: string): Promise<str
   return names.filter((name) => name === (wanted ?? name));
 }
 
+/** Returns the unfinished labs that have a description, so that their machines can be reached. */
+export async function describedUnfinishedLabs(
+  home: string,
+): Promise<Pick<KnownLab, 'description' | 'directory'>[]> {
+  const labs = [];
+  for (const name of await unfinishedLabs(home)) {
+    const directory = labDirectory(home, name);
+    const description = await readUnfinishedJson(directory);
+    if (description !== undefined) labs.push({ description, directory });
+  }
+  return labs;
+}
+
 export function unfinishedNote(name: string): string {
-  return `lab ${name} is unfinished, and its machines may be running; if its start was interrupted, repeat it, or run 'lab down ${name}'`;
+  return `lab ${name} is unfinished, and its machines may be running; if its start has failed or was interrupted, repeat it, or run 'lab down ${name}'`;
 }
 
 /** Returns true if any machine of the lab is running. @throws LabError if the hypervisor reports an error */

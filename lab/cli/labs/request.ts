@@ -2,8 +2,15 @@ import { basename, join, resolve as resolvePath } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { bestProvider, type ProviderChoice } from '../../machines/host/candidates.ts';
 import { vagrantCandidates } from './candidates.ts';
-import { listLabs, providerOfLab, unfinishedLabs, unfinishedNote } from './known-labs.ts';
-import { labsHome, type KnownLab, type LabDescription } from '../../run/lab-folder.ts';
+import { RemovedLabError, labWithSavedLogs } from './saved-logs.ts';
+import {
+  describedUnfinishedLabs,
+  listLabs,
+  providerOfLab,
+  unfinishedLabs,
+  unfinishedNote,
+} from './known-labs.ts';
+import { descriptionFile, labsHome, type KnownLab, type LabDescription } from '../../run/lab-folder.ts';
 import { didYouMean } from '../../util/did-you-mean.ts';
 import type { Edition } from '../../stack/plans/plan.ts';
 import type { LabSpec } from '../../run/spec.ts';
@@ -125,20 +132,43 @@ async function chooseProvider(
   );
 }
 
-/** Finds the lab that `lab ssh`, `lab logs` or `lab down` acts on: by --name, by the stack in lab.yaml, or else the only one. */
+type DescribedLab = Pick<KnownLab, 'description' | 'directory'>;
+
+/** Returns the wanted lab, which may be named by the path of its stack; or else the only one. */
+function chooseLab<L extends DescribedLab>(
+  labs: readonly L[],
+  wanted: string | undefined,
+  cwd: string,
+): L | undefined {
+  if (wanted === undefined) return labs.length === 1 ? labs[0] : undefined;
+  const file = resolvePath(cwd, wanted);
+  return labs.find(({ description: { name, ownStack } }) => name === wanted || ownStack?.file === file);
+}
+
+/** Finds the lab that `lab ssh` or `lab logs` looks at. Unlike `existingLab`, it also finds one whose start hangs or has failed. */
+export async function labToInspect(context: CliContext, options: GlobalOptions): Promise<DescribedLab> {
+  const home = labsHome(context.cwd);
+  const wanted = options.name ?? (await readConfig(context.cwd)).stack;
+  const labs = await listLabs(home);
+  const finished = chooseLab(labs, wanted, context.cwd);
+  const unfinished = chooseLab(await describedUnfinishedLabs(home), wanted, context.cwd);
+  const isAnotherMeant =
+    wanted === undefined ? labs.some(({ state }) => state === 'running') : finished !== undefined;
+  return unfinished === undefined || isAnotherMeant ? await existingLab(context, options) : unfinished;
+}
+
+/** Finds the lab that a command acts on: by --name, by the stack in lab.yaml, or else the only one. */
 export async function existingLab(context: CliContext, options: GlobalOptions): Promise<KnownLab> {
   const home = labsHome(context.cwd);
   const labs = await listLabs(home);
   const names = labs.map((lab) => lab.description.name);
   const wanted = options.name ?? (await readConfig(context.cwd)).stack;
-  const found = labs.find(({ description: { name, ownStack } }) =>
-    wanted === undefined
-      ? labs.length === 1
-      : name === wanted || ownStack?.file === resolvePath(context.cwd, wanted),
-  );
+  const found = chooseLab(labs, wanted, context.cwd);
   if (found !== undefined) return found;
   const unfinished = await unfinishedLabs(home, names.length === 0 ? options.name : (wanted ?? ''));
   if (unfinished.length > 0) throw new UsageError(unfinished.map(unfinishedNote).join('\n'));
+  const failed = await labWithSavedLogs(home, wanted);
+  if (failed !== undefined && (wanted !== undefined || names.length === 0)) throw new RemovedLabError(failed);
   if (names.length === 0)
     throw new UsageError(
       `there is no lab${wanted === undefined ? '' : ` ${inQuotes(wanted)}`} in ${home}`,
@@ -149,7 +179,7 @@ export async function existingLab(context: CliContext, options: GlobalOptions): 
   throw new UsageError(`there is no lab ${inQuotes(wanted)} in ${home}`, didYouMean(wanted, names));
 }
 
-export async function specOf(lab: KnownLab, context: CliContext): Promise<LabSpec> {
+export async function specOf(lab: DescribedLab, context: CliContext): Promise<LabSpec> {
   const home = labsHome(context.cwd);
   const { name, edition, settings } = lab.description;
   const provider = await openProvider(lab.description.provider, { home, boxFor: () => undefined });
@@ -174,10 +204,13 @@ async function chosenStack(
   return await stackFrom(config.stack, context, configFile);
 }
 
-async function stackOfLab({ description, directory }: KnownLab, context: CliContext): Promise<ChosenStack> {
+async function stackOfLab(
+  { description, directory }: DescribedLab,
+  context: CliContext,
+): Promise<ChosenStack> {
   const { stack, ownStack } = description;
   if (ownStack === undefined) return { stack: stackNamed(stack) };
-  ensureTrusted(join(directory, 'lab.json'), ownStack.file, 'run lab as the user who started the cluster');
+  ensureTrusted(descriptionFile(directory), ownStack.file, 'run lab as the user who started the cluster');
   return { stack: await stackAt(ownStack.file, context), ownStack };
 }
 

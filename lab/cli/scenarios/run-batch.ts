@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import type { RunRecord } from '../../results/record.ts';
+import { cameUp } from '../../run/run-once.ts';
 import { down } from '../../run/run.ts';
 import { earlierRuns } from '../../results/store/earlier-runs.ts';
 import type { Scenario } from '../../scenario.ts';
@@ -7,7 +8,12 @@ import { whyUnsupported } from '../../stack/provider-support.ts';
 import { HostError } from '../../util/errors.ts';
 import { runInParallel } from '../../campaigns/workers/side-by-side.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
-import { keptClusterHelp, isWorthKeeping } from '../labs/kept-cluster.ts';
+import {
+  failedStartState,
+  hasRunningMachines,
+  keptClusterHelp,
+  isWorthKeeping,
+} from '../labs/kept-cluster.ts';
 import { isRunning, prepareHost } from '../labs/ready-host.ts';
 import { printNote } from '../output.ts';
 import type { Batch } from '../results/failed-runs.ts';
@@ -72,6 +78,7 @@ export async function runBatch(
           runner.run({ ...spec, isTemporary }, scenario, {
             outDirectory,
             capture: options.pcap === true,
+            keepsFailedStart: options.keep || options.keepFailed === true,
             earlier,
             ...(repeat && { repeat }),
             progress: inner,
@@ -82,14 +89,17 @@ export async function runBatch(
         earlier.push(record);
         await view.aside(() => reportRun(context, options, record, directory, spec.stack.scripts?.()));
         context.signal.throwIfAborted();
-        if (options.keepFailed === true && isWorthKeeping(record)) failed.push(record);
+        if (options.keepFailed !== true) return;
+        const isLeftFromStart = !cameUp(record) && (await hasRunningMachines(spec));
+        if (isWorthKeeping(record) || isLeftFromStart) failed.push(record);
       }),
     );
     return failed.length > 0;
   } finally {
     records.push(...tasks.flatMap((task) => finished.get(task) ?? []));
     if (options.keep || failed.length > 0) {
-      if (options.quiet !== true && (await isRunning(spec))) note(keptClusterHelp(spec));
+      const state = records.every(cameUp) ? undefined : failedStartState;
+      if (options.quiet !== true && (await hasRunningMachines(spec))) note(keptClusterHelp(spec, state));
     } else if (stopsAfterwards) await progress.step('stop the cluster', () => down(spec, { purge: false }));
   }
 }

@@ -1,7 +1,6 @@
 import type { RunRecord } from '../record.ts';
-import type { Stall } from '../stall.ts';
 import type { TimelineEvent } from '../timeline.ts';
-import { couldServe, initialState, isBehind, runningServers, type ClusterState } from './cluster-state.ts';
+import { initialState, isBehind, runningServers, type ClusterState } from './cluster-state.ts';
 import { nextState } from './next-state.ts';
 
 /** An event that changed the state of the cluster, with the states before and after the event. */
@@ -56,29 +55,6 @@ export function blindPeriods(periods: readonly Period[]): Period[] {
     const toMs = periods.slice(n).find((each) => !isBlind(each))?.fromMs ?? periods.at(-1)?.toMs ?? 0;
     return isBlind(period) && toMs - fromMs > monitorsStartMs;
   });
-}
-
-/**
- * Returns the seconds of a stall in which no server could safely take over: each running server either lacked acknowledged writes, or had
- * to wait for its peer to learn whether it did. The cluster is not to blame for this time. Time after a split brain, when no replica has
- * all writes, is not included, because the cluster is to blame for it.
- */
-export function secondsWithoutSafeServer(
-  history: readonly StateChange[],
-  { startMs, endMs }: Pick<Stall, 'startMs' | 'endMs'>,
-): number {
-  const periods = periodsOf(history, startMs, endMs);
-  if (blindPeriods(periods).length > 0) return 0;
-  const waitsForPeer = (name: string, from: number): boolean =>
-    periods[from]?.state.servers[name]?.joining === 'alone' &&
-    periods.slice(from).find(({ until }) => until?.state.servers[name]?.joining !== 'alone')?.until?.event
-      .kind === 'peer-active';
-  const unsafe = periods.filter(
-    ({ state }, n) =>
-      runningServers(state, (server) => couldServe(server, startMs)).every((name) => waitsForPeer(name, n)) &&
-      Object.values(state.servers).some((server) => !isBehind(server, startMs)),
-  );
-  return Math.round(unsafe.reduce((ms, { fromMs, toMs }) => ms + toMs - fromMs, 0)) / 1000;
 }
 
 /** Returns true if a server becomes primary although it lacks writes, and cannot get them from a peer. */

@@ -124,9 +124,10 @@ export async function startWriterProgram(
       if (hasExited) await begin();
       isExitExpected = false;
     },
-    stop: async (): Promise<WriterData> => {
+    stop: async ({ hurry } = { hurry: false }): Promise<WriterData> => {
       // The program exits as soon as its current operation returns.
-      const [askedMs, timeoutMs] = [labClock.nowMs(), 15_000 + extraStopMs];
+      const askedMs = labClock.nowMs();
+      const timeoutMs = hurry ? 1000 : 15_000 + extraStopMs;
       const exitCode = await running?.stop(timeoutMs);
       const isStuck = exitCode === null && !isExitExpected && labClock.nowMs() - askedMs > timeoutMs / 2;
       const samples = runs.flatMap((run) => onRunClock(run, client, runStartMs));

@@ -70,6 +70,8 @@ export interface WaitStep extends StepBase {
   timeoutMs: number;
   /** Ends the wait early if it cannot succeed. Printed plans only use the time limit. */
   hopeless?: Hopeless;
+  /** A longer wait than this is a sign of trouble, so lab begins to look for a loop in the servers' logs. Default: 30 s. */
+  usualMs?: number;
 }
 
 /** Called after each unsuccessful poll of a wait step. Returns a reason if the wait can no longer succeed. */

@@ -30,7 +30,7 @@ export function wait(
   nodes: readonly string[],
   awaited: string,
   until: string,
-  extra: Extra & Partial<Pick<WaitStep, 'timeoutMs' | 'hopeless'>> = {},
+  extra: Extra & Partial<Pick<WaitStep, 'timeoutMs' | 'hopeless' | 'usualMs'>> = {},
 ): WaitStep {
   return { kind: 'wait', title: `Wait for ${awaited}`, nodes, awaited, until, timeoutMs: 120_000, ...extra };
 }

@@ -125,7 +125,24 @@ function waitsOf(settings: Settings, options: PacemakerOptions): Waits {
       resource: failureTimeouts.map((each) => 1000 * each),
       fencing: [1000 * secondsOf(String(settings['property.cluster-recheck-interval'] ?? 900))],
     },
+    retryLimits: retryLimitsOf(settings),
     governedBy: { form: `dc-deadtime=${deadtime}s` },
+  };
+}
+
+/** The default of stonith-max-attempts (pacemaker-controld(7)). */
+const fenceAttempts = 10;
+/** Pacemaker's INFINITY, the default of migration-threshold. */
+const infiniteScore = 1_000_000;
+
+function retryLimitsOf(settings: Settings): NonNullable<Waits['retryLimits']> {
+  const thresholds = Object.entries(settings)
+    .filter(([name]) => name.endsWith('.migration-threshold') || name === 'migrationThreshold')
+    .map(([, value]) => Number(value))
+    .filter((threshold) => threshold < infiniteScore);
+  return {
+    resource: Math.max(0, ...thresholds),
+    fencing: Number(settings['property.stonith-max-attempts'] ?? fenceAttempts) || infiniteScore,
   };
 }
 
@@ -171,7 +188,16 @@ function banCondition(
     move: "by a manual move, until you run 'crm_resource --clear'",
   }[cause];
   const problem = `${resource} is banned from ${server} ${why}`;
-  return { what: `${server} has no lasting ban`, ok: expires || cause === 'move', found: problem, problem };
+  const ok = expires || cause === 'move';
+  // The fence-peer handler lifts its own ban after the resync.
+  const needsOperator = !ok && cause === 'failures';
+  return {
+    what: `${server} has no lasting ban`,
+    ok,
+    found: problem,
+    problem,
+    ...(needsOperator && { needsOperator }),
+  };
 }
 
 /** Checks the output of `corosync-cfgtool -s`. Pacemaker reports no problem as long as one link works. */

@@ -1,3 +1,4 @@
+import { withStallsUntilRepair } from '../../../lab/results/final-repair.ts';
 import type { ClientResult, RunRecord } from '../../../lab/results/record.ts';
 import { latency, moment, shortSeconds } from '../../shared/figures.ts';
 import { count } from '../../../lab/util/counted.ts';
@@ -64,8 +65,12 @@ function panel(record: RunRecord, { client, all, points }: Series, axis: LogAxis
     const width = ((Math.min(toMs, endMs) - Math.max(0, fromMs)) / endMs) * chartWidth;
     return h`<rect class="${name}" x="${x(fromMs)}" y="0" width="${Math.max(0, width).toFixed(1)}" height="${chartHeight}"/>`;
   };
-  const stalls = record.windows.flatMap((window) =>
+  const ofWindows = withStallsUntilRepair(record).windows.flatMap((window) =>
     window.stalls.filter((stall) => stall.client === client.name),
+  );
+  // A stall that spans several windows is drawn once, with its whole length.
+  const stalls = ofWindows.filter(
+    (stall) => ofWindows.findLast(({ startMs }) => startMs === stall.startMs) === stall,
   );
   return h`<div class="row panel"><div class="label"><b>${client.name}</b>${axis.decades.map(
     (ms, i) =>

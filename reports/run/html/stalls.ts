@@ -5,6 +5,7 @@ import { networkSentences, clientSentences, errorSentences, hostSentences } from
 import { isSurprising, predictionLine } from '../explain/prediction.ts';
 import { exactSeconds, percent, roundSeconds } from '../../shared/figures.ts';
 import { phaseParts, type PhasePart } from '../phase-parts.ts';
+import { includesRepairSentence } from '../repair-sentences.ts';
 import { unavoidableStallSentence, isStallUnfinished } from '../verdict.ts';
 import { timeTicks } from '../../shared/chart-axis.ts';
 import { h, type Html } from '../../shared/html.ts';
@@ -37,6 +38,7 @@ function stallFigure(window: Window, id: string, record: RunRecord): Html {
     return h`<article aria-labelledby="${id}">${title}<p class="note">No write was acknowledged in this window.</p></article>`;
   const parts = phaseParts(window);
   const unavoidable = unavoidableStallSentence(window, record);
+  const repair = includesRepairSentence(window, record);
   const stall = exactSeconds(window.stallSeconds);
   return h`<article aria-labelledby="${id}">${title}
 <p class="stall"><b>${stall}</b>${window.worst !== null && h` on ${window.worst}`}${
@@ -44,7 +46,7 @@ function stallFigure(window: Window, id: string, record: RunRecord): Html {
   }</p>
 ${parts.length > 0 ? bar(parts, window.stallSeconds, id) : h`<p class="note">No phases were recorded for this stall.</p>`}
 ${parts.length > 0 && legend(parts, stall)}
-${unavoidable !== '' && h`<p>${nonBreaking(unavoidable)}</p>`}${budget(window, window.stallSeconds)}
+${repair !== '' && h`<p>${nonBreaking(repair)}</p>`}${unavoidable !== '' && h`<p>${nonBreaking(unavoidable)}</p>`}${budget(window, window.stallSeconds)}
 ${predicted(window)}
 ${observations(window, record)}</article>`;
 }

@@ -7,7 +7,7 @@ import type { Stack } from '../../../lab/stack.ts';
 import { ClientsBlockedError, NotRecoveredError } from '../../../lab/util/errors.ts';
 import { labClock, setLabClock } from '../../../lab/util/lab-clock.ts';
 import { silent } from '../../../lab/util/progress.ts';
-import { drbd, event, healthy } from '../../fakes/cluster-events.ts';
+import { drbd, event, healthy, restarts } from '../../fakes/cluster-events.ts';
 import { fakeLab } from '../../fakes/lab.ts';
 import { fakeSpec, fakeStack } from '../../fakes/stack.ts';
 
@@ -166,6 +166,11 @@ describe('a wait for the cluster', () => {
       111,
     ],
     ['a monitor that a fault may block', [event(1, 'nfs01', 'fault-injected', 'disk-stall')], 61],
+    [
+      'the usual timers, if only a fence device is broken',
+      [event(1, 'nfs01', 'fault-injected', 'fence-device')],
+      31,
+    ],
     ['a resource that is starting', [event(1, 'nfs02', 'resource-starting', 'fs')], 600],
     ['a resync', [drbd(1, 'nfs02', 'replication:SyncTarget')], 600],
     ['a boot', [event(1, 'nfs02', 'fault-injected', 'reset')], 600],
@@ -269,6 +274,61 @@ describe('a wait for the cluster', () => {
     expect(alone.value).to.be.instanceOf(ClientsBlockedError);
     expect(alone.seconds).to.equal(31);
     expect((await run(healthy, write)).seconds).to.equal(240);
+  });
+
+  it('gives up on blocked clients at once if no server has the address', async () => {
+    const write = (stage: Stage) => stage.clientsWrite(limit);
+    const served = [...healthy, event(0, 'nfs01', 'address-added', '10.0.0.50')];
+    expect((await run(served, write)).seconds).to.equal(240);
+    expect(
+      (await run([...served, event(1, 'nfs01', 'address-removed', '10.0.0.50')], write)).seconds,
+    ).to.equal(31);
+  });
+});
+
+describe('a wait for a cluster that repeats itself', () => {
+  const stack = { patience: () => ({ takeoverMs: 600_000, redundancyMs: 1, failbackMs: 1 }) };
+  const write = (stage: Stage) => stage.clientsWrite(limit);
+  const rest = (stage: Stage) => stage.rest();
+
+  it('ends as soon as the loop is recognised, and says once what repeats', async () => {
+    const { seconds, notes } = await run([...healthy, ...restarts(500)], rest, { stack });
+    expect(seconds).to.be.closeTo(11.8, 0.01);
+    expect(notes).to.deep.equal([
+      'the cluster repeats itself: nfs02 has started share 18 times, once every 0.6 s; each time, nfs02 logged “exportfs(share): /srv not exported to sv02”',
+    ]);
+  });
+
+  it('gives up on blocked clients if each round takes the address away', async () => {
+    const { value, seconds } = await run([...healthy, ...restarts(500)], write);
+    expect(String(value)).to.include('because nfs02 has started share 18 times');
+    expect(seconds).to.be.closeTo(11.8, 0.11);
+  });
+
+  it('leaves clients their own timers if the loop may have nothing to do with them', async () => {
+    const { seconds } = await run([...healthy, ...restarts(150, { every: 2, withAddress: false })], write);
+    expect(seconds).to.be.closeTo(3 + 30 + 210, 0.11);
+  });
+
+  it('goes on while another server boots or resyncs, because that may end the loop', async () => {
+    const resync = [
+      drbd(0.5, 'nfs01', 'replication:SyncTarget'),
+      drbd(40, 'nfs01', 'replication:Established'),
+    ];
+    const { seconds } = await run([...healthy, ...resync, ...restarts(100)], rest, { stack });
+    expect(seconds).to.equal(40);
+    const staying = { ...stack, failsBack: () => false };
+    const withoutFailback = await run([...healthy, ...resync, ...restarts(100)], rest, { stack: staying });
+    expect(withoutFailback.seconds).to.be.closeTo(11.8, 0.01);
+  });
+
+  it('goes on until the migration-threshold has been passed', async () => {
+    const retryLimits = { resource: 50, fencing: 10 };
+    const limited = { ...stack, waits: () => ({ ...waits, retryLimits }) };
+    expect((await run([...healthy, ...restarts(100)], rest, { stack: limited })).seconds).to.be.closeTo(
+      31.6,
+      0.01,
+    );
   });
 });
 

@@ -43,6 +43,27 @@ describe('the final state of a lab', () => {
     ]);
   });
 
+  it('does not wait for what only an operator can repair, and stores no mark of that', async () => {
+    let looks = 0;
+    const ban = { what: 'no ban', ok: false, found: 'a ban' };
+    const health = () => {
+      looks += 1;
+      return Promise.resolve([
+        { ...ban, needsOperator: true as const },
+        { what: 'a member', ok: looks >= 3, found: '' },
+      ]);
+    };
+    const journal = startJournal();
+    const parts = { expectedActive: 'nfs02', replicas: identical, journal, waiting: blindWaiting(journal) };
+    const state = await gatherFinalState(
+      { stack: fakeStack({ health }), settings: {} },
+      fakeLab().lab,
+      parts,
+    );
+    expect(looks).to.equal(3);
+    expect(state.health[0]).to.deep.equal(ban);
+  });
+
   it('waits for nothing where the replicas have not met', async () => {
     const { state, looks } = await look(2, null);
     expect(state.health[0]?.ok).to.equal(false);

@@ -20,6 +20,7 @@ import { pause } from '../../../lab/util/wait.ts';
 import { failureOf } from '../../fakes/failure.ts';
 import { fakeLab, type FakeLab, type FakeShell } from '../../fakes/lab.ts';
 import { fakeSpec, fakeStack, fakeWriters, heardProgress } from '../../fakes/stack.ts';
+import { runLab } from '../cli/run-lab.ts';
 
 const told: string[] = [];
 const fault: Fault = {
@@ -59,6 +60,11 @@ describe('a run of a scenario', () => {
     for (const clean of cleanups.splice(0)) clean();
   });
 
+  async function savedRun() {
+    const [summary = expect.fail('no run was saved')] = await openStore(folder).summaries();
+    return { summary, record: await readRecordFile(join(folder, summary.id, 'record.json')) };
+  }
+
   function rig(parts: { stack?: Partial<Stack>; provider?: Partial<Provider>; shell?: FakeShell } = {}) {
     const fake: FakeLab = fakeLab(parts.shell);
     const { spec, asked, remove } = fakeSpec(fake.lab, fakeStack(parts.stack), parts.provider);
@@ -75,7 +81,7 @@ describe('a run of a scenario', () => {
       progress,
       run: (
         what: Scenario,
-        options: Pick<ScenarioOptions, 'startLockWatch' | 'breakpoint'> & {
+        options: Pick<ScenarioOptions, 'startLockWatch' | 'breakpoint' | 'night'> & {
           capture?: boolean;
           repeat?: Repeat;
           outDirectory?: string;
@@ -281,7 +287,7 @@ describe('a run of a scenario', () => {
     expect((await readRecordFile(join(directory, 'record.json'))).broken).to.equal(record.broken);
   });
 
-  it('heals and ends everything when it is interrupted, then says so; no record is left', async () => {
+  it('heals and ends everything when it is interrupted, saves what it has seen outside the night, and then says so', async () => {
     const { run, controller, writers, fake } = rig({
       stack: { monitors: () => [{ node: 'nfs02', command: 'events', parse: () => undefined }] },
     });
@@ -294,6 +300,7 @@ describe('a run of a scenario', () => {
           });
           await observe(60_000);
         }),
+        { night: 'tonight' },
       ),
     );
     expect(error).to.be.instanceOf(InterruptedError);
@@ -301,7 +308,38 @@ describe('a run of a scenario', () => {
     expect(writers.stopped).to.have.members(['sv01', 'sv02']);
     expect(fake.machine('nfs02').streams.every((stream) => stream.stopped)).to.equal(true);
     expect(fake.closed).to.equal(true);
-    expect(readdirSync(folder)).to.deep.equal([]);
+    const { summary, record } = await savedRun();
+    expect(summary).to.include({ night: null, verdict: 'unknown', broken: 'it was interrupted' });
+    expect(record.events.map(({ kind }) => kind)).to.include.members(['fault-injected', 'broken']);
+    expect(record.clients.map(({ acknowledged }) => acknowledged)).to.deep.equal([1, 1]);
+    expect(record.files).to.include('nodes/nfs01/console.log');
+    const explained = await runLab(folder, ['explain', '--out', folder]);
+    expect(explained.code, explained.stderr).to.equal(0);
+    expect(explained.stdout)
+      .to.include('could not be judged: it was interrupted')
+      .and.include('nfs01: halt -f on nfs01');
+  });
+
+  it('saves the facts of a run whose analysis fails, and then reports the bug', async () => {
+    const bug = new TypeError('no timing');
+    const timing = () => {
+      throw bug;
+    };
+    const { run } = rig({ stack: { timing } });
+    const failover = scenario(({ window, inject }) =>
+      window({ name: 'failover', title: 'it', from: 'nfs01', cause: 'node-lost' }, async () => {
+        await inject(fault, 'nfs01');
+      }),
+    );
+    expect(await failureOf(run(failover, { night: 'tonight' }))).to.equal(bug);
+    const { summary, record } = await savedRun();
+    expect(summary).to.include({ night: null, verdict: 'unknown', broken: 'its analysis failed: no timing' });
+    expect(record.windows.map(({ name }) => name)).to.deep.equal(['failover']);
+    expect(record.faults.map(({ name }) => name)).to.deep.equal(['halt']);
+    const explained = await runLab(folder, ['explain', '--out', folder]);
+    expect(explained.stdout, explained.stderr).to.include(
+      'could not be judged: its analysis failed: no timing',
+    );
   });
 
   it('heals and ends everything when the scenario itself has a bug, which is told as one', async () => {
@@ -316,6 +354,7 @@ describe('a run of a scenario', () => {
       ),
     );
     expect(error).to.equal(bug);
+    expect((await savedRun()).record.broken).to.equal('an error in lab or in the scenario ended it: a bug');
     expect(told).to.deep.equal(['heal nfs01']);
     expect(writers.stopped).to.have.members(['sv01', 'sv02']);
     expect(fake.closed).to.equal(true);

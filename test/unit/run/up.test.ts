@@ -326,16 +326,44 @@ describe('bringing a lab up', () => {
     expect(restored.closed).to.equal(true);
   });
 
-  it('keeps no logs of a lab whose making was interrupted', async () => {
+  it('keeps the logs, but not the machines, of a lab whose start was interrupted', async () => {
     const controller = new AbortController();
-    const { spec } = await rig({
+    const { spec, asked } = await rig({
       known: false,
       stack: {
         health: (_lab, _settings, { signal }) => (controller.abort(), pause(60_000, signal).then(() => [])),
       },
     });
     expect(await failureOf(up(spec, heardProgress(), controller.signal))).to.be.instanceOf(InterruptedError);
-    expect(existsSync(join(spec.home, `${spec.name}.failed`))).to.equal(false);
+    expect(existsSync(join(spec.home, `${spec.name}.failed`, 'nodes', 'nfs01', 'console.log'))).to.equal(
+      true,
+    );
+    expect(asked.at(-1)).to.equal('purge');
+  });
+
+  it('leaves the machines of a failed start running only if asked to, and can then attach to them', async () => {
+    const fake = fakeLab();
+    const step = {
+      kind: 'run',
+      title: 'Start it',
+      nodes: ['nfs01'],
+      commands: ['start'],
+      timeoutMs: 1000,
+    } as const;
+    const plan = () => ({
+      ...fakeStack().plan('current', {}, {}),
+      sections: [{ title: 'a', steps: [step] }],
+    });
+    const provider = {
+      up: () => Promise.resolve(fakeLab(() => ({ status: 1 })).lab),
+      attach: () => Promise.resolve(fake.lab),
+    };
+    const { spec, asked, controller, up } = await rig({ known: false, provider, stack: { plan } });
+    await failureOf(up());
+    expect(asked.at(-1)).to.equal('purge');
+    await failureOf(up({ keepsFailedStart: true }));
+    expect(asked.at(-1)).to.equal('up');
+    expect(await attach(spec, controller.signal)).to.equal(fake.lab);
   });
 
   it('refuses an edition that no image exists for', async () => {

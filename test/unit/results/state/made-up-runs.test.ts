@@ -4,7 +4,8 @@ import { markersOf } from '../../../../lab/run/analysis/window-markers.ts';
 import type { TimelineEvent } from '../../../../lab/results/timeline.ts';
 import { phase } from '../../../../lab/stack/phase-marker.ts';
 import { serversInWords } from '../../../../lab/results/state/cluster-state.ts';
-import { historyOf, secondsWithoutSafeServer } from '../../../../lab/results/state/history.ts';
+import { historyOf } from '../../../../lab/results/state/history.ts';
+import { secondsWithoutSafeServer } from '../../../../lab/results/state/owed-service.ts';
 import { drbd, event, healthy } from '../../../fakes/cluster-events.ts';
 
 const runOf = (...events: TimelineEvent[]) => ({ events: [...healthy, ...events], faults: [] });
@@ -112,6 +113,13 @@ describe('the time in which no server could have served safely', () => {
   it('is none of a usual takeover, and all of one with an old standby', () => {
     expect(seconds(unplugged, dead)).to.equal(0);
     expect(seconds(cutOff, unplugged, dead)).to.equal(30);
+  });
+
+  it('is none while the only current server is down because the cluster has fenced it', () => {
+    const fenced = event(10, 'nfs02', 'fenced', 'nfs01');
+    expect(seconds(cutOff, fenced)).to.equal(0);
+    expect(seconds(cutOff, unplugged, { ...fenced, atMs: 12_000 }), 'it was down already').to.equal(30);
+    expect(seconds(cutOff, fenced, { ...unplugged, atMs: 30_000 }), 'a fault keeps it down').to.equal(10);
   });
 
   it('is none if the replicas parted after the last write, or after a split brain', () => {

@@ -111,7 +111,7 @@ const stories: Record<string, { phases: string; blameless: string; incidents: st
   },
   'fence-delay-eats-timeout': {
     phases: 'detect 6, fence 25, fence-failed 24, no-data 6, reconnect 7',
-    blameless: '6.5',
+    blameless: '', // The cluster itself fenced the only server with current data.
     incidents: ['fencing of ash times out', 'fencing of ash times out', 'elm fences ash, which has no fault'],
   },
 };

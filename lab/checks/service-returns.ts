@@ -1,0 +1,40 @@
+import type { Check } from '../check.ts';
+import { stallsUntilRepair } from '../results/final-repair.ts';
+import { isCurrent, runningServers, serversInWords } from '../results/state/cluster-state.ts';
+import { historyOf, periodsOf } from '../results/state/history.ts';
+import { loopUntilRepair } from '../results/state/loop-at-repair.ts';
+import { takenDownByCluster } from '../results/state/owed-service.ts';
+
+/**
+ * Fails if the service was still down, or kept restarting, when lab began its final repair, although a server had current data and no
+ * fault. A fault of its fence device does not count, because a second fencing level would have helped.
+ */
+export const serviceReturns: Check = {
+  name: 'service-returns',
+  judge(record) {
+    const outage = stallsUntilRepair(record)[0] ?? loopUntilRepair(record);
+    if (outage === undefined) return { verdict: 'pass', message: "no client was waiting for lab's repair" };
+    const { startMs, endMs } = outage;
+    const history = historyOf(record);
+    const atRepair = periodsOf(history, startMs, endMs).at(-1);
+    if (atRepair === undefined) {
+      const message = "the outage lasted until lab's repair, and the states of the servers were not recorded";
+      return { verdict: 'unknown', message };
+    }
+    const { state } = atRepair;
+    const withCurrentData = [
+      ...runningServers(state, (server) => isCurrent(server, startMs)),
+      ...takenDownByCluster(history, atRepair, startMs),
+    ];
+    const able = withCurrentData.find((name) =>
+      state.servers[name]?.faults.every((fault) => fault === 'fence-device'),
+    );
+    const servers = serversInWords(state);
+    if (able === undefined) {
+      const message = `the outage lasted until lab's repair, but no server had current data and no fault (${servers})`;
+      return { verdict: 'pass', message };
+    }
+    const message = `the cluster had not restored the service when lab stepped in, although ${able} had current data (${servers})`;
+    return { verdict: 'fail', message };
+  },
+};
