@@ -34,14 +34,12 @@ export const Attempt = z.strictObject({
   cell: z.string(),
   /** Which repeat, from 1. */
   repeat: z.int().positive(),
-  /** 1, or more after an infrastructure failure or an interruption. */
+  /** 1, or 2 after an infrastructure failure. */
   attempt: z.int().positive(),
   /** Id of the run. */
   run: FolderName,
   /** `measured`: a record that can be judged; `infrastructure`: the test setup failed, or the host was too busy to measure on. */
   outcome: z.enum(['measured', 'infrastructure']),
-  /** Present if the run was interrupted. Its outcome is then `infrastructure`, and it does not use up the retry. */
-  interrupted: z.literal(true).optional(),
 });
 export type Attempt = z.infer<typeof Attempt>;
 

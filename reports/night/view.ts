@@ -17,7 +17,7 @@ export type CellView = ReturnType<typeof cellView>;
 
 /** A gap in the results of a night: a run that was planned but not measured, or whose record cannot be used. */
 export interface Gap {
-  kind: 'infrastructure failure' | 'interrupted' | 'skipped' | 'no usable record';
+  kind: 'infrastructure failure' | 'skipped' | 'no usable record';
   /** A cell, or the id of the record. */
   name: string;
   /** The affected runs, e.g. `run 2` or `3 runs`; empty for an unusable record. */
@@ -74,10 +74,7 @@ function isAboutGap({ kind, runs }: NightFinding, { measured }: { measured: RunV
 function gapsOf(cells: readonly CellView[], { unreadable: unusableRecords }: NightReport): Gap[] {
   return [
     ...cells.flatMap(({ cell, infrastructure: runs }) =>
-      runs.map((run) => {
-        const kind = run.attempt.interrupted ? 'interrupted' : 'infrastructure failure';
-        return gap(kind, cell.key, runName(run), whyNotMeasured(run.summary));
-      }),
+      runs.map((run) => gap('infrastructure failure', cell.key, runName(run), whyNotMeasured(run.summary))),
     ),
     ...cells.flatMap(({ cell, leftOut }) =>
       leftOut.map(({ repeats, why }) => gap('skipped', cell.key, counted(repeats, 'run'), why)),

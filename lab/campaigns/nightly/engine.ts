@@ -9,7 +9,6 @@ import { nextStep, readyLabs, countSkipped, type HasCapacity } from './schedule.
 export interface AttemptResult {
   run: string;
   outcome: Attempt['outcome'];
-  interrupted?: true;
   verdict: Verdict;
   stallSeconds: number | null;
   /** The kind of host that the run was made on; null if no machine ever ran. */
@@ -118,12 +117,11 @@ export async function runNight(initialNight: Night, work: NightWork, signal: Abo
       pending.unshift(task);
       return;
     }
-    const { run, outcome, interrupted } = result;
-    const made: Attempt = { cell: task.cell.key, repeat: task.repeat, attempt, run, outcome };
+    const { run, outcome } = result;
     night = {
       ...night,
       hostClass: result.hostClass ?? night.hostClass,
-      attempts: [...night.attempts, interrupted ? { ...made, interrupted } : made],
+      attempts: [...night.attempts, { cell: task.cell.key, repeat: task.repeat, attempt, run, outcome }],
     };
     if (result.hostClass !== null) ready.add(task.lab);
     if (needsAttempt(task)) pending.unshift(task);

@@ -13,24 +13,18 @@ export function outcomeOf(
   return run.verdict === 'unknown' && unsound ? 'infrastructure' : 'measured';
 }
 
-/** Returns true for a run that Ctrl-C or SIGTERM ended. Its record has this reason in `broken`. */
-export function isInterrupted({ broken }: Pick<RunSummary, 'broken'>): boolean {
-  return broken === 'it was interrupted';
-}
-
 /** A run is repeated once after an infrastructure failure. */
 export const maxAttempts = 2;
 
-/** Returns the number of the next attempt at a repeat; null if the repeat was measured or has no attempts left. Interrupted attempts do not count. */
+/** Returns the number of the next attempt at a repeat; null if the repeat was measured or has no attempts left. */
 export function nextAttempt(
   { attempts }: Pick<Night, 'attempts'>,
   cell: string,
   repeat: number,
 ): number | null {
   const before = attempts.filter((each) => each.cell === cell && each.repeat === repeat);
-  if (before.some(({ outcome }) => outcome === 'measured')) return null;
-  const broken = before.filter(({ interrupted }) => interrupted !== true);
-  return broken.length >= maxAttempts ? null : before.length + 1;
+  if (before.some(({ outcome }) => outcome === 'measured') || before.length >= maxAttempts) return null;
+  return before.length + 1;
 }
 
 export interface UnlistedRun {
@@ -42,7 +36,7 @@ export interface UnlistedRun {
 }
 
 /**
- * Adds runs that were saved just before the night was killed or interrupted, and are not in night.json.
+ * Adds runs that were saved just before the night was killed, and are not in night.json.
  * @param found those runs, in the order in which they were stored
  */
 export function withUnlistedRuns(night: Night, found: readonly UnlistedRun[]): Night {
@@ -58,8 +52,7 @@ export function withUnlistedRuns(night: Night, found: readonly UnlistedRun[]): N
       .map((each) => ({ ...each, attempt: nextAttempt({ attempts }, each.cell, each.repeat) }))
       .find((each) => each.attempt !== null);
     if (slot === undefined || slot.attempt === null) continue;
-    const attempt = { ...slot, attempt: slot.attempt, run: run.id, outcome: outcomeOf(run) };
-    attempts.push(isInterrupted(run) ? { ...attempt, interrupted: true } : attempt);
+    attempts.push({ ...slot, attempt: slot.attempt, run: run.id, outcome: outcomeOf(run) });
   }
   return { ...night, attempts };
 }

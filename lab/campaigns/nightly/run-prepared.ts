@@ -27,7 +27,7 @@ import type { Durations } from '../../util/durations.ts';
 import { messageOf } from '../../util/errors.ts';
 import { durationKeys } from './estimate.ts';
 import type { PlannedCell } from './matrix.ts';
-import { isInterrupted, outcomeOf } from './outcome.ts';
+import { outcomeOf } from './outcome.ts';
 
 export interface NightDisplay extends NightListener {
   /** Receives the steps and notes of an attempt. */
@@ -196,7 +196,6 @@ export function resultOf(record: RunRecord): AttemptResult {
   return {
     run: record.id,
     outcome,
-    ...(isInterrupted(record) && { interrupted: true }),
     verdict: record.verdict,
     stallSeconds: worstOf(windowsOfAllServices(record))?.stallSeconds ?? record.stallSeconds,
     hostClass: cameUp(record) ? hostClassOf(record) : null,

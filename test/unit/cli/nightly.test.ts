@@ -5,7 +5,6 @@ import { parse } from 'yaml';
 import { stacks } from '../../../lab/cli/registry.ts';
 import { hostClassOf } from '../../../lab/results/host-class.ts';
 import { Night } from '../../../lab/results/night.ts';
-import type { RunRecord } from '../../../lab/results/record.ts';
 import { saveNight } from '../../../lab/results/store/night-files.ts';
 import { openStore } from '../../../lab/results/store/open-store.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
@@ -327,34 +326,6 @@ describe('lab nightly --resume', () => {
       const { stdout } = await runLab(folder, ['nightly', '--resume', '--list', '--json']);
       expect((JSON.parse(stdout) as Listed).runs.map(({ cell }) => cell)).to.deep.equal([
         'heartbeat-sarge/link-flap',
-      ]);
-    }));
-
-  it('runs again what was interrupted, however often', () =>
-    inFolder(async (folder) => {
-      const results = join(folder, 'lab-results');
-      const night = exampleNight(cells, { provider: 'libvirt' });
-      await saveNight(results, night);
-      const settings = resolveSettings(heartbeatSarge, 'current', {});
-      const blow = { seed: 7, run: 1, of: 1, heartbeatIntervalMs: 2000, waitMs: 5 };
-      const keepBroken = async (ids: string[], changes: Partial<RunRecord>): Promise<void> => {
-        for (const id of ids) {
-          const record = smallRecord({
-            id,
-            settings,
-            blow,
-            verdict: 'fail',
-            broken: 'it stopped',
-            ...changes,
-          });
-          await openStore(results).keep(record, { night: night.id });
-        }
-      };
-      await keepBroken(['r1', 'r2'], { scenario: 'hard-halt', broken: 'it was interrupted' });
-      await keepBroken(['r3', 'r4'], { scenario: 'link-flap' });
-      const { stdout } = await runLab(folder, ['nightly', '--resume', '--list', '--json']);
-      expect((JSON.parse(stdout) as Listed).runs.map(({ cell }) => cell)).to.deep.equal([
-        'heartbeat-sarge/hard-halt',
       ]);
     }));
 

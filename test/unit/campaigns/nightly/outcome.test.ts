@@ -39,12 +39,6 @@ describe('the next attempt', () => {
     expect(nextAttempt({ attempts: [attempt, attempt] }, 'a/x', 1)).to.equal(null);
     expect(nextAttempt({ attempts: [{ ...attempt, outcome: 'measured' }] }, 'a/x', 1)).to.equal(null);
   });
-
-  it('does not count interrupted attempts', () => {
-    const interrupted = { ...attempt, interrupted: true as const };
-    expect(nextAttempt({ attempts: [interrupted, interrupted, attempt] }, 'a/x', 1)).to.equal(4);
-    expect(nextAttempt({ attempts: [interrupted, attempt, attempt] }, 'a/x', 1)).to.equal(null);
-  });
 });
 
 describe('runs that a killed night has not noted', () => {
@@ -56,20 +50,6 @@ describe('runs that a killed night has not noted', () => {
     expect(attempts).to.deep.equal([{ cell: 'a/x', repeat: 2, attempt: 1, run: 'r1', outcome: 'measured' }]);
     expect(nextAttempt({ attempts }, 'a/x', 2)).to.equal(null);
     expect(nextAttempt({ attempts }, 'a/x', 1)).to.equal(1);
-  });
-
-  it('do not finish a repeat if they were interrupted, even if they failed', () => {
-    const stopped = (id: string) => {
-      const run = { ...passed, id, verdict: 'fail' as const, broken: 'it was interrupted' };
-      return { run, cells: ['a/x'], repeat: 1 };
-    };
-    const resumed = withUnlistedRuns(night, [stopped('r1'), stopped('r2')]);
-    const attempt = { cell: 'a/x', repeat: 1, outcome: 'infrastructure', interrupted: true };
-    expect(resumed.attempts).to.deep.equal([
-      { ...attempt, attempt: 1, run: 'r1' },
-      { ...attempt, attempt: 2, run: 'r2' },
-    ]);
-    expect(nextAttempt(resumed, 'a/x', 1)).to.equal(3);
   });
 
   it('are taken once', () => {
