@@ -1,5 +1,5 @@
-import { withStallsUntilRepair } from '../../lab/results/final-repair.ts';
-import { worstOf, type RunRecord, type Verdict } from '../../lab/results/record.ts';
+import { repairWindow, withStallsUntilRepair } from '../../lab/results/final-repair.ts';
+import { worstOf, type RunRecord, type Window, type Verdict } from '../../lab/results/record.ts';
 import { windowsOfAllServices } from '../../lab/results/service-windows.ts';
 import { stallsOutside } from '../../lab/results/stalls-outside-windows.ts';
 import { counted } from '../../lab/util/counted.ts';
@@ -34,17 +34,26 @@ export function runsSentence(runs: readonly ListedRun[], missing: number): strin
 
 /** Returns the longest stall of each service in each window, and the stalls that no window measured. */
 export function stallsOf(record: RunRecord): { where: string; stallSeconds: number | null; open: boolean }[] {
-  const inside = windowsOfAllServices(withStallsUntilRepair(record)).map((window) => ({
-    where: `in ${window.name}`,
-    stallSeconds: window.stallSeconds,
-    open: isStallUnfinished(window),
-  }));
+  const windows = windowsOfAllServices(withStallsUntilRepair(record));
+  const inside = windows
+    .filter((window) => !onlyContinuesStall(window))
+    .map((window) => ({
+      where: `in ${window.name}`,
+      stallSeconds: window.stallSeconds,
+      open: isStallUnfinished(window),
+    }));
   const outside = stallsOutside(record).flatMap(({ window, seconds, open }) =>
     window === null
       ? { where: open ? 'at the end' : 'outside the windows', stallSeconds: seconds, open }
       : [],
   );
   return [...inside, ...outside];
+}
+
+/** Returns true for the window of lab's repair if its stall, cut off where lab stepped in, is that of the window before. */
+function onlyContinuesStall({ name, stalls, worst, startMs }: Window): boolean {
+  const stall = stalls.find(({ client }) => client === worst);
+  return name === repairWindow && stall?.open === true && stall.endMs < startMs + 1000;
 }
 
 /** The longest stall in words, with its window. Also names another window whose stall never ended. */

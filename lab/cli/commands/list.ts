@@ -5,6 +5,7 @@ import { labsHome } from '../../run/lab-folder.ts';
 import { providerCapabilities } from '../../provider.ts';
 import type { Stack } from '../../stack.ts';
 import { applicationSettings } from '../../stack/application-settings.ts';
+import { repairWindow } from '../../results/final-repair.ts';
 import { openStore } from '../../results/store/open-store.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { namedFaults, type NamedFault } from '../../faults/parts/catalogue.ts';
@@ -179,15 +180,22 @@ function ensureKnown(what: string, name: string | undefined, known: readonly str
   choiceOf([...new Set(known)].sort(), name, `unknown ${what}`);
 }
 
-/** Returns the table row of a run, with the longest stall of all its windows. */
-function runRow(run: RunSummary): Row {
+/** Returns the longest stall of all windows of a run. A stall that went on into lab's final repair is given until then. */
+function longestStallOf(run: RunSummary): string {
   const seconds = worstOf([run, ...run.windows])?.stallSeconds ?? null;
+  if (seconds === null) return '-';
+  const hasSteppedIn =
+    run.phases.some(({ name }) => name === 'open') && run.windows[0]?.name === repairWindow;
+  return hasSteppedIn ? `> ${(run.stallSeconds ?? 0).toFixed(1)} s` : `${seconds.toFixed(1)} s`;
+}
+
+function runRow(run: RunSummary): Row {
   return {
     run: run.id,
     stack: run.stack,
     scenario: run.scenario,
     verdict: run.verdict,
-    stall: seconds === null ? '-' : `${seconds.toFixed(1)} s`,
+    stall: longestStallOf(run),
     when: `${run.startedAt.slice(0, 10)} ${run.startedAt.slice(11, 16)}`,
     night: run.night ?? '-',
   };
