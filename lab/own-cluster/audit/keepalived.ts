@@ -76,7 +76,7 @@ export const stopKeepsDisk: Rule = (configuration) => {
   return finding('stop-keeps-disk', 'warning', at, {
     message: `When keepalived stops, it does not wait until ${disk.id} is demoted.`,
     consequence:
-      'Unless keepalived.service has KillMode=process, systemd kills a running notify script. The other server then gets the address, but not the disk.',
+      'keepalived kills notify_stop after 1 s. Unless DRBD is demoted by then, the other server gets the address, but not the disk.',
     remedy: 'Demote it in a script, and set that as shutdown_script in global_defs.',
   });
 };
