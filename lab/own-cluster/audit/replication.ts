@@ -15,6 +15,9 @@ export function quorumOf(options: readonly Option[]): Option | undefined {
   return [optionOf(options, 'quorum')].find((each) => each?.value !== 'off' && each?.value !== '1');
 }
 
+const keepalivedRemedy =
+  'DRBD has no handler for keepalived. Write one that outdates or powers off the peer, or move to Pacemaker. Without the policy, a standby with old data can take over.';
+
 /** Checks that a standby with old data cannot take over. That needs a fencing policy with its handler, or quorum. */
 export const staleDataProtection: Rule = (configuration) =>
   drbdOptionLists(configuration).flatMap((options, n): AuditFinding | [] => {
@@ -41,13 +44,14 @@ export const staleDataProtection: Rule = (configuration) =>
         consequence: 'When one server fails, the other has no majority, and cannot be promoted or write.',
         remedy: 'Add a third node without a disk, or use a fencing policy instead.',
       });
-    const lacksPacemaker = manager === 'heartbeat' && handler?.value.includes('crm-fence-peer') === true;
+    const runsWithoutPacemaker = manager === 'heartbeat' || manager === 'keepalived';
+    const lacksPacemaker = runsWithoutPacemaker && handler?.value.includes('crm-fence-peer') === true;
     if (policy !== undefined && (handler === undefined || lacksPacemaker))
       return finding('policy-without-handler', seriousIf(hasAllFiles), policy.at, {
         message: `DRBD has the fencing policy ${policy.value}, but no fence-peer handler${lacksPacemaker ? ' that works without Pacemaker' : unlessMissing}.`,
         consequence:
           'It cannot mark a lost peer as outdated, so it refuses the promotion or blocks all writes.',
-        remedy: `Add the handler ${script}.`,
+        remedy: manager === 'keepalived' ? keepalivedRemedy : `Add the handler ${script}.`,
         about: resourcesOf(configuration, 'drbd').flatMap(({ id, type }) => [id, type]),
         set: ['fence-peer', 'unfence-peer'].flatMap((name) =>
           twinSetting(`${name}=/usr/lib/drbd/crm-${name}.sh`),
@@ -57,14 +61,15 @@ export const staleDataProtection: Rule = (configuration) =>
     const { haCf, corosync } = configuration;
     const lacksDopd =
       haCf?.every(({ name, value }) => name !== 'respawn' || !value.includes('dopd')) ??
-      corosync !== undefined;
+      (corosync !== undefined || manager === 'keepalived');
+    const otherHandlerRemedy = manager === 'keepalived' ? keepalivedRemedy : `Use the handler ${script}.`;
     if (policy && handler?.value.includes('drbd-peer-outdater') && lacksDopd)
       return finding('stale-takeover', 'serious', handler.at, {
         message: 'This handler needs dopd, which the cluster does not start.',
         consequence,
         remedy:
           haCf === undefined
-            ? `Use the handler ${script}.`
+            ? otherHandlerRemedy
             : "Add 'respawn hacluster /usr/lib/heartbeat/dopd' and 'apiauth dopd gid=haclient uid=hacluster' to ha.cf.",
       });
     const onResync = ['unfence-peer', 'after-resync-target'].flatMap((name) => valueOf(options, name) ?? []);
@@ -77,11 +82,17 @@ export const staleDataProtection: Rule = (configuration) =>
         set: twinSetting('unfence-peer=/usr/lib/drbd/crm-unfence-peer.sh'),
       });
     const unusedHandlerSeverity = quorum === undefined ? seriousIf(hasAllFiles) : 'note';
+    // With a policy, the handlers that come with DRBD would fail under keepalived.
+    const isUseless =
+      manager === 'keepalived' && /crm-fence-peer|drbd-peer-outdater/.test(handler?.value ?? '');
+    const unusedHandlerRemedy = isUseless
+      ? 'Remove the handler, which does not work with keepalived.'
+      : `Add ${addPolicy}.`;
     if (policy === undefined && handler !== undefined)
       return finding('handler-never-called', unusedHandlerSeverity, handler.at, {
         message: `DRBD has a fence-peer handler, but no fencing policy, so the handler is never called${hasAllFiles ? '' : ', unless a missing file sets a policy'}.`,
         consequence: quorum === undefined ? consequence : 'DRBD quorum protects the data anyway.',
-        remedy: quorum === undefined ? `Add ${addPolicy}.` : 'Remove the handler.',
+        remedy: quorum === undefined ? unusedHandlerRemedy : 'Remove the handler.',
         set,
       });
     // There is no fence-peer handler for keepalived; the finding no-fencing covers that case.
