@@ -22,18 +22,38 @@ export interface Keepalived {
   lines: Line[];
   instances: Instance[];
   /** The vrrp_script blocks. */
-  checks: { name: string; options: Option[] }[];
+  checks: Section[];
+  /** The vrrp_track_process blocks. */
+  processes: Section[];
+  /** The options of global_defs. */
+  globals: Option[];
   /** The scripts that keepalived calls, with their paths on the servers. `source` is undefined if a script is not among the files. */
   scripts: (Line & { source: Source | undefined })[];
   /** What lab cannot evaluate. */
   unchecked: (Line & { remedy: string })[];
 }
 
+/** A named block at the top level of keepalived.conf. */
+export interface Section {
+  name: string;
+  /** The block's options, including the entries of nested blocks such as unicast_peer. */
+  options: Option[];
+  /**
+   * How many blocks precede it. keepalived reads the file once, so a block can only refer to earlier checks.
+   */
+  position: number;
+  at: Place;
+}
+
 /** A vrrp_instance. `resources` lists its addresses and whatever its scripts promote, mount or start. `node` is always empty. */
 export interface Instance extends ResourceLine {
   name: string;
-  /** The instance's options, including the entries of nested blocks such as unicast_peer. */
+  /** The options of its sync group, followed by its own. */
   options: Option[];
+  /** Its own block. */
+  section: Section;
+  /** The vrrp_sync_group that lists it. */
+  group: Section | undefined;
 }
 
 interface Block extends Option {
@@ -78,27 +98,56 @@ export function readKeepalived(source: Source, copied: readonly Source[], fstab?
       at,
       remedy: 'Write them out, in a copy of the file for each server.',
     });
-  const instances = blocks
-    .filter(({ name }) => name === 'vrrp_instance')
-    .map(({ value: name, at, children }): Instance => {
-      const group = blocks.find(
-        (each) =>
-          each.name === 'vrrp_sync_group' && optionsOf(each.children).some(({ value }) => value === name),
-      );
-      const options = optionsOf([...(group?.children ?? []), ...children]);
-      const commands = options
-        .filter((each) => each.name === 'notify_master' || each.name === 'notify')
-        .flatMap(({ value }) => commandsOf.get(value) ?? []);
-      const addresses = options
-        .filter((each) => each.name === 'virtual_ipaddress')
-        .flatMap((each) => addressOf(each, options));
-      const resources = [...addresses, ...resourcesIn(commands, fstab, unchecked)];
-      return { name, node: '', at, options, resources };
-    });
-  const checks = blocks
-    .filter(({ name }) => name === 'vrrp_script')
-    .map(({ value: name, children }) => ({ name, options: optionsOf(children) }));
-  return { source, lines, instances, checks, scripts, unchecked };
+  const groups = sectionsOf(blocks, 'vrrp_sync_group');
+  const instances = sectionsOf(blocks, 'vrrp_instance').map((section): Instance => {
+    const { name, at } = section;
+    const group = groups.find((each) => membersOf(each).includes(name));
+    const options = [...(group?.options ?? []), ...section.options];
+    const commands = options
+      .filter((each) => each.name === 'notify_master' || each.name === 'notify')
+      .flatMap(({ value }) => commandsOf.get(value) ?? []);
+    const addresses = options
+      .filter((each) => each.name === 'virtual_ipaddress')
+      .flatMap((each) => addressOf(each, options));
+    const resources = [...addresses, ...resourcesIn(commands, fstab, unchecked)];
+    return { name, node: '', at, options, section, group, resources };
+  });
+  const checks = sectionsOf(blocks, 'vrrp_script');
+  const processes = sectionsOf(blocks, 'vrrp_track_process');
+  const globals = sectionsOf(blocks, 'global_defs').flatMap(({ options }) => options);
+  return { source, lines, instances, checks, processes, globals, scripts, unchecked };
+}
+
+function sectionsOf(blocks: readonly Block[], keyword: string): Section[] {
+  return blocks.flatMap(({ name, value, at, children }, position) =>
+    name === keyword ? { name: value, options: optionsOf(children), position, at } : [],
+  );
+}
+
+function membersOf(group: Section): string[] {
+  return entriesOf(group.options, 'group').flatMap(({ value }) => value.split(' '));
+}
+
+/** Returns the lines of a list such as unicast_peer. */
+export function entriesOf(options: readonly Option[], list: string): Option[] {
+  return options.filter(({ name, value }) => name === list && value !== '');
+}
+
+/** Returns the address or name with which a line of a list begins, without a prefix length. */
+export function subjectOf({ value }: Option): string {
+  return value.replace(/[ /].*/, '');
+}
+
+/**
+ * Returns the address of each server that an instance with unicast names, for the instance that names the
+ * most.
+ */
+export function unicastServers(keepalived: Keepalived | undefined): Option[] {
+  const lists = (keepalived?.instances ?? []).map(({ options }) => {
+    const named = [...entriesOf(options, 'unicast_src_ip'), ...entriesOf(options, 'unicast_peer')];
+    return [...groupBy(named, subjectOf)].map(([value, [first]]) => ({ ...first, value }));
+  });
+  return lists.toSorted((a, b) => b.length - a.length)[0] ?? [];
 }
 
 /** Finds the scripts that keepalived.conf calls. `commandsOf` maps each of its command lines to the commands that it runs. */
