@@ -122,6 +122,7 @@ const linuxSuites = () => [
     ['commands on real machines', suite('e2e')],
     ...['heartbeat-lenny-vm', 'heartbeat-etch-apache'].map(stack),
     ['calibration of the NFS writer', suite('calibration', 'planted faults: NFSv3')],
+    ['the election of keepalived', suite('keepalived')],
     ['Vagrant, without guests', script('vagrant/run.ts', '--no-guests', ...matching())],
   ),
 ];
@@ -163,7 +164,7 @@ if (runsAll) {
   else failed += 1;
 }
 const prepare = async () => {
-  for (const name of ['shellcheck', ...withAllSuites('vagrant', 'wine')])
+  for (const name of ['shellcheck', ...withAllSuites('keepalived', 'vagrant', 'wine')])
     await run(`install ${name}`, script('install-packages.ts', name));
   // It packs the checkout, which writes dist/ again, so no other suite may run meanwhile.
   if (hasAllSuites) await tally(['the installed package', suite('package')]);

@@ -1,10 +1,11 @@
-// `npm test` installs programs that only the tests need: `install-packages.ts shellcheck`, `vagrant` or `wine`. A failure is only a note.
+// `npm test` installs programs that only the tests need: `install-packages.ts shellcheck`, `keepalived`,
+// `vagrant` or `wine`. A failure is only a note.
 import { cacheFolder } from '../lab/machines/host/folders.ts';
 import { ensureHostPackages } from '../lab/machines/host/install.ts';
 import { thisHost } from '../lab/machines/host/programs.ts';
 import { HostError } from '../lab/util/errors.ts';
 import { silent } from '../lab/util/progress.ts';
-import { shellcheckNeeds, vagrantNeeds, wineNeeds } from './needs.ts';
+import { keepalivedNeeds, shellcheckNeeds, vagrantNeeds, wineNeeds } from './needs.ts';
 
 try {
   await ensureHostPackages({
@@ -13,7 +14,9 @@ try {
     folder: cacheFolder(process.env),
     progress: silent,
     signal: AbortSignal.timeout(10 * 60_000),
-    wanted: { vagrant: vagrantNeeds, wine: wineNeeds }[process.argv[2] ?? ''] ?? shellcheckNeeds,
+    wanted:
+      { keepalived: keepalivedNeeds, vagrant: vagrantNeeds, wine: wineNeeds }[process.argv[2] ?? ''] ??
+      shellcheckNeeds,
   });
 } catch (error) {
   if (!(error instanceof HostError)) throw error;

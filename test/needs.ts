@@ -34,6 +34,9 @@ export const vagrantNeeds = needs({
   'mkfs.vfat': 'dosfstools',
 });
 
+/** For test:keepalived. */
+export const keepalivedNeeds = needs({ keepalived: 'keepalived', ip: 'iproute2', unshare: 'util-linux' });
+
 /** For test:windows, which also needs Node for Windows. */
 export const wineNeeds = needs({
   wine: 'wine',
