@@ -3,6 +3,8 @@ import { basename } from 'node:path/posix';
 import type { OwnCluster, Configuration } from '../../lab/own-cluster/cluster.ts';
 import { sectionsOf } from '../../lab/own-cluster/formats/corosync.ts';
 import { pacemakerKinds } from '../../lab/own-cluster/input/file-kinds.ts';
+import { unicastServers } from '../../lab/own-cluster/formats/keepalived.ts';
+import { managerOf } from '../../lab/own-cluster/resources.ts';
 import { isSameNode, nodeLists, shortName } from '../../lab/own-cluster/nodes.ts';
 import { firstLineOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
@@ -29,6 +31,7 @@ const neededOnce = [...pacemakerKinds, 'versions', 'hostname'];
 
 export function serversOf({ configurations }: OwnCluster, input: Input): Servers {
   const { configuration } = input;
+  ensureKeepalivedPair(configurations, input);
   const hosts = hostNames(input);
   const names = hosts.map((host) => shortName(host).replaceAll('_', '-').replace(/^\d/, 'n$&').slice(0, 29));
   const entries = sectionsOf(configuration.corosync, 'nodelist.node').map(({ options }) => options);
@@ -70,6 +73,24 @@ export function serversOf({ configurations }: OwnCluster, input: Input): Servers
     };
   };
   return [serverAt(0), serverAt(1), ...hosts.slice(2).map((_, n) => serverAt(n + 2))];
+}
+
+/** keepalived has no list of nodes, so count its files and its unicast addresses. */
+function ensureKeepalivedPair(
+  configurations: readonly Configuration[],
+  { configuration, mainFile }: Input,
+): void {
+  if (managerOf(configuration) !== 'keepalived') return;
+  const count = Math.max(
+    configurations.length,
+    ...configurations.map(({ keepalived }) => unicastServers(keepalived).length),
+  );
+  if (count > 2)
+    throw new NoTwinError(
+      mainFile,
+      `this cluster has ${count} nodes`,
+      'only twins with Pacemaker have more than two servers',
+    );
 }
 
 export function entryName(entry: readonly Option[]): string | undefined {
