@@ -1,8 +1,9 @@
-import { basename } from 'node:path/posix';
+import { basename, dirname } from 'node:path/posix';
 import { UsageError } from '../util/errors.ts';
 import { kindByPath, pacemakerKinds, type Kind } from './input/file-kinds.ts';
 import { nameOf, unreadable, valueOf, type Source } from './source.ts';
 import type { Configuration } from './cluster.ts';
+import { haveCommonAddresses, keepalivedServerFiles } from './keepalived-servers.ts';
 import { isSameMachine, nodeLists, type NamedNode } from './nodes.ts';
 
 export const backupPath = /(?:^|\/)(?:backups?|bak|old|orig)(?:[^/]*\/|[_.-])/i;
@@ -58,7 +59,8 @@ function serverFolders(sources: readonly Source[]): (source: Source) => string {
 
 /**
  * Groups files by server. Folders count as servers if they hold the same kind of file, e.g. nfs1/ha.cf and nfs2/ha.cf.
- * A server that lacks a file gets it from the other folders.
+ * A server that lacks a file gets it from the other folders. The files of keepalived may also lie side by
+ * side; the name of such a file then takes the place of the folder.
  */
 export function byServer(sources: readonly Source[]): [string, Source[]][] {
   const serverFolderOf = serverFolders(sources);
@@ -73,16 +75,17 @@ export function byServer(sources: readonly Source[]): [string, Source[]][] {
   const all = [
     ...new Set(repeated.filter(({ kind }) => kind !== 'versions' && kind !== 'verbatim').map(serverFolderOf)),
   ];
+  const keepalivedFiles = keepalivedServerFiles(sources);
+  // With keepalived, a folder called backup may be that of the backup server.
+  const isBackupCopy = (folder: string): boolean =>
+    backupPath.test(`${folder}/`) && !keepalivedFiles.map(serverFolderOf).includes(folder);
   const folders = all.filter(
     (folder) =>
-      folder !== '' && !backupPath.test(`${folder}/`) && !all.some((other) => other.startsWith(`${folder}/`)),
+      folder !== '' && !isBackupCopy(folder) && !all.some((other) => other.startsWith(`${folder}/`)),
   );
-  if (folders.length < 2) return [['', [...sources]]];
-  if (folders.length > 5)
-    throw new UsageError(
-      `found the files of ${folders.length} servers or clusters: ${folders.join(', ')}`,
-      oneClusterHint,
-    );
+  if (folders.length < 2)
+    return keepalivedFiles.length === 0 ? [['', [...sources]]] : byKeepalivedFile(sources, keepalivedFiles);
+  ensureFewServers(folders);
   return folders.map((folder) => {
     const own = sources.filter((source) => serverFolderOf(source) === folder);
     const isLacking = (source: Source): boolean =>
@@ -93,6 +96,27 @@ export function byServer(sources: readonly Source[]): [string, Source[]][] {
       );
     return [folder, [...own, ...sources.filter(isLacking)]];
   });
+}
+
+/** Gives each server its own keepalived.conf, and all other files. */
+function byKeepalivedFile(sources: readonly Source[], files: readonly Source[]): [string, Source[]][] {
+  ensureFewServers(files.map(({ file }) => file));
+  const shared = sources.filter((each) => !files.includes(each));
+  return files.map((own) => {
+    // Of two scripts with the same name, the first counts.
+    const isBeside = ({ file }: Source): number => Number(dirname(file) === dirname(own.file));
+    return [own.file, [own, ...shared.toSorted((a, b) => isBeside(b) - isBeside(a))]];
+  });
+}
+
+const serverLimit = 5;
+
+function ensureFewServers(names: readonly string[]): void {
+  if (names.length > serverLimit)
+    throw new UsageError(
+      `found the files of ${names.length} servers or clusters: ${names.join(', ')}`,
+      oneClusterHint,
+    );
 }
 
 const oneClusterHint = 'give the files of one cluster: in one folder, or in one folder for each server';
@@ -126,7 +150,9 @@ export function ensureOneCluster(configurations: readonly Configuration[], isTem
     configurations.flatMap(({ corosync }) => valueOf(corosync?.options, 'totem.cluster_name') ?? []),
   );
   const maxServers = Math.max(2, ...lists.map((nodes) => nodes.length));
-  if (names.size > 1 || configurations.length > maxServers)
+  // keepalived has no list of nodes, so any number of servers can share an address.
+  const shareAddresses = haveCommonAddresses(configurations.map(({ keepalived }) => keepalived));
+  if (names.size > 1 || (configurations.length > maxServers && !shareAddresses))
     throw new UsageError(
       `these folders have the files of different clusters: ${configurations.map(({ folder }) => folder).join(', ')}`,
       oneClusterHint,

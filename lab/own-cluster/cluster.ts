@@ -26,7 +26,7 @@ export interface OwnCluster {
 
 /** The configuration of one server. A field whose file was not given is undefined (`sbd`, `exports`, `nfsConf`: empty). */
 export interface Configuration {
-  /** The server's folder or archive; empty if all servers have the same files. */
+  /** The server's folder, archive or keepalived file; empty if all servers have the same files. */
   folder: string;
   sources: Source[];
   haCf: Option[] | undefined;

@@ -107,8 +107,9 @@ async function readConfiguration(
     for (const source of among.filter((each) => !chosen.includes(each))) {
       unused.add(source);
       if (first === undefined || chosen.some(({ text }) => text === source.text)) continue;
+      const isOwn = source.file.startsWith(folder) || given.some(({ file }) => file === folder);
       const isAmbiguous =
-        (source.kind === 'drbd' && source.file.startsWith(folder) && !backupPath.test(source.file)) ||
+        (source.kind === 'drbd' && isOwn && !backupPath.test(source.file)) ||
         (source.kind === first.kind && hasNonstandardName(first)) ||
         (isScript(source) && isScript(first));
       // If it is unclear which of the two files is in use, the audit is incomplete (`unchecked`). A `skipped` file only gets a note.
@@ -129,7 +130,8 @@ async function readConfiguration(
     }
   };
   const readBest = <T>(kind: Kind, read: (source: Source) => T): Promise<T | undefined> => {
-    const [source] = keepOnly(bestFirst(all(kind)).slice(0, 1), all(kind));
+    const best = all(kind).find(({ file }) => file === folder) ?? bestFirst(all(kind))[0];
+    const [source] = keepOnly(best === undefined ? [] : [best], all(kind));
     return readOrReport(() => source && read(source));
   };
   const pacemakerFiles = pacemakerKinds.flatMap(all);

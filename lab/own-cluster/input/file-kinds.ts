@@ -87,7 +87,8 @@ export function kindOf(file: string, text: string): Kind | undefined {
   if (pathKind === 'cib' && !text.trimStart().startsWith('<')) return 'crmsh';
   if (pathKind !== undefined) return pathKind;
   if (isNeverConfiguration(file)) return undefined;
-  if (verbatimPath.test(`/${file}`)) return 'verbatim';
+  // A file such as etc/keepalived/keepalived-backup.conf is not a script.
+  if (verbatimPath.test(`/${file}`) && !/keepalived[^/]*\.conf[^/]*$/.test(file)) return 'verbatim';
   return kindsByContent.find(([pattern]) => pattern.test(text))?.[1];
 }
 

@@ -1,0 +1,60 @@
+// Recognises keepalived files that belong to different servers of one cluster, whatever they are called.
+import { entriesOf, readKeepalived, subjectOf, type Keepalived } from './formats/keepalived.ts';
+import { UnreadableError, sourcesOf, valueOf, type Source } from './source.ts';
+
+/**
+ * Matches the path of an earlier version or a sample. `backup` is missing here, because that is also a role
+ * in VRRP.
+ */
+const disusedPath =
+  /(?<![a-z])(?:backups|bak|old|orig|sample|example|dist|save|copy|20\d\d-?\d\d-?\d\d)(?![a-z])/i;
+
+/** Returns the virtual addresses. An instance without any counts by its virtual_router_id. */
+export function virtualAddressesOf(keepalived: Keepalived | undefined): string[] {
+  return (keepalived?.instances ?? []).flatMap(({ options }) => {
+    const addresses = entriesOf(options, 'virtual_ipaddress').map(subjectOf);
+    return addresses.length > 0 ? addresses : (valueOf(options, 'virtual_router_id') ?? []);
+  });
+}
+
+/** Returns true if each of these files has a virtual address in common with another. */
+export function haveCommonAddresses(files: readonly (Keepalived | undefined)[]): boolean {
+  const lists = files.map(virtualAddressesOf);
+  return lists.every((own) =>
+    lists.some((other) => other !== own && own.some((each) => other.includes(each))),
+  );
+}
+
+/** Returns the settings by which the servers of one cluster usually differ. */
+function roleOf({ instances }: Keepalived): string {
+  const names = ['state', 'priority', 'unicast_src_ip', 'mcast_src_ip', 'unicast_peer'];
+  return instances.flatMap(({ options }) => names.map((name) => valueOf(options, name))).join();
+}
+
+/**
+ * Returns the keepalived.conf of each server, or nothing if it is unclear which files those are. They must
+ * have addresses in common, and differ in their roles; files with the same role are more likely variants for
+ * one server.
+ */
+export function keepalivedServerFiles(sources: readonly Source[]): Source[] {
+  const candidates = sourcesOf({ sources }, 'keepalived').filter(
+    ({ file, path }) => path === undefined && !disusedPath.test(file),
+  );
+  if (candidates.length < 2) return [];
+  try {
+    const files = candidates.map((each) => readKeepalived(each, sourcesOf({ sources }, 'verbatim')));
+    const rolesDiffer = new Set(files.map(roleOf)).size > 1;
+    return rolesDiffer && haveCommonAddresses(files) ? firstMasterFirst(files) : [];
+  } catch (error) {
+    // The audit reports such a file when it reads it.
+    if (error instanceof UnreadableError) return [];
+    throw error;
+  }
+}
+
+/** The first server of a twin is the first host of DRBD, which is usually the master. */
+function firstMasterFirst(files: readonly Keepalived[]): Source[] {
+  const priorityOf = ({ instances }: Keepalived): number =>
+    Number(valueOf(instances[0]?.options, 'priority')) || 0;
+  return files.toSorted((a, b) => priorityOf(b) - priorityOf(a)).map(({ source }) => source);
+}
