@@ -8,13 +8,14 @@ import { isOpen } from './for-ci.ts';
 export interface AuditReport {
   understood: readonly Row[]; // A summary of the cluster, as lab read it from the files.
   consequences: readonly Row[]; // What Pacemaker does after each kind of failure.
+  election?: readonly Row[]; // What keepalived does.
   findings: readonly AuditFinding[];
   /** The command that runs a scenario on the twin; undefined without a twin. */
   firstRun: string | undefined;
 }
 
 export function auditText(
-  { understood, consequences, findings, firstRun }: AuditReport,
+  { understood, consequences, election = [], findings, firstRun }: AuditReport,
   width: number,
 ): string {
   const block = (title: string, lines: readonly string[]): string[] =>
@@ -37,6 +38,7 @@ export function auditText(
   return [
     ...block('Understood', table(understood)),
     ...block('What Pacemaker does if each of these fails', table(consequences)),
+    ...block('What keepalived does if each of these fails', table(election)),
     ...problems.flatMap(({ id, severity, file, line, message, consequence, remedy, command }) => [
       `${file}:${line}: ${severity}: ${id}`,
       ...hanging('  ', `${message} ${consequence}`, width),

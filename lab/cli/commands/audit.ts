@@ -5,6 +5,7 @@ import { annotationsOf, sarifOf, type Locate } from '../../../reports/audit/for-
 import { auditText } from '../../../reports/audit/text.ts';
 import { isGap } from '../../own-cluster/audit/finding.ts';
 import { simulatedOutcomes, clusterSummary } from '../../own-cluster/audit/summary.ts';
+import { electionOutcomes } from '../../own-cluster/audit/vrrp/outcomes.ts';
 import { collect } from '../../own-cluster/input/collect.ts';
 import { UsageError, exitCode } from '../../util/errors.ts';
 import { auditCluster } from '../audit/audit-cluster.ts';
@@ -69,6 +70,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         const report = {
           understood: clusterSummary(configuration, first),
           consequences: simulatedOutcomes(configuration, first, findings),
+          election: electionOutcomes(opened.cluster),
           findings,
           firstRun,
         };

@@ -2,7 +2,7 @@ import type { OwnCluster } from '../cluster.ts';
 import { sharedName } from '../formats/drbd-includes.ts';
 import type { Answers } from './ask/answers.ts';
 import { missingParts, skippedFiles, unparsedParts } from './coverage.ts';
-import { differentRouterIds, differentSecrets, missingCopies, serversDiffer } from './servers-differ.ts';
+import { differentSecrets, missingCopies, serversDiffer } from './servers-differ.ts';
 import { earlyAcknowledgement, bypassesDrbd, oneReplica, outsideMounts } from './durability.ts';
 import {
   fenceDelayTooLong,
@@ -15,7 +15,7 @@ import {
   watchdogWithoutSbd,
 } from './fencing.ts';
 import { severities, type AuditFinding, type Rule } from './finding.ts';
-import { forcedPromotion, stopKeepsDisk, ineffectiveWeight } from './keepalived.ts';
+import { forcedPromotion, stopKeepsDisk } from './keepalived.ts';
 import { ignoredFile, unknownNode } from './membership.ts';
 import { addressBeforeExport, serverScope, stateStaysBehind, waitsForLease } from './nfs.ts';
 import { addressElsewhere, notTiedToData, unknownDataLocation } from './placement.ts';
@@ -31,10 +31,11 @@ import {
 import { neverPromoted, promotedTwice, runsTwice, twoPrimaries, withoutNotify } from './storage.ts';
 import { failsBack, noTakeover, notRestarted, notMonitored } from './takeover.ts';
 import { unknownOption } from './known-options.ts';
+import { auditElection } from './vrrp/audit-election.ts';
 
 const rules: readonly Rule[] = [
   ...[noFencing, sameController, skipsFencing, fenceDelayTooLong, fenceRace],
-  ...[forcedPromotion, stopKeepsDisk, ineffectiveWeight],
+  ...[forcedPromotion, stopKeepsDisk],
   ...[watchdogWithoutSbd, sbdWithoutMajority, watchdogShorterThanQdeviceTimeout],
   ...[unknownNode, ignoredFile, votes, ignoresQuorum, oneLink, clientLinkNotMonitored],
   ...[twoPrimaries, promotedTwice, staleDataProtection, handlerOfOtherVersion, needsDrbd9, riskyOptions],
@@ -65,6 +66,7 @@ export function audit(cluster: OwnCluster, answers: readonly Answers[] = []): Au
     const isOtherServersCopy = similar.some(({ file }) => file !== each.file);
     return !isOtherServersCopy && similar.every(({ message }) => message !== each.message);
   };
+  const ofElection = auditElection(cluster).findings;
   return [
     ...unparsedParts(cluster),
     ...cluster.configurations.flatMap((configuration, n) =>
@@ -72,8 +74,8 @@ export function audit(cluster: OwnCluster, answers: readonly Answers[] = []): Au
     ),
     ...serversDiffer(cluster),
     ...missingCopies(cluster),
-    ...differentSecrets(cluster),
-    ...differentRouterIds(cluster),
+    ...differentSecrets(cluster, ofElection),
+    ...ofElection,
     ...skippedFiles(cluster),
   ]
     .filter(isNew)

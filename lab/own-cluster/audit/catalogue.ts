@@ -29,7 +29,11 @@ const entries = {
   'stop-keeps-disk': {
     finds: 'keepalived can stop without demoting DRBD',
     scenario: 'planned-switchover',
-    source: 'keepalived.conf(5), shutdown_script; systemd.kill(5)',
+    source: 'keepalived.conf(5), shutdown_script; keepalived, vrrp_daemon.c',
+  },
+  'wrong-unicast-address': {
+    finds: 'keepalived sends from the address of a peer, or a server sends only to itself',
+    source: 'keepalived.conf(5), unicast_src_ip',
   },
   'watchdog-without-sbd': {
     finds: 'Pacemaker relies on a watchdog, but SBD is missing or Pacemaker does not wait long enough for it',
@@ -171,7 +175,7 @@ const entries = {
   'no-takeover': {
     finds: 'a resource never starts, or does not move when its server or its health check fails',
     scenario: 'power-cut',
-    source: 'crm_simulate(8)',
+    source: 'crm_simulate(8); keepalived, vrrp.c',
   },
   'storage-follows-service': {
     finds: 'a colocation makes DRBD follow the service, instead of the other way round',

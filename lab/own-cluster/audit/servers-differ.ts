@@ -2,15 +2,7 @@ import { basename } from 'node:path/posix';
 import type { OwnCluster } from '../cluster.ts';
 import { sharedName } from '../formats/drbd-includes.ts';
 import { isWitness } from '../nodes.ts';
-import {
-  optionOf,
-  placeText,
-  statementsOf,
-  valueOf,
-  type Line,
-  type Option,
-  type Source,
-} from '../source.ts';
+import { placeText, statementsOf, type Line, type Source } from '../source.ts';
 import { finding, type AuditFinding } from './finding.ts';
 
 const mustMatch = ({ kind }: Source): boolean =>
@@ -100,27 +92,14 @@ export function missingCopies(cluster: OwnCluster): AuditFinding[] {
   });
 }
 
-/** Finds an address for which the servers' keepalived.conf files have different values of virtual_router_id. */
-export function differentRouterIds({ configurations }: OwnCluster): AuditFinding[] {
-  const firstIds = new Map<string, Option>();
-  const instances = configurations.flatMap(({ keepalived }) => keepalived?.instances ?? []);
-  return instances.flatMap(({ options, resources }) => {
-    const [id, address] = [optionOf(options, 'virtual_router_id'), valueOf(resources[0]?.params, 'ip')];
-    if (id === undefined || address === undefined) return [];
-    const first = firstIds.get(address) ?? id;
-    firstIds.set(address, first);
-    if (first.value === id.value) return [];
-    return finding('servers-differ', 'serious', id.at, {
-      message: `The virtual_router_id of ${address} is ${id.value} here, but ${first.value} in ${placeText(first.at)}.`,
-      consequence: 'The servers ignore each other, and both hold the address.',
-      remedy: 'Set the same virtual_router_id on all servers.',
-    });
-  });
-}
-
-export function differentSecrets({ secrets = [] }: OwnCluster): AuditFinding[] {
+/** @param known findings that may already report the harm of a secret */
+export function differentSecrets(
+  { secrets = [] }: OwnCluster,
+  known: readonly AuditFinding[] = [],
+): AuditFinding[] {
+  const knownPlaces = known.map(placeText);
   return secrets.flatMap(({ name, differs, places }) =>
-    differs && places[0] !== undefined
+    differs && places[0] !== undefined && !places.some(({ at }) => knownPlaces.includes(placeText(at)))
       ? finding('servers-differ', 'warning', places[0].at, {
           message: `The ${name} differs between ${places.map(({ at }) => placeText(at)).join(' and ')}.`,
           consequence: 'The servers may reject each other.',

@@ -9,6 +9,7 @@ import { quorumOf } from './replication.ts';
 import { outcomeOf } from './takeover.ts';
 import type { Configuration, Resource } from '../cluster.ts';
 import { isFencingOff, sbdOf, watchdogPropertyOf } from '../fencing.ts';
+import { unicastServers } from '../formats/keepalived.ts';
 import { maskPlaceholders } from '../input/placeholders.ts';
 import { clusterMembersOf, nodeLists, ringAddresses } from '../nodes.ts';
 import { isInPlainClone, kindOf, managerOf, movingWith, resourcesOf } from '../resources.ts';
@@ -35,7 +36,9 @@ export function clusterSummary(configuration: Configuration, { simulations }: An
   const links = linksOf(configuration);
   const starts = simulations?.byNode.map(({ start }) => start) ?? possibleStarts(configuration, {});
   const [start = []] = starts.toSorted((a, b) => b.length - a.length);
-  const names = nodes.map(({ name }) => name).join(', ') || ringAddresses(configuration).join(', ');
+  const peers = unicastServers(configuration.keepalived).map(({ value }) => value);
+  const addresses = manager === 'keepalived' ? peers : ringAddresses(configuration);
+  const names = nodes.map(({ name }) => name).join(', ') || addresses.join(', ');
   const managerName = manager === 'pacemaker' ? 'Pacemaker' : (manager ?? 'no cluster manager');
   const rows: Row[] = [
     [

@@ -306,7 +306,7 @@ describe('the audit', function () {
         );
       expect(await differences(withPassword('12345678a'), withPassword('12345678b'))).to.deep.equal([]);
       expect(await differences(withPassword('one'), withPassword('two'))).to.deep.equal([
-        'The auth_pass of virtual router 51 differs between a/keepalived.conf:14 and b/keepalived.conf:14.',
+        'a rejects the auth_pass that b sends for web.',
       ]);
     });
 

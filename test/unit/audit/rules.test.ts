@@ -24,7 +24,7 @@ const stateless = (lines: string): Files => ({
 });
 const vrrp = (check: string, script = ''): Files => ({
   'etc/keepalived/keepalived.conf': 'include conf.d/*.conf\n',
-  'etc/keepalived/conf.d/a.conf': `vrrp_script up {\nscript /etc/keepalived/up.sh\n${check}\n}\nvrrp_instance a {\nnopreempt\ntrack_script {\nup\n}\nnotify_master /etc/keepalived/up.sh\nvirtual_ipaddress {\n192.0.2.9\n}\n}\n`,
+  'etc/keepalived/conf.d/a.conf': `vrrp_script up {\nscript /etc/keepalived/up.sh\n${check}\n}\nvrrp_instance a {\nnopreempt\ntrack_script {\nup\n}\nnotify_master /etc/keepalived/up.sh\nvirtual_ipaddress {\n192.0.2.9\n}\nvirtual_router_id 9\n}\n`,
   'etc/keepalived/up.sh': `#!/bin/sh\n${script}\n`,
 });
 const withDrbdQuorum = (quorum: string): Files => ({
@@ -293,12 +293,12 @@ const cases: Record<string, [Files, ...string[]]> = {
   'a check of keepalived without a weight': [vrrp('')],
   'a weight beside a check without one': [
     edited(
-      vrrp('weight -20'),
+      vrrp('weight -20\n}\nvrrp_track_process nginx {'),
       'etc/keepalived/conf.d/a.conf',
       'notify_master',
       'track_process {\nnginx weight 0\n}\n$&',
     ),
-    'no-takeover etc/keepalived/conf.d/a.conf:8',
+    'no-takeover etc/keepalived/conf.d/a.conf:10',
   ],
   'a weight with nopreempt': [vrrp('weight -20'), 'no-takeover! etc/keepalived/conf.d/a.conf:8'],
   'a weight of a check that stops keepalived': [

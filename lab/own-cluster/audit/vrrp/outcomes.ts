@@ -1,0 +1,138 @@
+// Puts the result of the simulation into words.
+import { listed } from '../../../util/counted.ts';
+import { groupBy } from '../../../util/group-by.ts';
+import type { OwnCluster } from '../../cluster.ts';
+import { auditElection } from './audit-election.ts';
+import { holdersOf, type Masters } from './election.ts';
+import { assumedPeer } from './servers.ts';
+import {
+  addressesOf,
+  affectedBy,
+  dependsOnAssumedPeer,
+  titleOf,
+  type Simulation,
+  type Trial,
+} from './simulate.ts';
+
+type Row = readonly [label: string, text: string];
+
+/** What happens to one address. Addresses with the same fate are listed together. */
+interface Fate {
+  address: string;
+  /** The words before and after the addresses. */
+  opening: string;
+  ending: string;
+}
+
+const maxAddresses = 6;
+
+/** Returns what keepalived does after each failure; nothing for a cluster without keepalived. */
+export function electionOutcomes(cluster: OwnCluster): Row[] {
+  const { simulation, whyNotSimulated } = auditElection(cluster);
+  if (whyNotSimulated !== undefined) return [['unknown', whyNotSimulated]];
+  if (simulation === undefined) return [];
+  const failures = [...groupBy(simulation.trials, ({ part }) => titleOf(part))].flatMap(
+    ([title, trials]): Row[] => {
+      const fates = addressesOf(trials.flatMap(({ routers }) => routers)).flatMap((each) =>
+        fateOf(each, trials),
+      );
+      if (fates.length > 0) return [[title, textOf(fates)]];
+      return trials[0].part.kind === 'server' ? [[title, 'nothing has to move']] : [];
+    },
+  );
+  return [...startRows(simulation), ...failures, ...assumptions(simulation)];
+}
+
+const hasAssumedPeer = ({ starts }: Simulation): boolean =>
+  starts.some(({ routers }) => routers.some(({ server }) => server === assumedPeer));
+
+function startRows(simulation: Simulation): Row[] {
+  if (hasAssumedPeer(simulation)) return [];
+  const fates = simulation.starts.flatMap(({ routers, states }) =>
+    addressesOf(routers).map((address) => ({
+      address,
+      opening: holdersText(holderSets(address, states), 'holds'),
+      ending: holderSets(address, states).length > 1 ? ', depending on timing' : '',
+    })),
+  );
+  return [['nothing', textOf(fates)]];
+}
+
+function assumptions(simulation: Simulation): Row[] {
+  const checks = [
+    ...new Set(simulation.trials.flatMap(({ standbyChecks }) => standbyChecks.map(({ name }) => name))),
+  ];
+  const assumed = [
+    ...(hasAssumedPeer(simulation) ? ['the peer, whose file is missing, has matching settings'] : []),
+    ...(checks.length > 0 ? [`a standby passes ${listed(checks)}`] : []),
+  ];
+  return assumed.length === 0 ? [] : [['assuming', assumed.join('; ')]];
+}
+
+function textOf(fates: readonly Fate[]): string {
+  return [...groupBy(fates, ({ opening, ending }) => opening + ending).values()]
+    .map((same) => {
+      const addresses = same.map(({ address }) => address);
+      return `${same[0].opening} ${listed(addresses, maxAddresses)}${same[0].ending}`;
+    })
+    .join('; ');
+}
+
+/** Returns the different sets of servers that can hold an address. */
+function holderSets(address: string, states: readonly Masters[]): string[][] {
+  const sets = states.map((masters) => holdersOf(address, masters));
+  return [...groupBy(sets, (each) => each.join())]
+    .sort(([a], [b]) => a.localeCompare(b))
+    .map(([, [first]]) => first);
+}
+
+/** @param verb what a single server does, e.g. `takes over` */
+function holdersText(sets: readonly string[][], verb: string): string {
+  if (sets.every((set) => set.length === 1)) return `${sets.flat().join(' or ')} ${verb}`;
+  return sets
+    .map((set) =>
+      set.length > 1 ? `${set.join(' and ')} together hold` : `${set[0] ?? 'no server'} ${verb}`,
+    )
+    .join(', or ');
+}
+
+/** Returns nothing if the failure has nothing to do with the address. */
+function fateOf(address: string, all: readonly Trial[]): Fate | [] {
+  const affected = (trial: Trial) => affectedBy(trial).find(({ addresses }) => addresses.includes(address));
+  const changes = ({ before, after }: Trial): boolean => holderSets(address, [before, ...after]).length > 1;
+  const trials = all.filter((trial) => affected(trial) !== undefined || changes(trial));
+  const [first] = trials;
+  if (first === undefined) return [];
+  const { server } = first.part;
+  const router = affected(first);
+  if (router !== undefined && dependsOnAssumedPeer(first, router))
+    return { address, opening: 'the priority of its peer decides who holds', ending: '' };
+  const after = holderSets(
+    address,
+    trials.flatMap((trial) => trial.after),
+  );
+  const stays = (set: readonly string[]): boolean => set.join() === server;
+  if (after.every(stays)) return { address, opening: `nothing takes over: ${server} keeps`, ending: '' };
+  const verb = after.some(stays) ? 'holds' : 'takes over';
+  const timing = after.length > 1 ? ', depending on timing' : '';
+  return {
+    address,
+    opening: holdersText(after, verb),
+    ending: `${timing}; ${recoveryText(address, first, trials)}`,
+  };
+}
+
+function recoveryText(address: string, { part, routers }: Trial, trials: readonly Trial[]): string {
+  const recovers = part.kind === 'server' ? 'it returns' : `the ${part.kind} recovers`;
+  const sets = holderSets(
+    address,
+    trials.flatMap(({ recovered }) => recovered),
+  );
+  const peer = routers.find(({ server, addresses }) => server === assumedPeer && addresses.includes(address));
+  if (peer?.preempts === true) return `the priorities decide when ${recovers}`;
+  if (sets.some((set) => set.length > 1)) return `several servers can be master when ${recovers}`;
+  const returns = sets.map((set) => set.includes(part.server));
+  if (returns.every(Boolean)) return `${part.server} takes over again when ${recovers}`;
+  if (returns.some(Boolean)) return `${part.server} may take over again when ${recovers}`;
+  return `nothing moves back when ${recovers}`;
+}
