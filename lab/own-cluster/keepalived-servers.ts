@@ -1,6 +1,6 @@
 // Recognises keepalived files that belong to different servers of one cluster, whatever they are called.
-import { entriesOf, readKeepalived, subjectOf, type Keepalived } from './formats/keepalived.ts';
-import { UnreadableError, sourcesOf, valueOf, type Source } from './source.ts';
+import { blocksOf, entriesOf, sectionsOf, subjectOf } from './formats/keepalived-blocks.ts';
+import { UnreadableError, linesOf, sourcesOf, valueOf, type Option, type Source } from './source.ts';
 
 /**
  * Matches the path of an earlier version or a sample. `backup` is missing here, because that is also a role
@@ -9,8 +9,17 @@ import { UnreadableError, sourcesOf, valueOf, type Source } from './source.ts';
 const disusedPath =
   /(?<![a-z])(?:backups|bak|old|orig|sample|example|dist|save|copy|20\d\d-?\d\d-?\d\d)(?![a-z])/i;
 
+interface VrrpFile {
+  source: Source;
+  instances: readonly { options: Option[] }[];
+}
+
+function vrrpFileOf(source: Source): VrrpFile {
+  return { source, instances: sectionsOf(blocksOf(linesOf(source)), 'vrrp_instance') };
+}
+
 /** Returns the virtual addresses. An instance without any counts by its virtual_router_id. */
-export function virtualAddressesOf(keepalived: Keepalived | undefined): string[] {
+function virtualAddressesOf(keepalived: VrrpFile | undefined): string[] {
   return (keepalived?.instances ?? []).flatMap(({ options }) => {
     const addresses = entriesOf(options, 'virtual_ipaddress').map(subjectOf);
     return addresses.length > 0 ? addresses : (valueOf(options, 'virtual_router_id') ?? []);
@@ -18,7 +27,7 @@ export function virtualAddressesOf(keepalived: Keepalived | undefined): string[]
 }
 
 /** Returns true if each of these files has a virtual address in common with another. */
-export function haveCommonAddresses(files: readonly (Keepalived | undefined)[]): boolean {
+export function haveCommonAddresses(files: readonly (VrrpFile | undefined)[]): boolean {
   const lists = files.map(virtualAddressesOf);
   return lists.every((own) =>
     lists.some((other) => other !== own && own.some((each) => other.includes(each))),
@@ -26,7 +35,7 @@ export function haveCommonAddresses(files: readonly (Keepalived | undefined)[]):
 }
 
 /** Returns the settings by which the servers of one cluster usually differ. */
-function roleOf({ instances }: Keepalived): string {
+function roleOf({ instances }: VrrpFile): string {
   const names = ['state', 'priority', 'unicast_src_ip', 'mcast_src_ip', 'unicast_peer'];
   return instances.flatMap(({ options }) => names.map((name) => valueOf(options, name))).join();
 }
@@ -42,7 +51,7 @@ export function keepalivedServerFiles(sources: readonly Source[]): Source[] {
   );
   if (candidates.length < 2) return [];
   try {
-    const files = candidates.map((each) => readKeepalived(each, sourcesOf({ sources }, 'verbatim')));
+    const files = candidates.map(vrrpFileOf);
     const rolesDiffer = new Set(files.map(roleOf)).size > 1;
     return rolesDiffer && haveCommonAddresses(files) ? firstMasterFirst(files) : [];
   } catch (error) {
@@ -53,8 +62,8 @@ export function keepalivedServerFiles(sources: readonly Source[]): Source[] {
 }
 
 /** The first server of a twin is the first host of DRBD, which is usually the master. */
-function firstMasterFirst(files: readonly Keepalived[]): Source[] {
-  const priorityOf = ({ instances }: Keepalived): number =>
+function firstMasterFirst(files: readonly VrrpFile[]): Source[] {
+  const priorityOf = ({ instances }: VrrpFile): number =>
     Number(valueOf(instances[0]?.options, 'priority')) || 0;
   return files.toSorted((a, b) => priorityOf(b) - priorityOf(a)).map(({ source }) => source);
 }

@@ -4,7 +4,6 @@ import type { Resource } from '../cluster.ts';
 import {
   optionOf,
   statementsOf,
-  unreadable,
   valueOf,
   linesOf,
   type Line,
@@ -14,6 +13,15 @@ import {
 } from '../source.ts';
 import { groupBy } from '../../util/group-by.ts';
 import type { ResourceLine } from './heartbeat.ts';
+import {
+  blocksOf,
+  entriesOf,
+  optionsOf,
+  sectionsOf,
+  subjectOf,
+  type Block,
+  type Section,
+} from './keepalived-blocks.ts';
 import { expandInText, scriptReader } from '../input/shell-variables.ts';
 
 export interface Keepalived {
@@ -33,18 +41,6 @@ export interface Keepalived {
   unchecked: (Line & { remedy: string })[];
 }
 
-/** A named block at the top level of keepalived.conf. */
-export interface Section {
-  name: string;
-  /** The block's options, including the entries of nested blocks such as unicast_peer. */
-  options: Option[];
-  /**
-   * How many blocks precede it. keepalived reads the file once, so a block can only refer to earlier checks.
-   */
-  position: number;
-  at: Place;
-}
-
 /** A vrrp_instance. `resources` lists its addresses and whatever its scripts promote, mount or start. `node` is always empty. */
 export interface Instance extends ResourceLine {
   name: string;
@@ -54,10 +50,6 @@ export interface Instance extends ResourceLine {
   section: Section;
   /** The vrrp_sync_group that lists it. */
   group: Section | undefined;
-}
-
-interface Block extends Option {
-  children: Block[];
 }
 
 /** Matches the paths of system programs, as opposed to the user's scripts. */
@@ -118,24 +110,8 @@ export function readKeepalived(source: Source, copied: readonly Source[], fstab?
   return { source, lines, instances, checks, processes, globals, scripts, unchecked };
 }
 
-function sectionsOf(blocks: readonly Block[], keyword: string): Section[] {
-  return blocks.flatMap(({ name, value, at, children }, position) =>
-    name === keyword ? { name: value, options: optionsOf(children), position, at } : [],
-  );
-}
-
 function membersOf(group: Section): string[] {
   return entriesOf(group.options, 'group').flatMap(({ value }) => value.split(' '));
-}
-
-/** Returns the lines of a list such as unicast_peer. */
-export function entriesOf(options: readonly Option[], list: string): Option[] {
-  return options.filter(({ name, value }) => name === list && value !== '');
-}
-
-/** Returns the address or name with which a line of a list begins, without a prefix length. */
-export function subjectOf({ value }: Option): string {
-  return value.replace(/[ /].*/, '');
 }
 
 /**
@@ -205,34 +181,6 @@ export function weightedChecks(
         ? []
         : { name, weight, text, at, isMissing: script !== undefined && script.source === undefined };
     });
-}
-
-function blocksOf(lines: Line[]): Block[] {
-  const top: Block[] = [];
-  const open: Block[] = [];
-  const stripComment = (line: string): string => line.replace(/("[^"]*")|[#!].*/g, '$1');
-  for (const { text, at } of statementsOf(lines, stripComment))
-    for (const part of text.match(/[{}]|(?:"[^"]*"|[^{}])+/g) ?? []) {
-      const siblings = open.at(-1)?.children ?? top;
-      const [name = '', ...words] = part.trim().replace(/["']/g, '').split(/\s+/);
-      if (name === '{') open.push(siblings.at(-1) ?? { name, value: '', at, children: [] });
-      else if (name === '}') {
-        if (open.pop() === undefined) throw unreadable(at, 'this } closes no block', 'remove it');
-      } else if (name !== '') siblings.push({ name, value: words.join(' '), at, children: [] });
-    }
-  const [unclosed] = open;
-  if (unclosed !== undefined)
-    throw unreadable(unclosed.at, `the block ${unclosed.name} does not end`, 'add a }');
-  return top;
-}
-
-/** Each line of a list, such as virtual_ipaddress, becomes an option with the name of that list. */
-function optionsOf(blocks: readonly Block[]): Option[] {
-  return blocks.flatMap(({ name, value, at, children }) =>
-    children.length === 0
-      ? [{ name, value, at }]
-      : children.map((each) => ({ name, value: `${each.name} ${each.value}`.trim(), at: each.at })),
-  );
 }
 
 function resource(type: string, named: Readonly<Record<string, string | undefined>>, at: Place): Resource {

@@ -1,5 +1,6 @@
 // The settings of a vrrp_instance as keepalived applies them, after vrrp_complete_instance in its vrrp.c.
-import { entriesOf, subjectOf, type Instance, type Keepalived } from '../../formats/keepalived.ts';
+import { entriesOf, subjectOf } from '../../formats/keepalived-blocks.ts';
+import type { Instance, Keepalived } from '../../formats/keepalived.ts';
 import { optionOf, valueOf, type Option } from '../../source.ts';
 import {
   addressEntries,

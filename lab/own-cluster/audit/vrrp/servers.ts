@@ -2,7 +2,8 @@
 import { basename } from 'node:path/posix';
 import { groupBy } from '../../../util/group-by.ts';
 import type { Configuration, OwnCluster } from '../../cluster.ts';
-import { entriesOf, include, subjectOf, type Keepalived } from '../../formats/keepalived.ts';
+import { entriesOf, subjectOf } from '../../formats/keepalived-blocks.ts';
+import { include, type Keepalived } from '../../formats/keepalived.ts';
 import { placeText, type Line, type Option } from '../../source.ts';
 import { authenticationLine, routersOf, shareAddress, type Router } from './routers.ts';
 import type { Tracked } from './tracking.ts';

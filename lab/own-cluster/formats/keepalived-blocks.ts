@@ -1,0 +1,62 @@
+// The syntax of keepalived.conf: blocks, options and lists.
+import { statementsOf, unreadable, type Line, type Option, type Place } from '../source.ts';
+
+/** A named block at the top level of keepalived.conf. */
+export interface Section {
+  name: string;
+  /** The block's options, including the entries of nested blocks such as unicast_peer. */
+  options: Option[];
+  /**
+   * How many blocks precede it. keepalived reads the file once, so a block can only refer to earlier checks.
+   */
+  position: number;
+  at: Place;
+}
+
+export interface Block extends Option {
+  children: Block[];
+}
+
+export function blocksOf(lines: Line[]): Block[] {
+  const top: Block[] = [];
+  const open: Block[] = [];
+  const stripComment = (line: string): string => line.replace(/("[^"]*")|[#!].*/g, '$1');
+  for (const { text, at } of statementsOf(lines, stripComment))
+    for (const part of text.match(/[{}]|(?:"[^"]*"|[^{}])+/g) ?? []) {
+      const siblings = open.at(-1)?.children ?? top;
+      const [name = '', ...words] = part.trim().replace(/["']/g, '').split(/\s+/);
+      if (name === '{') open.push(siblings.at(-1) ?? { name, value: '', at, children: [] });
+      else if (name === '}') {
+        if (open.pop() === undefined) throw unreadable(at, 'this } closes no block', 'remove it');
+      } else if (name !== '') siblings.push({ name, value: words.join(' '), at, children: [] });
+    }
+  const [unclosed] = open;
+  if (unclosed !== undefined)
+    throw unreadable(unclosed.at, `the block ${unclosed.name} does not end`, 'add a }');
+  return top;
+}
+
+/** Each line of a list, such as virtual_ipaddress, becomes an option with the name of that list. */
+export function optionsOf(blocks: readonly Block[]): Option[] {
+  return blocks.flatMap(({ name, value, at, children }) =>
+    children.length === 0
+      ? [{ name, value, at }]
+      : children.map((each) => ({ name, value: `${each.name} ${each.value}`.trim(), at: each.at })),
+  );
+}
+
+export function sectionsOf(blocks: readonly Block[], keyword: string): Section[] {
+  return blocks.flatMap(({ name, value, at, children }, position) =>
+    name === keyword ? { name: value, options: optionsOf(children), position, at } : [],
+  );
+}
+
+/** Returns the lines of a list such as unicast_peer. */
+export function entriesOf(options: readonly Option[], list: string): Option[] {
+  return options.filter(({ name, value }) => name === list && value !== '');
+}
+
+/** Returns the address or name with which a line of a list begins, without a prefix length. */
+export function subjectOf({ value }: Option): string {
+  return value.replace(/[ /].*/, '');
+}
