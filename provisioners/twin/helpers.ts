@@ -4,9 +4,9 @@ import type { Configuration } from '../../lab/own-cluster/cluster.ts';
 import { quorumDeviceOf, sbdOf } from '../../lab/own-cluster/fencing.ts';
 import { kindOf, resourcesOf, paramsOf, type ResourceKind } from '../../lab/own-cluster/resources.ts';
 import { optionOf } from '../../lab/own-cluster/source.ts';
+import { resolved } from './hosts-file.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
 import { isWithin } from './ipv4.ts';
-import { resolved } from './network-hints.ts';
 import type { Network } from './networks.ts';
 import type { Servers } from './servers.ts';
 

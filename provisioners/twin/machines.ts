@@ -1,17 +1,17 @@
-import { dirname } from 'node:path/posix';
+import { isIPv4 } from 'node:net';
 import { Topology } from '../../lab/machines/topology.ts';
+import { resourcesOf } from '../../lab/own-cluster/resources.ts';
+import { valueOf } from '../../lab/own-cluster/source.ts';
 import type { PlanSection } from '../../lab/stack/plans/plan.ts';
 import { schemaProblems } from '../../lab/util/strict-schema.ts';
 import { node } from '../parts/cluster/machines.ts';
-import { file, run } from '../parts/guest/steps.ts';
 import { bootScriptSteps } from './boot-script.ts';
 import type { Helper } from './helpers.ts';
 import { NoTwinError } from './input.ts';
-import { nthAddress } from './ipv4.ts';
+import { isWithin, nthAddress } from './ipv4.ts';
 import { ipOf, type Layout } from './layout.ts';
-
-/** `addressFile` stores the address at which the provider reaches the machine. `leaseFile` marks it as a DHCP lease. */
-const [addressFile, leaseFile] = ['/usr/local/lib/lab/address', '/usr/local/lib/lab/address-is-leased'];
+import { hostsSteps } from './name-resolution.ts';
+import { releaseCardsStep, renameCardCommands } from './network-cards.ts';
 
 export interface Client {
   name: string;
@@ -107,7 +107,7 @@ export function machinesSection(layout: Layout, clients: readonly Client[]): Pla
   ];
   const scripts = [
     ...clients.map(({ address, source }, n) => [
-      ...renameNicCommands(['eth1']),
+      ...renameCardCommands(['eth1']),
       ...up('eth1', first.prefix, [address]),
       // The first client stands in for the gateways that the cluster pings.
       ...[...(n === 0 ? networks.pinged : []), ...(source === undefined ? [] : [source])].map(
@@ -119,33 +119,21 @@ export function machinesSection(layout: Layout, clients: readonly Client[]): Pla
       // hostname(1) refuses an underscore. /etc/hostname is written only once, because the disk may be full at a later boot.
       `echo ${servers[s]?.host ?? name} >/proc/sys/kernel/hostname`,
       '[ "$(uname -n)" = "$(cat /etc/hostname)" ] || uname -n >/etc/hostname',
-      ...renameNicCommands(networks.all.map(({ nic }) => nic)),
+      ...renameCardCommands(networks.all.map(({ nic }) => nic)),
       ...networks.all.flatMap(({ nic, prefix, aliases }, n) =>
         up(nic, prefix, [addresses[n] ?? '', ...(aliases[s] ?? [])]),
       ),
       ...(routed === undefined ? [] : [`ip address add ${routed}/32 dev ${first.nic}`]),
       ...behindRouter.map((each) => `ip route replace ${each} dev ${first.nic}`),
+      ...(s < servers.length ? defaultRouteCommands(layout, s) : []),
     ]),
-  ];
-  const hosts = [
-    '127.0.0.1 localhost',
-    ...[...networks.hosts].map(([name, address]) => `${address} ${name}`),
-    // sm-notify refuses a source address without a name, and the twin has no DNS.
-    ...services.map((address, n) => `${address} lab-service${n || ''}`),
-    ...clients.map(({ name, address, source = address, alias = '' }) => `${source} ${alias} ${name}`),
   ];
   return {
     title: 'Machines',
     text: 'The servers get your names and addresses. The management interface, eth0, is renamed to lab0 and gets its own routing table.',
     steps: [
-      file(all, '/etc/hosts', `${hosts.join('\n')}\n`),
-      run(all, 'Let a boot script configure the interfaces', [
-        `mkdir -p ${dirname(addressFile)}`,
-        `ip -4 -o address show eth0 | sed -n '1s,.* inet \\([0-9.]*\\).*,\\1,p' >${addressFile}`,
-        `if pkill -x dhclient; then touch ${leaseFile}; fi`,
-        "printf 'auto lo\\niface lo inet loopback\\n' >/etc/network/interfaces",
-        ': >/etc/resolv.conf',
-      ]),
+      ...hostsSteps(layout, clients),
+      releaseCardsStep(all),
       ...bootScriptSteps(
         'network',
         new Map(all.map((name, n) => [name, scripts[n] ?? []])),
@@ -155,18 +143,12 @@ export function machinesSection(layout: Layout, clients: readonly Client[]): Pla
   };
 }
 
-/** Returns commands that rename the network cards. This takes two steps, because a new name may be the old name of another card. */
-function renameNicCommands(nics: readonly string[]): string[] {
-  return [
-    `for n in $(seq 0 ${nics.length}); do`,
-    '  for _ in $(seq 300); do [ -e "/sys/class/net/eth$n" ] && break; sleep 0.1; done',
-    '  ip address flush dev "eth$n"; ip link set "eth$n" down; ip link set "eth$n" name "lab$n"',
-    'done',
-    ...nics.map((nic, n) => `ip link set lab${n + 1} name ${nic}`),
-    `read -r own <${addressFile}`,
-    'ip address add "$own/32" dev lab0; ip link set lab0 up',
-    'ip route add default dev lab0 table 99; ip rule add from "$own" table 99',
-    // Vagrant finds a libvirt machine by its DHCP lease. dhclient keeps renewing the lease, but does not configure the card.
-    `[ ! -e ${leaseFile} ] || dhclient -nw -sf /bin/true lab0`,
-  ];
+/** Gives a server the default route that the agent IPsrcaddr changes. Its peer stands in for the gateway. */
+function defaultRouteCommands({ configuration, networks }: Layout, server: number): string[] {
+  const agent = resourcesOf(configuration).find(({ type }) => type === 'IPsrcaddr');
+  if (agent === undefined) return [];
+  // In haresources, the address is the first argument.
+  const address = valueOf(agent.params, 'ipaddress', '1') ?? '';
+  const network = networks.all.find((each) => isIPv4(address) && isWithin(each, address)) ?? networks.all[0];
+  return [`ip route add default via ${network.addresses[server === 0 ? 1 : 0] ?? ''}`];
 }

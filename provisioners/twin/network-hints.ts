@@ -2,9 +2,11 @@ import { isIP, isIPv4 } from 'node:net';
 import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
 import { sectionsOf } from '../../lab/own-cluster/formats/corosync.ts';
 import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
-import { statementsOf, unreadable, valueOf, sourcesOf, type Place } from '../../lab/own-cluster/source.ts';
+import { unreadable, valueOf, type Place } from '../../lab/own-cluster/source.ts';
+import { resolved } from './hosts-file.ts';
 import { NoTwinError, type Input } from './input.ts';
-import { prefixOfMask } from './ipv4.ts';
+import { commonPrefix, prefixOfMask } from './ipv4.ts';
+import { reservedCardName } from './network-cards.ts';
 import type { Servers } from './servers.ts';
 
 /** What one line of the user's files reveals about a network. No file describes the networks, so they are derived from these hints. */
@@ -19,16 +21,6 @@ export interface Hint {
   /** Any other address in the network. */
   address?: string | undefined;
   at: Place;
-}
-
-/** Returns the address that /etc/hosts has for a name, or else the name. */
-export function resolved({ configuration }: Input, name: string): string {
-  const lines = sourcesOf(configuration, 'hosts').flatMap((source) => statementsOf(source));
-  for (const { text } of lines) {
-    const [address = '', ...names] = text.split(/\s+/);
-    if (isIPv4(address) && !address.startsWith('127.') && names.includes(name)) return address;
-  }
-  return name;
 }
 
 /** Collects the hints from all the user's files. `service` is the resource with the address that the clients use. */
@@ -66,6 +58,8 @@ export function networkHints(input: Input, servers: Servers, service: Resource):
         'an address on lo needs a load balancer',
         'replace lo in a copy of the files',
       );
+    if (nic !== undefined && reservedCardName.test(nic))
+      throw new NoTwinError(at, `lab needs the name ${nic} for itself`, 'replace it in a copy of the files');
     if (nic !== undefined && !/^\w[\w.-]{0,14}$/.test(nic))
       throw unreadable(
         at,
@@ -80,7 +74,21 @@ export function networkHints(input: Input, servers: Servers, service: Resource):
         'twins need the IPv4 addresses of the servers',
       );
   }
-  return hints;
+  return [...hints, ...hostsFileHints(input, servers, hints)];
+}
+
+/** Returns the servers' addresses from /etc/hosts, if they are in a known network and no other file has them. */
+function hostsFileHints(input: Input, servers: Servers, hints: readonly Hint[]): Hint[] {
+  const ofServers = servers.map(({ host }) => resolved(input, host));
+  if (!ofServers.every((address) => isIPv4(address))) return [];
+  const given = hints.flatMap((hint) => hint.ofServers ?? []).map((name = '') => resolved(input, name));
+  if (ofServers.some((address) => given.includes(address))) return [];
+  const neighbour = hints.find(({ address, ofPeer, ofServers: others = [], prefix = 24 }) => {
+    const known = resolved(input, address ?? ofPeer ?? others[0] ?? '');
+    return isIPv4(known) && commonPrefix([known, ...ofServers]) >= prefix;
+  });
+  if (neighbour === undefined) return [];
+  return [{ use: neighbour.use, prefix: neighbour.prefix, ofServers, at: neighbour.at }];
 }
 
 function corosyncHints({ configuration: { corosync, cib }, mainFile }: Input, servers: Servers): Hint[] {

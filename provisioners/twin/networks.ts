@@ -6,9 +6,10 @@ import { wordsOf } from '../../lab/own-cluster/formats/heartbeat.ts';
 import { resourcesOf, paramsOf } from '../../lab/own-cluster/resources.ts';
 import type { Option } from '../../lab/own-cluster/source.ts';
 import { hasSharedData, hasStorageHelper, helpersOf, keepsNoData, type Helper } from './helpers.ts';
+import { hostEntriesOf, resolved } from './hosts-file.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
 import { commonPrefix, takeAddress } from './ipv4.ts';
-import { networkHints, resolved, type Hint } from './network-hints.ts';
+import { networkHints, type Hint } from './network-hints.ts';
 import type { Servers } from './servers.ts';
 
 export interface Network {
@@ -63,18 +64,22 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
     );
   taken.add(managementAddress);
   const groups = groupByNetwork(hints, addressesIn, input);
-  if (hasStorageHelper(input.configuration))
-    groups.push([{ use: 'storage', nic: 'san0', at: input.mainFile }]);
+  if (hasStorageHelper(input.configuration)) {
+    const nic = hints.some((hint) => hint.nic === 'san0') ? 'lab-san0' : 'san0';
+    groups.push([{ use: 'storage', nic, at: input.mainFile }]);
+  }
   const nics = groups.map((group) => group.find(({ nic }) => nic !== undefined)?.nic);
   const hosts = new Map<string, string>();
+  const ofOtherHosts = addressesOfOtherHosts(input);
   const take = (base: string, prefix: number): string => {
-    const address = takeAddress(base, prefix, taken);
+    const address = takeAddress(base, prefix, new Set([...taken, ...ofOtherHosts]));
     if (address === undefined)
       throw new NoTwinError(
         input.mainFile,
         `${base}/${prefix} has no room for the clients`,
         'use a larger network in a copy of the files',
       );
+    taken.add(address);
     return address;
   };
   const all = groups.map((group, n): Network => {
@@ -122,8 +127,10 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
   for (const [s, { host, member, node }] of servers.entries())
     for (const name of [host, member, node]) if (!hosts.has(name)) hosts.set(name, first.addresses[s] ?? '');
   const pinged = targets.flatMap(({ value, at }) => {
-    if (!isIPv4(value) && !hosts.has(value))
-      hosts.set(plainWord(value, 'the name', at), takeClientNetworkAddress());
+    if (!isIPv4(value) && !hosts.has(value)) {
+      const known = resolved(input, value);
+      hosts.set(plainWord(value, 'the name', at), isIPv4(known) ? known : takeClientNetworkAddress());
+    }
     const address = hosts.get(value) ?? value;
     const isAssigned = [...all, ...helpers].some(({ addresses }) => addresses.includes(address));
     if (isAssigned || helpers.some(({ routed }) => routed === address)) return [];
@@ -142,6 +149,13 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
     hosts,
     taken,
   };
+}
+
+/** Returns the addresses in /etc/hosts, which the twin must not hand out. A client may get that of its namesake. */
+function addressesOfOtherHosts({ configuration }: Input): string[] {
+  return hostEntriesOf(configuration)
+    .filter(({ names }) => !names.some((name) => /^sv0\d$/.test(name)))
+    .map(({ address }) => address);
 }
 
 function pingTargets({ configuration }: Input): Option[] {

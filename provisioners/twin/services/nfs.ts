@@ -13,6 +13,7 @@ import { graceWatch } from '../../parts/nfs/nfs-grace.ts';
 import { mountOptionProblems } from '../../parts/nfs/nfs-options.ts';
 import { mountOptionsSetting } from '../../parts/nfs/nfs-settings.ts';
 import { nfsClients } from '../../parts/nfs/service.ts';
+import { resolved } from '../hosts-file.ts';
 import { NoTwinError } from '../input.ts';
 import { commonPrefix, prefixOfMask, takeAddress } from '../ipv4.ts';
 import type { Layout } from '../layout.ts';
@@ -181,12 +182,15 @@ export function nfsClientSetup(layout: Layout, defaultClients: readonly Client[]
 
 /** Gives each client an address or a name that the export allows. */
 function withExportAccess(
-  { networks }: Layout,
+  layout: Layout,
   clients: readonly Client[],
   chosen: Export,
   writable: readonly Export[],
 ): Client[] {
-  const allowed = writable.filter((each) => each.directory === chosen.directory).map((each) => each.clients);
+  const { networks } = layout;
+  const allowed = writable
+    .filter((each) => each.directory === chosen.directory)
+    .map((each) => resolved(layout, each.clients));
   const ranges = allowed
     .map((each) => (each === '*' ? '0.0.0.0/0' : each).split('/'))
     .flatMap(([address = '', mask]) =>
