@@ -1,17 +1,17 @@
 import { kindOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
-import { optionOf, placeText, valueOf, type Option, type Source } from '../../../lab/own-cluster/source.ts';
+import { placeText, valueOf, type Source } from '../../../lab/own-cluster/source.ts';
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { weightedChecks, joinKeepalived } from '../../../lab/own-cluster/formats/keepalived.ts';
 import { shellQuote } from '../../../lab/util/shell-quote.ts';
 import { file, run } from '../../parts/guest/steps.ts';
-import { keepsNoData } from '../helpers.ts';
 import { NoTwinError, plainWord } from '../input.ts';
 import { mountPointsOf, type Layout } from '../layout.ts';
 import { vrrpOwner } from '../network-hints.ts';
 import { unitOf, reportIfReplaced } from '../own-scripts.ts';
 import type { Server } from '../servers.ts';
 import { tunedText } from '../tuned-files.ts';
+import { replacedChecks, type ReplacedCheck } from './checks.ts';
 
 /** How much lower the second server's priority is set if the user gave only one keepalived.conf. */
 const priorityGap = 10;
@@ -82,12 +82,9 @@ export function keepalivedSteps(layout: Layout, settings: Settings): PlanStep[] 
   ];
 }
 
-/** Returns the vrrp_script checks that would always fail, as the twin lacks the service. `confOf` points them at lab's server. */
-function replacedChecks({ configuration, serviceType }: Layout, server: Server): Option[] {
-  if (serviceType.protocol !== 'records' || !keepsNoData(configuration)) return [];
-  return (server.configuration.keepalived?.checks ?? []).flatMap(
-    ({ options }) => optionOf(options, 'script') ?? [],
-  );
+function withCheck(line: string, { keyword, value }: ReplacedCheck): string {
+  if (keyword === 'process') return line.replace(/\bprocess\s[^{}\n]*/, `process ${value} `);
+  return line.replace(/\bscript\s+(?:"[^"]*"|[^{}\n]*)/, `script "${value}" `);
 }
 
 function confOf(layout: Layout, server: Server, settings: Settings): string {
@@ -100,13 +97,11 @@ function confOf(layout: Layout, server: Server, settings: Settings): string {
   });
   const copied = configuration.sources.filter(({ kind }) => kind === 'verbatim');
   const checks = replacedChecks(layout, server);
-  for (const { at } of checks)
-    layout.addCaveat(at, `This check tests the lab's stand-in server instead (${placeText(at)}).`);
-  const lines = joinKeepalived(tuned(source), copied.map(tuned)).map((line) =>
-    checks.some(({ at }) => placeText(at) === placeText(line.at))
-      ? line.text.replace(/\bscript\s+(?:"[^"]*"|[^{}\n]*)/, `script "/usr/bin/pgrep -f [r]ecord-server" `)
-      : line.text,
-  );
+  for (const { at, caveat } of checks) layout.addCaveat(at, caveat);
+  const lines = joinKeepalived(tuned(source), copied.map(tuned)).map((line) => {
+    const check = checks.find(({ at }) => placeText(at) === placeText(line.at));
+    return check === undefined ? line.text : withCheck(line.text, check);
+  });
   const text = `${lines.join('\n').trimEnd()}\n`;
   if (!hasOneFile(layout.servers) || server === masterOf(layout)) return text;
   layout.addCaveat(

@@ -1,0 +1,159 @@
+import { basename } from 'node:path/posix';
+import type { Resource } from '../../../lab/own-cluster/cluster.ts';
+import type { Keepalived } from '../../../lab/own-cluster/formats/keepalived.ts';
+import { kindOf, resourcesOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
+import { optionOf, statementsOf, type Option, type Place } from '../../../lab/own-cluster/source.ts';
+import { keepsNoData } from '../helpers.ts';
+import type { Layout } from '../layout.ts';
+import { runsUnchanged, unitOf } from '../own-scripts.ts';
+import type { Server } from '../servers.ts';
+import { probesIn, type Probe } from './probes.ts';
+
+/** A line of keepalived.conf whose check would always fail in the twin, and so change the priorities. */
+export interface ReplacedCheck {
+  at: Place;
+  keyword: 'script' | 'process';
+  /** The command or the process that is checked instead. */
+  value: string;
+  caveat: string;
+}
+
+/** Units and processes that every server of a twin runs. */
+const alwaysRunning = ['keepalived', 'ssh', 'sshd', 'rsyslog', 'rsyslogd', 'chrony', 'chronyd', 'systemd'];
+
+/** The processes and further units that Debian runs for each kind of service. */
+const partsOfService: Partial<Record<ResourceKind, string[]>> = {
+  nfs: ['nfsd', 'rpc.mountd', 'rpc.statd', 'rpcbind', 'nfs-kernel-server', 'nfs-mountd'],
+  samba: ['smbd'],
+  apache: ['apache2'],
+  nginx: ['nginx'],
+  mariadb: ['mariadbd', 'mariadb'],
+  postgresql: ['postgres'],
+  target: ['tgtd'],
+};
+
+const portsOfService: Partial<Record<ResourceKind, string[]>> = {
+  nfs: ['111', '2049'],
+  samba: ['445'],
+  apache: ['80'],
+  nginx: ['80'],
+  mariadb: ['3306'],
+  postgresql: ['5432'],
+  target: ['3260'],
+};
+
+export function replacedChecks(layout: Layout, { configuration: { keepalived } }: Server): ReplacedCheck[] {
+  if (keepalived === undefined) return [];
+  return [
+    ...keepalived.checks.flatMap((check) => replacedScript(layout, keepalived, check) ?? []),
+    ...replacedProcesses(layout, keepalived),
+  ];
+}
+
+function replacedScript(
+  layout: Layout,
+  keepalived: Keepalived,
+  { name, options }: Keepalived['checks'][number],
+): ReplacedCheck | undefined {
+  const command = optionOf(options, 'script');
+  if (command === undefined) return undefined;
+  const replacedBy = (value: string, caveat: string): ReplacedCheck => ({
+    at: command.at,
+    keyword: 'script',
+    value,
+    caveat,
+  });
+  if (layout.serviceType.protocol === 'records' && keepsNoData(layout.configuration))
+    return replacedBy(
+      '/usr/bin/pgrep -f [r]ecord-server',
+      `The check ${name} tests the lab's stand-in server instead.`,
+    );
+  const lacking = probesIn(linesRunBy(keepalived, command)).find((probe) => !isInTwin(layout, probe));
+  if (lacking === undefined) return undefined;
+  const service = serviceBehind(layout, lacking);
+  const needed =
+    lacking.kind === 'account' ? `an account for ${lacking.name}` : `the ${lacking.kind} ${lacking.name}`;
+  const reason = `The check ${name} needs ${needed}, which the twin does not have`;
+  if (service === undefined)
+    return replacedBy('/bin/true', `${reason}, so a check that always passes replaces it.`);
+  const unit = unitOf(layout, service) ?? service.type;
+  return replacedBy(
+    `/bin/systemctl is-active --quiet ${unit}`,
+    `${reason}, so it tests whether ${unit}.service runs instead.`,
+  );
+}
+
+/** Replaces the processes of vrrp_track_process that the twin lacks. */
+function replacedProcesses(layout: Layout, { lines }: Keepalived): ReplacedCheck[] {
+  return lines.flatMap(({ text, at }) => {
+    const [, path] = /(?:^|\{)\s*process\s+"?([^\s"}]+)/.exec(text) ?? [];
+    if (path === undefined || isInTwin(layout, { kind: 'process', name: basename(path) })) return [];
+    const caveat = `The twin does not run the process ${path}, so keepalived tracks itself instead.`;
+    return { at, keyword: 'process', value: 'keepalived', caveat };
+  });
+}
+
+/** Returns the command of a check, and the statements of the user's scripts that it calls, directly or not. */
+function linesRunBy({ scripts }: Keepalived, command: Option): string[] {
+  const lines = new Set([command.value]);
+  for (const line of lines)
+    for (const { source } of scripts)
+      if (source !== undefined && line.includes(basename(source.file)))
+        for (const { text } of statementsOf(source)) lines.add(text);
+  return [...lines];
+}
+
+function isInTwin(layout: Layout, { kind, name }: Probe): boolean {
+  const { configuration, options, networks } = layout;
+  switch (kind) {
+    case 'account':
+      return false;
+    case 'program':
+      // The user's own packages may contain any program.
+      return (options.debs ?? options.apt) !== undefined;
+    case 'host':
+      return isOwnHost(layout, name) || networks.pinged.includes(name);
+    case 'port':
+      return resourcesOf(configuration).some((each) => portsOfService[kindOf(each)]?.includes(name));
+    case 'unit':
+      // A unit that keepalived's scripts start exists at least as a stand-in.
+      return runsAsInDebian(layout, name) || resourcesOf(configuration).some(({ type }) => type === name);
+    case 'process':
+      return runsAsInDebian(layout, name) || isOwnProgram(layout, name);
+  }
+}
+
+function runsAsInDebian({ configuration }: Layout, name: string): boolean {
+  const parts = resourcesOf(configuration).flatMap((each) => partsOfService[kindOf(each)] ?? []);
+  return [...alwaysRunning, ...parts].includes(name);
+}
+
+/** Returns whether the user supplied this program, or the unit of that name. */
+function isOwnProgram(layout: Layout, name: string): boolean {
+  const { configuration } = layout;
+  return (
+    configuration.sources.some(({ file }) => file.endsWith(`bin/${name}`)) ||
+    resourcesOf(configuration).some((each) => each.type === name && runsUnchanged(layout, each))
+  );
+}
+
+function isOwnHost({ networks }: Layout, name: string): boolean {
+  const addresses = [networks.service, ...networks.all.flatMap((network) => network.addresses)];
+  return ['localhost', '127.0.0.1', ...addresses].includes(name) || networks.hosts.has(name);
+}
+
+/** Returns the service of the cluster that a probe is about, if lab can tell. */
+function serviceBehind({ configuration }: Layout, { kind, name, port }: Probe): Resource | undefined {
+  const services = resourcesOf(configuration).filter(
+    (each) => !['address', 'drbd', 'filesystem'].includes(kindOf(each)),
+  );
+  // The same service has other names on other systems, e.g. httpd for apache2.
+  const isNamed = (service: Resource): boolean =>
+    service.type === name ||
+    (kindOf(service) !== 'other' && kindOf(service) === kindOf({ ...service, type: name }));
+  const hasPort = (service: Resource): boolean =>
+    portsOfService[kindOf(service)]?.includes(port ?? '') === true;
+  return services.find((service) =>
+    kind === 'process' || kind === 'unit' ? isNamed(service) : hasPort(service),
+  );
+}
