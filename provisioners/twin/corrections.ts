@@ -1,11 +1,13 @@
 import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
+import { shellQuote } from '../../lab/util/shell-quote.ts';
 import { allEditions, oneOf } from '../parts/guest/setting-values.ts';
 import { run } from '../parts/guest/steps.ts';
 import { fencePeerStep } from '../parts/pacemaker/pacemaker-steps.ts';
 import { portblockStep } from '../parts/pacemaker/portblock-agent.ts';
 import type { Layout } from './layout.ts';
+import { implementationOf } from './services/iscsi-targets.ts';
 
 export const agentsSetting: Setting = {
   name: 'agents',
@@ -19,47 +21,107 @@ export function correctsAgents(settings: Settings): boolean {
   return settings['agents'] === 'corrected';
 }
 
-export function correctionSteps(
-  { configuration, nodes, system, mainFile, addCaveat }: Layout,
-  settings: Settings,
-): PlanStep[] {
-  const placeOf = (type: string) => resourcesOf(configuration).find((each) => each.type === type)?.at;
-  const nfsnotify = placeOf('nfsnotify');
+/** A fix for a bug in one of Debian's agents. */
+interface Correction {
+  /** The type of the resources that need it. */
+  type: string;
+  /** For an iSCSI target: the implementation that needs it. */
+  implementation?: string;
+  /** The release of Debian that has the bug; absent if both have it. */
+  release?: 12 | 13;
+  caveat: string;
+  steps: (nodes: readonly string[]) => PlanStep[];
+  /** The file that sed edits, and a text that it contains only afterwards. sed succeeds even if it changes nothing. */
+  result?: { path: string; text: string };
+}
+
+const agents = '/usr/lib/ocf/resource.d';
+const iscsiTarget = `${agents}/heartbeat/iSCSITarget`;
+
+const corrections: readonly Correction[] = [
+  {
+    type: 'drbd',
+    release: 13,
+    caveat: 'crm-fence-peer.sh is corrected, so that it does not wait 90 s for a peer that was fenced.',
+    steps: (nodes) => [fencePeerStep(nodes)],
+    result: { path: '/usr/lib/drbd/crm-fence-peer.sh', text: '[1-9]*) crmd=online' },
+  },
+  {
+    type: 'portblock',
+    release: 12,
+    caveat: 'portblock is corrected, so that it finds its own iptables rule.',
+    steps: (nodes) => [
+      portblockStep(nodes),
+      run(nodes, 'Replace the packaged portblock agent', [`cd ${agents}`, 'cp lab/portblock heartbeat/']),
+    ],
+    result: { path: `${agents}/heartbeat/portblock`, text: '^DROP${w}[a-z0-9]*' },
+  },
+  {
+    type: 'iSCSITarget',
+    implementation: 'lio-t',
+    caveat: "iSCSITarget is corrected, so that LIO listens even if 'portals' is not set.",
+    steps: (nodes) => [
+      run(nodes, 'Let the agent create the default portal', [
+        `sed -i 's/if \\[ $portal != \${OCF_RESKEY_portals_default} \\] ;/if true;/' ${iscsiTarget}`,
+      ]),
+    ],
+    result: { path: iscsiTarget, text: 'if true; then' },
+  },
+  {
+    type: 'iSCSITarget',
+    implementation: 'tgt',
+    caveat:
+      "iSCSITarget is corrected, so that tgt admits initiators even if 'allowed_initiators' is not set.",
+    steps: (nodes) => [
+      run(nodes, 'Let the agent admit all initiators by default', [
+        `sed -i 's/allowed_initiators=ALL}/allowed_initiators:-ALL}/' ${iscsiTarget}`,
+      ]),
+    ],
+    result: { path: iscsiTarget, text: 'allowed_initiators:-ALL}' },
+  },
+  {
+    type: 'nfsserver',
+    caveat: 'nfsserver uses systemd instead of the init script, which does not stop nfsdcld.',
+    steps: (nodes) => [
+      run(nodes, 'Let the agent control NFS through systemd', ['chmod 644 /etc/init.d/nfs-kernel-server']),
+    ],
+  },
+];
+
+export function correctionSteps(layout: Layout, settings: Settings): PlanStep[] {
+  const { configuration, nodes, system, mainFile, addCaveat } = layout;
+  const resources = resourcesOf(configuration);
+  const nfsnotify = resources.find(({ type }) => type === 'nfsnotify');
   if (nfsnotify !== undefined)
     addCaveat(
-      nfsnotify,
+      nfsnotify.at,
       "Debian's nfsnotify does not notify clients, so the twin may lose NFSv3 locks that your cluster would keep.",
     );
   if (!correctsAgents(settings)) return [];
   const hint = `If your servers run Debian ${system.release}, use --set agents=packaged to keep the bug.`;
   if (managerOf(configuration) === 'heartbeat')
     addCaveat(mainFile, `heartbeat's unit and scripts are corrected, so that it can restart itself. ${hint}`);
-  const correct = (type: string, caveat: string, steps: PlanStep[]): PlanStep[] => {
-    const at = placeOf(type);
-    if (at === undefined) return [];
-    addCaveat(at, `${caveat} ${hint}`);
-    return steps;
-  };
-  const fencePeer =
-    'crm-fence-peer.sh is corrected, so that it does not wait 90 s for a peer that was fenced.';
-  return [
-    ...(system.release === 12 ? [] : correct('drbd', fencePeer, [fencePeerStep(nodes)])),
-    ...correct('portblock', 'portblock is corrected, so that it finds its own iptables rule.', [
-      portblockStep(nodes),
-      run(nodes, 'Replace the packaged portblock agent', [
-        'cd /usr/lib/ocf/resource.d',
-        'cp lab/portblock heartbeat/',
-      ]),
-    ]),
-    ...correct('iSCSITarget', "iSCSITarget is corrected, so that LIO listens even if 'portals' is not set.", [
-      run(nodes, 'Let the agent create the default portal', [
-        "sed -i 's/if \\[ $portal != ${OCF_RESKEY_portals_default} \\] ;/if true;/' /usr/lib/ocf/resource.d/heartbeat/iSCSITarget",
-      ]),
-    ]),
-    ...correct(
-      'nfsserver',
-      'nfsserver uses systemd instead of the init script, which does not stop nfsdcld.',
-      [run(nodes, 'Let the agent control NFS through systemd', ['chmod 644 /etc/init.d/nfs-kernel-server'])],
-    ),
+  return corrections.flatMap(({ type, implementation, release = system.release, caveat, steps, result }) => {
+    const resource = resources
+      .filter((each) => each.type === type)
+      .find(
+        (each) => implementation === undefined || implementationOf(configuration, each) === implementation,
+      );
+    if (resource === undefined || release !== system.release) return [];
+    addCaveat(resource.at, `${caveat} ${hint}`);
+    return result === undefined ? steps(nodes) : [...steps(nodes), verificationStep(nodes, result)];
+  });
+}
+
+function verificationStep(
+  nodes: readonly string[],
+  { path, text }: { path: string; text: string },
+): PlanStep {
+  const message = [
+    `lab could not correct ${path}, because it differs from the version that lab knows`,
+    'hint: use --set agents=packaged to run the agents unchanged',
   ];
+  return run(nodes, `Check that ${path} is corrected`, [
+    `grep -qF ${shellQuote(text)} ${path} || { printf '%s\\n' ${message.map(shellQuote).join(' ')} >&2; exit 1; }`,
+  ]);
 }

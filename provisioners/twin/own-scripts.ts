@@ -1,6 +1,6 @@
 import { basename, dirname } from 'node:path/posix';
 import type { Resource } from '../../lab/own-cluster/cluster.ts';
-import { kindOf, resourcesOf, isInNoClone, type ResourceKind } from '../../lab/own-cluster/resources.ts';
+import { kindOf, resourcesOf, isInNoClone } from '../../lab/own-cluster/resources.ts';
 import { linesOf, statementsOf, uncommented, type Source } from '../../lab/own-cluster/source.ts';
 import type { Script } from '../../lab/results/twin-facts.ts';
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
@@ -9,17 +9,7 @@ import { words } from '../../lab/own-cluster/audit/known-options.ts';
 import { file, run } from '../parts/guest/steps.ts';
 import type { Input } from './input.ts';
 import type { Layout } from './layout.ts';
-
-/** The systemd unit for each kind of service in the twin. The user's distribution may name it differently. */
-const units: Partial<Record<ResourceKind, string>> = {
-  nfs: 'nfs-server',
-  samba: 'smbd',
-  apache: 'apache2',
-  nginx: 'nginx',
-  mariadb: 'mariadb',
-  postgresql: 'lab-postgresql',
-  target: 'tgt',
-};
+import { isSelfContained, serviceUnits } from './real-agents.ts';
 
 /** Returns the unit of the daemon that stands in for the user's application. It stores the clients' records. */
 export function testDaemonUnit(serviceNumber: number): string {
@@ -31,18 +21,14 @@ export function unitOf({ services }: Layout, resource: Resource): string | undef
   const replaced = services.find(
     ({ serviceType }) => serviceType.protocol === 'records' && serviceType.resource === resource,
   );
-  return replaced === undefined ? units[kindOf(resource)] : testDaemonUnit(replaced.serviceType.number);
+  return replaced === undefined
+    ? serviceUnits[kindOf(resource)]
+    : testDaemonUnit(replaced.serviceType.number);
 }
-
-/** Agents, scripts and units that the image has, and that need nothing outside of the twin. */
-const selfContainedTypes =
-  /^(?:Dummy|Delay|Stateful|IPsrcaddr|SendArp|symlink|nfsnotify|nfs-mountd|nfs-idmapd|rpcbind|rpc-statd)(?:\.service)?$/;
 
 /** Returns true if the twin can run the real agent, because the user or the image supplies it. */
 export function runsUnchanged(input: Input, resource: Resource): boolean {
-  // Of the self-contained types, the image has haresources scripts only for these three.
-  const lacksHeartbeatScript = /^heartbeat:(?!Delay|IPsrcaddr|SendArp)/.test(resource.agent);
-  return isProvided(input, resource) || (selfContainedTypes.test(resource.type) && !lacksHeartbeatScript);
+  return isProvided(input, resource) || isSelfContained(resource);
 }
 
 /** Returns whether this is an uncloned resource that the twin replaces with a dummy. One of these may later be chosen to run lab's test daemon. */

@@ -6,7 +6,7 @@ import { shellQuote } from '../../lab/util/shell-quote.ts';
 import { listensCommand } from '../model/parts.ts';
 import { timeSection } from '../parts/guest/clock.ts';
 import { file, wait } from '../parts/guest/steps.ts';
-import { correctionSteps } from './corrections.ts';
+import { correctionSteps, correctsAgents } from './corrections.ts';
 import type { Design } from './design.ts';
 import { mountPointsOf } from './layout.ts';
 import { machinesSection } from './machines.ts';
@@ -14,6 +14,7 @@ import { clusterLog } from './manager.ts';
 import { ownScriptSteps } from './own-scripts.ts';
 import { prepareDatabases } from './services/database-servers.ts';
 import { prepareIscsi } from './services/iscsi.ts';
+import { ensureTargetsServe } from './services/iscsi-targets.ts';
 import { prepareNfs } from './services/nfs.ts';
 import { storageSection } from './storage-steps.ts';
 import { minorsOf, drbdResourcesFor } from './storage.ts';
@@ -22,6 +23,9 @@ export function sectionsOf(design: Design, settings: Settings, secrets: Secrets)
   const { nodes, networks, testedServices, manager, topology } = design;
   const [{ clientSetup }] = testedServices;
   const clients = testedServices.flatMap((each) => each.clientSetup.clients);
+  const hasOwnPackages = (design.options.debs ?? design.options.apt) !== undefined;
+  const hasAgentBugs = !correctsAgents(settings) && !hasOwnPackages;
+  for (const { layout } of testedServices) ensureTargetsServe(layout, settings, hasAgentBugs);
   const prepared = [
     prepareNfs(design, settings),
     prepareIscsi(design),

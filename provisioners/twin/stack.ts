@@ -19,6 +19,7 @@ import { designOf, type Design } from './design.ts';
 import { modelOf } from './model.ts';
 import { sectionsOf } from './plan.ts';
 import { serverNamed } from './servers.ts';
+import { usualDiskMib } from './storage.ts';
 import { asWrittenSetting, tunablesOf, withDefault } from './tunables.ts';
 import { quotableScripts } from './own-scripts.ts';
 import { changedTunables, citableLines, settingLines } from './tuned-files.ts';
@@ -133,7 +134,7 @@ function settingsOf({ configuration, servers, testedServices, storage }: Design)
     ...new Map(
       testedServices.flatMap(({ clientSetup }) => clientSetup.settings).map((each) => [each.name, each]),
     ).values(),
-    withDefault(sizeSetting(64), 64 * volumes * (1 + databases)),
+    withDefault(sizeSetting(usualDiskMib), usualDiskMib * volumes * (1 + databases)),
     withDefault(writeIntervalSetting, testedServices[0].clientSetup.records === undefined ? 100 : 250),
     agentsSetting,
     ...additionsOf(configuration),

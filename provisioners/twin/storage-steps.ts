@@ -2,8 +2,6 @@ import { dirname } from 'node:path/posix';
 import { translateTo84 } from '../../lab/own-cluster/formats/drbd-dialects.ts';
 import { drbdConf, joinDrbdFiles } from '../../lab/own-cluster/formats/drbd-includes.ts';
 import type { DrbdResource } from '../../lab/own-cluster/formats/drbd.ts';
-import { resourcesOf } from '../../lab/own-cluster/resources.ts';
-import { valueOf } from '../../lab/own-cluster/source.ts';
 import type { PlanSection, PlanStep } from '../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { numberSetting } from '../../lab/stack/settings.ts';
@@ -11,9 +9,11 @@ import { shellQuote } from '../../lab/util/shell-quote.ts';
 import { file, run, wait } from '../parts/guest/steps.ts';
 import { bootScriptSteps } from './boot-script.ts';
 import type { Layout } from './layout.ts';
+import { createGroupCommands, lvmConfSteps } from './lvm/steps.ts';
+import { volumeGroupsOf } from './lvm/volume-groups.ts';
 import type { Server } from './servers.ts';
 import { sharedDisks } from './shared-disks.ts';
-import { backingDisk, diskCommands, minorsOf } from './storage.ts';
+import { backingDisk, diskCommands, minorsOf, usualDiskMib } from './storage.ts';
 import { tunedText } from './tuned-files.ts';
 
 /** @param initialData commands that put the data of the services on the mounted file systems */
@@ -23,9 +23,12 @@ export function storageSection(layout: Layout, settings: Settings, initialData: 
   const diskMounts = storage.mounts
     .filter(({ type }) => type !== 'none')
     .sort((a, b) => a.directory.length - b.directory.length);
-  const groups = [...new Set(storage.devices.flatMap(({ logical }) => logical?.group ?? []))];
+  const activated = volumeGroupsOf(layout, settings);
+  // Several resources may activate volumes of one group.
+  const groups = [...new Map(activated.map((group) => [group.name, group])).values()];
   const deviceOf = (minor: number): string =>
     isShared ? `/dev/mapper/${backingDisk(minor)}` : `/dev/drbd${minor}`;
+  const lvmSteps = lvmConfSteps(layout, activated, deviceOf(0).slice(0, -1));
   // Create the links by hand, because udev in the guests creates none for DRBD.
   const links = storage.devices
     .filter(({ path, minor, logical }) => logical === undefined && path !== deviceOf(minor))
@@ -42,6 +45,8 @@ export function storageSection(layout: Layout, settings: Settings, initialData: 
   const disks = new Map(servers.map((server) => [server.node, atBoot(server)]));
   const diskSteps = [...shared.steps, ...bootScriptSteps('disks', disks, managerUnits)];
   const ifDrbd = (...commands: string[]): string[] => (isShared ? [] : commands);
+  if (isShared && storage.devices.length === 0 && sizeMib !== usualDiskMib)
+    layout.addCaveat(layout.mainFile, 'The twin does not use drbd.size, because it has no data disk.');
   // There is no data disk, but SBD may still need a shared disk.
   if (isShared && storage.devices.length === 0)
     return { title: 'Shared disks', steps: shared.steps.length === 0 ? [] : diskSteps };
@@ -49,9 +54,7 @@ export function storageSection(layout: Layout, settings: Settings, initialData: 
     title: isShared ? 'Shared disks' : 'DRBD',
     text: `Your disks are links to files behind loop devices.${isShared ? '' : ' Both replicas start as zeroes, so they need no initial sync.'}`,
     steps: [
-      ...(groups.length === 0
-        ? []
-        : [file(nodes, '/etc/lvm/lvmlocal.conf', lvmConf(deviceOf(0).slice(0, -1)))]),
+      ...lvmSteps,
       ...diskSteps,
       run(nodes, 'Make the mount points', [
         `mkdir -p /mnt ${storage.mounts.map(({ directory }) => directory).join(' ')}`,
@@ -63,7 +66,7 @@ export function storageSection(layout: Layout, settings: Settings, initialData: 
         [
           ...ifDrbd('drbdadm primary all'),
           'udevadm settle',
-          ...groups.flatMap((group) => volumeCommands(group, layout, deviceOf)),
+          ...groups.flatMap((group) => createGroupCommands(group, deviceOf(group.minor))),
           ...diskMounts.flatMap(({ device, directory, type }) => [
             `${makeFileSystem(type)} ${device}`,
             `mkdir -p ${directory}`,
@@ -72,7 +75,7 @@ export function storageSection(layout: Layout, settings: Settings, initialData: 
           ...storage.mounts.filter(({ type }) => type === 'none').map(({ device }) => `mkdir -p ${device}`),
           ...initialData,
           ...diskMounts.toReversed().map(({ directory }) => `umount ${directory}`),
-          ...groups.map((group) => `vgchange -an ${group}`),
+          ...groups.map(({ name }) => `vgchange -an ${name}`),
           'udevadm settle',
           ...ifDrbd('drbdadm secondary all'),
         ],
@@ -100,32 +103,6 @@ function drbdSteps({ storage }: Layout, settings: Settings): PlanStep[] {
     wait(nodes, 'the servers to be Connected', everyDevice('cs:Connected')),
     run(nodes.slice(0, 1), 'Declare both replicas equal', ['drbdadm new-current-uuid --clear-bitmap all']),
     wait(nodes, 'both replicas to be UpToDate', everyDevice('ds:UpToDate/UpToDate')),
-  ];
-}
-
-/** Returns an LVM configuration that scans only devices whose paths start with `devices`, and leaves activation to the cluster. */
-function lvmConf(devices: string): string {
-  return `devices { global_filter = [ "a|^${devices}|", "r|.*|" ] }
-global { system_id_source = "uname" }
-activation { auto_activation_volume_list = [] }
-`;
-}
-
-function volumeCommands(
-  group: string,
-  { configuration, storage }: Layout,
-  deviceOf: (minor: number) => string,
-): string[] {
-  const own = storage.devices.filter(({ logical }) => logical?.group === group);
-  // LVM-activate changes the system id at a takeover, and refuses a group without an id. Other agents cannot use a group with an id.
-  const usesSystemId = resourcesOf(configuration, 'volumes').some(
-    ({ params }) => valueOf(params, 'vgname') === group && valueOf(params, 'vg_access_mode') === 'system_id',
-  );
-  return [
-    `vgcreate -y -s 1M ${usesSystemId ? '' : "--systemid '' "}${group} ${deviceOf(own[0]?.minor ?? 0)}`,
-    ...own.map(
-      ({ logical }) => `lvcreate -y -l ${Math.floor(100 / own.length)}%VG -n ${logical?.name ?? ''} ${group}`,
-    ),
   ];
 }
 

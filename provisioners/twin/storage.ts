@@ -5,6 +5,7 @@ import { valueOf } from '../../lab/own-cluster/source.ts';
 import { hasSharedData, keepsNoData } from './helpers.ts';
 import { NoTwinError, plainWord, type Input } from './input.ts';
 import type { Networks } from './networks.ts';
+import { fileSystemTypes } from './real-agents.ts';
 import type { Server, Servers } from './servers.ts';
 import { lunsOf } from './services/iscsi.ts';
 
@@ -31,6 +32,9 @@ export interface Device {
   /** Set for a path below /dev/drbd/by-res if the DRBD configuration is missing. */
   volume?: { resource: string; number: number };
 }
+
+/** The default size of a disk with one volume and no database. */
+export const usualDiskMib = 64;
 
 /** The device-mapper device on which faults act: under a DRBD device, or a shared disk. */
 export const backingDisk = (minor: number): string => `lab-data${minor}`;
@@ -137,7 +141,7 @@ function mountsOf({ configuration, addCaveat }: Input): Storage['mounts'] {
   return resourcesOf(configuration, 'filesystem').map((resource) => {
     const { params, at } = resource;
     const type = valueOf(params, 'fstype') ?? 'ext4';
-    if (!['ext2', 'ext3', 'ext4', 'xfs', 'none'].includes(type))
+    if (!fileSystemTypes.includes(type))
       throw new NoTwinError(at, `twins do not support ${type}`, 'use ext4 or xfs in a copy of the files');
     if (valueOf(params, 'fstype') === undefined) addCaveat(at, 'fstype is not set, so the twin uses ext4.');
     const word = (name: string): string => plainWord(valueOf(params, name), `the ${name}`, at);

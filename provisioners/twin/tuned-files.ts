@@ -1,4 +1,4 @@
-import type { Configuration } from '../../lab/own-cluster/cluster.ts';
+import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
 import { addToEveryResource } from '../../lab/own-cluster/formats/drbd-dialects.ts';
 import {
   isOn,
@@ -31,6 +31,12 @@ export function changedTunables(
       return [{ ...each, text: String(Number(settings['deadtime']) / 2) }];
     return [{ ...each, text: typeof value === 'boolean' ? (value ? 'on' : 'off') : String(value) }];
   });
+}
+
+/** Returns a parameter of a resource: the value from --set, or else the one in the files. */
+export function paramOf({ id, params }: Resource, name: string, settings: Settings): string | undefined {
+  const value = settings[`${id}.${name}`];
+  return value === undefined ? valueOf(params, name) : String(value);
 }
 
 /** Splits a line around an option's value. Handles `name value`, `name: value`, `name=value`, `(name) : value` and a CIB's nvpair. */

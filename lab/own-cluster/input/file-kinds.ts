@@ -21,6 +21,7 @@ const kindsByPath = [
   [/(?<!\.d)\/nfs\.conf(?:\.d\/.*\.conf)?$/, 'nfs.conf'],
   [/\/sysconfig\/nfs$/, 'nfs-variables'],
   [/\/etc\/hosts$|^\/hosts$/, 'hosts'],
+  [/\/lvm(?:local)?\.conf$/, 'lvm'],
   [/\/fstab$/, 'fstab'],
   [/\/etc\/hostname$/, 'hostname'],
   [/^\/lab\.yaml$/, 'lab.yaml'],

@@ -53,7 +53,8 @@ set -f
 for files in etc/ha.d/ha.cf etc/ha.d/haresources etc/corosync/corosync.conf var/lib/pacemaker/cib/cib.xml \
   etc/drbd.d/*.res etc/drbd.d/*.conf etc/exports etc/exports.d/*.exports etc/nfs.conf etc/nfs.conf.d/*.conf \
   etc/sysconfig/nfs etc/tgt/targets.conf etc/tgt/conf.d/*.conf etc/hosts etc/sysconfig/sbd etc/default/sbd \
-  var/lib/linstor.d/*.res var/lib/linstor.d/*.conf etc/keepalived/*.sh etc/systemd/system/nfs-server.service.d/*.conf; do
+  var/lib/linstor.d/*.res var/lib/linstor.d/*.conf etc/keepalived/*.sh etc/systemd/system/nfs-server.service.d/*.conf \
+  etc/lvm/lvm.conf etc/lvm/lvmlocal.conf; do
   copy_all "$files" || exit
 done
 copy_all etc/drbd.conf drbd_includes 0 || exit

@@ -17,8 +17,10 @@ import { dopdSteps } from '../../parts/heartbeat/safeguards.ts';
 import { nfsResourceScript } from '../../parts/nfs/nfs-server.ts';
 import { fenceAgentSteps } from '../../parts/pacemaker/fencing.ts';
 import { correctsAgents } from '../corrections.ts';
+import { NoTwinError } from '../input.ts';
 import type { Layout } from '../layout.ts';
-import { unitOf, reportIfReplaced } from '../own-scripts.ts';
+import { unitOf, reportIfReplaced, runsUnchanged } from '../own-scripts.ts';
+import { heartbeatScripts } from '../real-agents.ts';
 import type { Server } from '../servers.ts';
 import { changedTunables, tunedText } from '../tuned-files.ts';
 
@@ -133,6 +135,13 @@ function scriptSteps(layout: Layout, settings: Settings): PlanStep[] {
   return resourcesOf(layout.configuration).flatMap((resource) => {
     const { type } = resource;
     const unit = unitOf(layout, resource);
+    const hasScript = heartbeatScripts.includes(type) || runsUnchanged(layout, resource);
+    if (!hasScript && unit === undefined && kindOf(resource) !== 'other')
+      throw new NoTwinError(
+        resource.at,
+        `twins have no script ${type} for heartbeat`,
+        'add yours to the files as etc/ha.d/resource.d/<name>, and list the resource in twin.keep in lab.yaml',
+      );
     const script = (text: string): PlanStep =>
       file(layout.nodes, `/etc/ha.d/resource.d/${type}`, text, { mode: 0o755 });
     const hasInitScript = ['nfs-kernel-server', 'apache2', 'nginx', 'mariadb', 'tgt'].includes(type);

@@ -1,15 +1,17 @@
 import type { Resource } from '../../../lab/own-cluster/cluster.ts';
-import { kindOf, isPromotable, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
-import { valueOf } from '../../../lab/own-cluster/source.ts';
-import type { Element } from '../../../lab/own-cluster/tools/element.ts';
 import { isSbdDevice } from '../../../lab/own-cluster/fencing.ts';
+import { kindOf, isPromotable, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
+import type { Element } from '../../../lab/own-cluster/tools/element.ts';
 import { setAgent } from '../../parts/pacemaker/pacemaker-cib.ts';
+import { NoTwinError } from '../input.ts';
 import type { Layout } from '../layout.ts';
 import { runsUnchanged, unitOf } from '../own-scripts.ts';
+import { ocfAgents, sbdAgents, watchdogAgent } from '../real-agents.ts';
 import { dataFolderOf, postgresPrograms } from '../services/database-servers.ts';
+import { implementationOf } from '../services/iscsi-targets.ts';
 import { sbdDisks } from '../shared-disks.ts';
 import { kdumpSeconds, powerSwitchParams } from './fence-devices.ts';
-import { removePairs, setPairs } from './pairs.ts';
+import { pairsOf, removePairs, setPairs } from './pairs.ts';
 
 /** Parameters that the twin removes, because they refer to paths or accounts on the user's system. */
 const siteSpecificParams: Partial<Record<ResourceKind, RegExp>> = {
@@ -29,77 +31,171 @@ const standardAgents: Partial<Record<ResourceKind, string>> = {
   mariadb: 'ocf:heartbeat:mysql',
 };
 
-/** Adapts a primitive's agent and parameters so that it can run in the twin, and reports the differences as stand-ins. */
+/** The parameters that the lab's power switch keeps. */
+const fenceTimingParams = /^(?:delay|pcmk_delay_\w+|pcmk_(?:reboot|off)_\w+)$/;
+/** The parameters whose meaning `powerSwitchParams` carries over. */
+const fenceTargetParams = ['pcmk_host_list', 'pcmk_host_map', 'pcmk_host_check'];
+/** The names of the parameter with the disks of SBD, in fence_sbd and in external/sbd. */
+const sbdDiskParams = ['devices', 'sbd_device'];
+
+/** How the twin changed a primitive. */
+interface Adaptation {
+  /** Sentences for the list of stand-ins. */
+  notes: string[];
+  /** Completes the sentence "The twin does not use your <parameters>, because". */
+  reason: string;
+  /** Parameters that take effect in another form. */
+  translated?: readonly string[];
+}
+
+/** Adapts a primitive so that it can run in the twin. Reports the changes, and each parameter that it lost, as a stand-in. */
 export function adaptAgent(layout: Layout, resource: Resource, primitive: Element): void {
-  const { id, agent, type, at, params } = resource;
+  if (runsUnchanged(layout, resource) || resource.agent === watchdogAgent) return;
+  const before = pairsOf(primitive);
+  const { notes, reason, translated = [] } = adapt(layout, resource, primitive);
+  const after = pairsOf(primitive);
+  const lost = [...before.keys()].filter(
+    (name) => after.get(name) !== before.get(name) && !translated.includes(name),
+  );
+  if (lost.length > 0) notes.push(`the twin does not use your ${lost.join(', ')}, because ${reason}.`);
+  for (const note of notes) layout.addCaveat(resource.at, `${resource.id}: ${note}`);
+}
+
+function adapt(layout: Layout, resource: Resource, primitive: Element): Adaptation {
   const kind = kindOf(resource);
-  const isCloudAddress = kind === 'address' && !type.startsWith('IPaddr');
-  const report = (text: string): void => {
-    layout.addCaveat(at, `${id}: ${text}`);
-  };
-  const replace = (other: string): void => {
-    if (agent.replace(/\.service$/, '') === other) return;
-    setAgent(primitive, other);
-    report(`${other} runs instead of ${agent}.`);
-  };
+  if (isSbdDevice(resource)) return adaptSbd(layout, resource, primitive);
+  if (kind === 'fence') return usePowerSwitch(layout, resource, primitive);
+  const isCloudAddress = kind === 'address' && !resource.type.startsWith('IPaddr');
+  if (isCloudAddress && resource === layout.address) return usePlainAddress(layout, resource, primitive);
+  const ocfAgent = standardAgents[kind] ?? `ocf:heartbeat:${resource.type}`;
+  const hasOcfAgent = ocfAgents.includes(ocfAgent);
   const unit = unitOf(layout, resource);
-  if (runsUnchanged(layout, resource) || type === 'fence_watchdog') return;
-  if (isSbdDevice(resource)) {
-    const isDebian12 = layout.system.release === 12;
-    removePairs(primitive, (name) => !/^pcmk_/.test(name));
-    replace(isDebian12 ? 'stonith:external/sbd' : 'stonith:fence_sbd');
-    const paths = sbdDisks(layout).map(({ path }) => path);
-    // The power_timeout of fence_sbd must be longer than SBD's msgwait.
-    setPairs(
-      primitive,
-      isDebian12 ? { sbd_device: paths.join(';') } : { devices: paths.join(','), power_timeout: '3600' },
-    );
-  } else if (kind === 'fence') {
-    removePairs(primitive, (name) => !/^(?:delay|pcmk_delay_\w+|pcmk_(?:reboot|off)_\w+)$/.test(name));
-    removePairs(primitive, (name) => name === 'provides', 'meta_attributes');
-    setPairs(setAgent(primitive, 'stonith:fence_lab'), powerSwitchParams(layout, resource));
-    report(
-      kdumpSeconds(resource) === undefined
-        ? `the lab's power switch replaces ${type}, with your delays. It needs no network, and switches at once unless you set fence.actSeconds.`
-        : 'twins write no crash dumps, so this device fails after its timeout.',
-    );
-  } else if (isCloudAddress && resource === layout.address) {
-    removePairs(primitive, () => true);
-    setPairs(setAgent(primitive, 'ocf:heartbeat:IPaddr2'), { ip: layout.networks.service });
-    report(
-      type === 'azure-lb'
-        ? `the address ${layout.networks.service} replaces the load balancer. On your cluster, its health probes make stalls longer.`
-        : 'IPaddr2 replaces the cloud agent. On your cluster, cloud API calls make stalls longer.',
-    );
-  } else if (kind === 'other' && unit !== undefined) {
-    removePairs(primitive, () => true);
-    setAgent(primitive, `systemd:${unit}`);
-  } else if (kind === 'other' || isCloudAddress) {
-    removePairs(primitive, () => true);
-    setAgent(primitive, `ocf:pacemaker:${isPromotable(resource) ? 'Stateful' : 'Dummy'}`);
-    report(`an agent that does nothing replaces ${agent}.`);
-  } else if (unit !== undefined && !agent.startsWith('ocf:')) replace(`systemd:${unit}`);
-  else {
-    replace(standardAgents[kind] ?? `ocf:heartbeat:${type}`);
-    const removed = removePairs(primitive, (name) => siteSpecificParams[kind]?.test(name) === true);
-    if (removed.length > 0) report(`the twin does not use your ${removed.join(', ')}.`);
-    if (kind === 'mariadb') setPairs(primitive, { datadir: dataFolderOf(layout, resource) });
-    const options = valueOf(params, 'additional_parameters') ?? '';
-    const kept = options.replace(/--(?:bind[-_]address=(?:localhost|127\S+)|skip[-_]networking\S*)/g, '');
-    if (kept !== options) {
-      setPairs(primitive, { additional_parameters: kept });
-      report("your database accepts no remote connections; the twin's does, so that its clients can write.");
-    }
-    if (kind === 'postgresql')
-      setPairs(primitive, {
-        pgdata: dataFolderOf(layout, resource),
-        pgctl: `${postgresPrograms(layout)}/pg_ctl`,
-        psql: `${postgresPrograms(layout)}/psql`,
-      });
-    const implementation = valueOf(params, 'implementation');
-    if (type.startsWith('iSCSI') && implementation !== 'tgt' && implementation !== 'lio-t') {
-      setPairs(primitive, { implementation: 'lio-t' });
-      report('the twin uses LIO as its iSCSI target.');
-    }
+  if (unit !== undefined && !(hasOcfAgent && resource.agent.startsWith('ocf:')))
+    return useUnit(resource, primitive, unit);
+  return hasOcfAgent ? useOcfAgent(layout, resource, primitive, ocfAgent) : useDummy(resource, primitive);
+}
+
+/** Sets another agent, unless the resource has it already. Returns the notes about that. */
+function replaceAgent({ agent }: Resource, primitive: Element, other: string): string[] {
+  if (agent.replace(/\.service$/, '') === other) return [];
+  setAgent(primitive, other);
+  return [`${other} runs instead of ${agent}.`];
+}
+
+function adaptSbd(layout: Layout, resource: Resource, primitive: Element): Adaptation {
+  const { release } = layout.system;
+  const paths = sbdDisks(layout).map(({ path }) => path);
+  const notes = replaceAgent(resource, primitive, sbdAgents[release]);
+  const kept = release === 12 ? /^pcmk_/ : /^(?:pcmk_\w+|power_timeout|disable_timeout)$/;
+  removePairs(primitive, (name) => !kept.test(name));
+  if (release === 12) {
+    setPairs(primitive, { sbd_device: paths.join(';') });
+    const reason =
+      'it gives external/sbd only the disks; with twin.system: debian-13, fence_sbd keeps its power_timeout';
+    return { notes, reason, translated: sbdDiskParams };
   }
+  setPairs(primitive, { devices: paths.join(',') });
+  // external/sbd has no timeout, so the fence_sbd that replaces it must not give up before msgwait.
+  if (resource.type !== 'fence_sbd') setPairs(primitive, { power_timeout: '3600' });
+  return { notes, reason: 'it gives fence_sbd only the disks and the timeout', translated: sbdDiskParams };
+}
+
+function usePowerSwitch(layout: Layout, resource: Resource, primitive: Element): Adaptation {
+  const isKdump = kdumpSeconds(resource) !== undefined;
+  removePairs(primitive, (name) => !fenceTimingParams.test(name));
+  const unfences = removePairs(primitive, (name) => name === 'provides', 'meta_attributes').length > 0;
+  setPairs(setAgent(primitive, 'stonith:fence_lab'), powerSwitchParams(layout, resource));
+  const note = isKdump
+    ? 'twins write no crash dumps, so this device fails after its timeout.'
+    : `the lab's power switch replaces ${resource.type}, with your delays. It needs no network, and switches at once unless you set fence.actSeconds.`;
+  return {
+    notes: unfences
+      ? [note, "the twin does not use 'provides', because a power switch cannot unfence."]
+      : [note],
+    reason: 'it has no such device',
+    translated: isKdump ? [...fenceTargetParams, 'timeout'] : fenceTargetParams,
+  };
+}
+
+function usePlainAddress({ networks }: Layout, { type }: Resource, primitive: Element): Adaptation {
+  removePairs(primitive, () => true);
+  setPairs(setAgent(primitive, 'ocf:heartbeat:IPaddr2'), { ip: networks.service });
+  const note =
+    type === 'azure-lb'
+      ? `the address ${networks.service} replaces the load balancer. On your cluster, its health probes make stalls longer.`
+      : 'IPaddr2 replaces the cloud agent. On your cluster, cloud API calls make stalls longer.';
+  return { notes: [note], reason: 'it runs in no cloud' };
+}
+
+function useUnit(resource: Resource, primitive: Element, unit: string): Adaptation {
+  removePairs(primitive, () => true);
+  const notes = replaceAgent(resource, primitive, `systemd:${unit}`);
+  // The setup of the clients reports the test server that replaces an unknown application.
+  return {
+    notes: kindOf(resource) === 'other' ? [] : notes,
+    reason: 'it runs a unit, which has no parameters',
+  };
+}
+
+function useDummy(resource: Resource, primitive: Element): Adaptation {
+  removePairs(primitive, () => true);
+  setAgent(primitive, `ocf:pacemaker:${isPromotable(resource) ? 'Stateful' : 'Dummy'}`);
+  return {
+    notes: [`an agent that does nothing replaces ${resource.agent}.`],
+    reason: 'it does not run this agent',
+  };
+}
+
+function useOcfAgent(layout: Layout, resource: Resource, primitive: Element, agent: string): Adaptation {
+  const kind = kindOf(resource);
+  if (kind === 'drbd' && !isPromotable(resource))
+    throw new NoTwinError(
+      resource.at,
+      `twins run DRBD with ${agent}, and ${resource.id} is not in a promotable clone`,
+      `use a promotable clone of ${agent} in a copy of the files`,
+    );
+  const given = pairsOf(primitive);
+  const notes = replaceAgent(resource, primitive, agent);
+  removePairs(primitive, (name) => siteSpecificParams[kind]?.test(name) === true);
+  if (kind === 'target' || kind === 'lun') {
+    notes.push(...adaptIscsi(layout, resource, primitive, given));
+    return {
+      notes,
+      reason: 'its targets admit any initiator, without a password',
+      translated: ['implementation'],
+    };
+  }
+  if (kind === 'mariadb' || kind === 'postgresql') notes.push(...adaptDatabase(layout, resource, primitive));
+  return {
+    notes,
+    reason: 'it has its own paths, programs and accounts',
+    translated: ['additional_parameters'],
+  };
+}
+
+function adaptIscsi(
+  { configuration }: Layout,
+  resource: Resource,
+  primitive: Element,
+  given: ReadonlyMap<string, string>,
+): string[] {
+  const implementation = implementationOf(configuration, resource);
+  // Debian's agent lets tgt admit nobody if the list is missing.
+  if (implementation === 'tgt' && kindOf(resource) === 'target' && given.has('allowed_initiators'))
+    setPairs(primitive, { allowed_initiators: 'ALL' });
+  if (given.get('implementation') === implementation) return [];
+  setPairs(primitive, { implementation });
+  return [`the twin uses ${implementation === 'tgt' ? 'tgt' : 'LIO'} as its iSCSI target.`];
+}
+
+function adaptDatabase(layout: Layout, resource: Resource, primitive: Element): string[] {
+  const folder = dataFolderOf(layout, resource);
+  const programs = postgresPrograms(layout);
+  if (kindOf(resource) === 'mariadb') setPairs(primitive, { datadir: folder });
+  else setPairs(primitive, { pgdata: folder, pgctl: `${programs}/pg_ctl`, psql: `${programs}/psql` });
+  const options = pairsOf(primitive).get('additional_parameters') ?? '';
+  const kept = options.replace(/--(?:bind[-_]address=(?:localhost|127\S+)|skip[-_]networking\S*)/g, '');
+  if (kept === options) return [];
+  setPairs(primitive, { additional_parameters: kept });
+  return ["your database accepts no remote connections; the twin's does, so that its clients can write."];
 }

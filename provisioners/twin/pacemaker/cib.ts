@@ -9,7 +9,6 @@ import {
   childrenOf,
   descendantsOf,
   element,
-  xmlOf,
   type Element,
 } from '../../../lab/own-cluster/tools/element.ts';
 import { versionOf } from '../../../lab/own-cluster/versions.ts';
@@ -56,7 +55,7 @@ export function firstResourceOf(layout: Layout): Ids & { isPromoted: boolean } {
 }
 
 /** Returns the user's configuration of Pacemaker, with the changed settings and the stand-ins. */
-export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Settings): string {
+export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Settings): Element {
   const configuration = structuredClone(cib.configuration);
   const section = (tag: string): Element => {
     const found = childrenOf(configuration, tag)[0] ?? element(tag, {});
@@ -107,7 +106,7 @@ export function cibOf(layout: Layout, cib: Cib, preferred: Server, settings: Set
     value: preferred.member,
   };
   section('constraints').children.push(locationRule(initialLocationId, outermost, rule, elsewhere));
-  return xmlOf(configuration);
+  return configuration;
 }
 
 /** Returns the CIB section with this tag, and creates it if it is missing. */

@@ -1,6 +1,7 @@
 import { dirname } from 'node:path/posix';
 import type { Cib } from '../../../lab/own-cluster/formats/cib.ts';
 import { secondsOf, valueOf, placeText } from '../../../lab/own-cluster/source.ts';
+import { xmlOf } from '../../../lab/own-cluster/tools/element.ts';
 import type { PlanStep, Hopeless } from '../../../lab/stack/plans/plan.ts';
 import type { Secrets, Settings } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
@@ -19,6 +20,7 @@ import { clusterLog, type ManagerDesign } from '../manager.ts';
 import { cibOf, initialLocationId, firstResourceOf } from './cib.ts';
 import { corosyncConfOf } from './corosync.ts';
 import { behaviourFile, fenceDelays, fenceLevels, fences } from './fence-devices.ts';
+import { ignoredSettingProblems } from './ignored-settings.ts';
 import { leasePhases, leaseTerms } from './lease-wait.ts';
 import { metaSetting, preferenceOf, stickinessOf } from './preference.ts';
 import { sbdSettingProblems, sbdSteps, sbdTargets } from './sbd.ts';
@@ -49,10 +51,13 @@ export function pacemakerManager(layout: Layout, cib: Cib): ManagerDesign {
   return {
     title: 'Pacemaker',
     preferred,
-    validate: (settings) => sbdSettingProblems(layout, settings),
+    validate: (settings) => [
+      ...sbdSettingProblems(layout, settings),
+      ...ignoredSettingProblems(layout, cib, preferred, settings),
+    ],
     steps: (settings, secrets, serves) => [
       ...corosyncSteps(layout, settings, secrets),
-      file(first, cibFile, cibOf(layout, cib, preferred, settings)),
+      file(first, cibFile, xmlOf(cibOf(layout, cib, preferred, settings))),
       run(first, 'Load the configuration', [
         ...(layout.system.release === 12 ? [] : upgrade),
         `cibadmin --replace --scope configuration --xml-file ${cibFile}`,

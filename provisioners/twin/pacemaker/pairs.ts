@@ -31,3 +31,9 @@ export function removePairs(
     return removed.map((pair) => attribute(pair, 'name'));
   });
 }
+
+/** Returns the values of a CIB element's nvpairs, by name. */
+export function pairsOf(owner: Element, tag = 'instance_attributes'): Map<string, string> {
+  const pairs = childrenOf(owner, tag).flatMap((set) => childrenOf(set, 'nvpair'));
+  return new Map(pairs.map((pair) => [attribute(pair, 'name'), attribute(pair, 'value')]));
+}

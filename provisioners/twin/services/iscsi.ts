@@ -17,6 +17,7 @@ import {
 } from '../../parts/iscsi/iscsi-initiator.ts';
 import type { Layout } from '../layout.ts';
 import type { Client } from '../machines.ts';
+import { implementationOf } from './iscsi-targets.ts';
 
 export interface Lun {
   iqn: string;
@@ -54,7 +55,7 @@ export function lunsOf(input: Input): Lun[] {
 export function prepareIscsi(input: Input & { nodes: string[] }): Preparation {
   const targets = resourcesOf(input.configuration, 'target');
   const needsTgt =
-    targets.some(({ params }) => valueOf(params, 'implementation') === 'tgt') &&
+    targets.some((target) => implementationOf(input.configuration, target) === 'tgt') &&
     !targets.some(({ type }) => type.startsWith('tgt'));
   const files = tgtFiles(input).map((source) => {
     const text = source.text.replace(/^[ \t#]*(?:\w+user|initiator-\w+)\b.*/gm, '');

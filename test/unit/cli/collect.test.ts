@@ -24,6 +24,8 @@ const server = {
   'etc/keepalived/keepalived.conf': 'include /etc/keepalived/conf.d/*.conf\nauth_pass do-not-keep\n',
   'etc/keepalived/conf.d/a.conf': 'include ../../../opt/vrrp\nauth_pass do-not-keep\n',
   'opt/vrrp': 'include vrrp\nauth_pass do-not-keep\n',
+  'etc/hosts': '192.0.2.11 one\n',
+  'etc/lvm/lvm.conf': 'activation { volume_list = [] }\n',
   'var/lib/pacemaker/cib/cib.xml': '<nvpair id="a" name="passwd" value="do-not-keep"/>\n',
 };
 
@@ -62,7 +64,12 @@ describe('lab collect', () => {
         'opt/vrrp',
       ];
       const replaced = files.map((file) => ({ file, line: /\.(?:xml|res)$/.test(file) ? 1 : 2 }));
-      const all = [...files, 'var/lib/nfs', 'etc/hostname', 'packages.txt'];
+      const all = [
+        ...files.slice(0, 4),
+        ...['etc/hosts', 'var/lib/linstor.d/b.res', 'etc/lvm/lvm.conf'],
+        ...files.slice(5),
+        ...['var/lib/nfs', 'etc/hostname', 'packages.txt'],
+      ];
       expect(JSON.parse(stdout)).to.deep.equal({
         folder: join(folder, 'my-cluster'),
         servers: ['one', 'two'].map((name) => ({ server: name, files: all, replaced })),

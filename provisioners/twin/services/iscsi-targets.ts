@@ -1,0 +1,61 @@
+import type { Configuration, Resource } from '../../../lab/own-cluster/cluster.ts';
+import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
+import { valueOf } from '../../../lab/own-cluster/source.ts';
+import type { Settings } from '../../../lab/stack.ts';
+import { iscsiPort } from '../../parts/iscsi/iscsi-initiator.ts';
+import { NoTwinError } from '../input.ts';
+import type { Layout } from '../layout.ts';
+import { iscsiImplementations } from '../real-agents.ts';
+import { paramOf } from '../tuned-files.ts';
+
+/** Returns the implementation with which the twin runs an iSCSITarget or an iSCSILogicalUnit. */
+export function implementationOf(configuration: Configuration, resource: Resource): string {
+  const given = valueOf(resource.params, 'implementation');
+  if (given !== undefined) return iscsiImplementations.includes(given) ? given : 'lio-t';
+  // Without the parameter, the agent takes the one that is installed. The other resources show which one that is.
+  const usesTgt = resourcesOf(configuration, 'target', 'lun').some(
+    ({ type, params }) => type.startsWith('tgt') || valueOf(params, 'implementation') === 'tgt',
+  );
+  return usesTgt ? 'tgt' : 'lio-t';
+}
+
+/**
+ * Checks that the clients will be able to log in to their target.
+ * @param hasBugs whether the twin runs Debian's agent without corrections
+ * @throws NoTwinError if they will not
+ */
+export function ensureTargetsServe(layout: Layout, settings: Settings, hasBugs: boolean): void {
+  const { configuration, group, networks } = layout;
+  const agents = resourcesOf(configuration, 'target', 'lun').filter(({ type }) => type.startsWith('iSCSI'));
+  const lio = agents.find((each) => implementationOf(configuration, each) === 'lio-t');
+  if (lio !== undefined && agents.some((each) => implementationOf(configuration, each) === 'tgt'))
+    throw new NoTwinError(
+      lio.at,
+      `${lio.id} runs with LIO and other resources with tgt, but only one of these can have port ${iscsiPort}`,
+      'give all of them the same implementation',
+    );
+  const target = group.find(({ type }) => type === 'iSCSITarget');
+  if (target === undefined || layout.serviceType.protocol !== 'iscsi') return;
+  const { id, at } = target;
+  if (lio === undefined) {
+    if (!hasBugs || paramOf(target, 'allowed_initiators', settings) !== undefined) return;
+    throw new NoTwinError(
+      at,
+      `Debian's iSCSITarget lets tgt admit no initiator, because ${id} has no allowed_initiators`,
+      `add --set ${id}.allowed_initiators=ALL, or leave out --set agents=packaged`,
+    );
+  }
+  const anyAddress = `0.0.0.0:${iscsiPort}`;
+  const wanted = `${networks.service}:${iscsiPort}`;
+  const portals = (paramOf(target, 'portals', settings) ?? anyAddress)
+    .split(/\s+/)
+    .map((portal) => (portal.includes(':') ? portal : `${portal}:${iscsiPort}`));
+  if (portals.includes(wanted) || (portals.includes(anyAddress) && !hasBugs)) return;
+  throw new NoTwinError(
+    at,
+    portals.includes(anyAddress)
+      ? `Debian's iSCSITarget does not create the portal ${anyAddress}, so ${id} would not listen`
+      : `the clients log in at ${wanted}, which is not among the portals of ${id}`,
+    `add --set ${id}.portals=${wanted}`,
+  );
+}
