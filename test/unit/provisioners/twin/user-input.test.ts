@@ -174,6 +174,11 @@ describe("a twin and the user's input", function () {
       expect(await refusalOf(twin(files, { token: 5000 }))).to.equal('not refused');
     });
 
+    it('refuses a list of clients in one exportfs resource', async () => {
+      const files = edited(lvm, 'crm.txt', 'clientspec=desk1', 'clientspec="desk1 desk2"');
+      expect(await refusalOf(twin(files))).to.include('the clientspec of share1 is a list');
+    });
+
     it('refuses a resource for which heartbeat has no script', async () => {
       const files = edited(heartbeat, 'haresources', 'httpd', 'exportfs');
       expect(await refusalOf(twin(files))).to.include('no script exportfs for heartbeat');
