@@ -20,6 +20,7 @@ import { topologyOf, clientsOf, type Client } from './machines.ts';
 import type { ManagerDesign } from './manager.ts';
 import { pacemakerManager } from './pacemaker/manager.ts';
 import { systems, type System } from './system.ts';
+import { reportUnusedOptions } from './unused-options.ts';
 import { keepsNoData } from './helpers.ts';
 import { iscsiClientSetup } from './services/iscsi.ts';
 import { nfsClientSetup } from './services/nfs.ts';
@@ -74,6 +75,7 @@ export function designOf(given: OwnCluster, options: TwinOptions, addCaveat: Inp
   const input = { ...base, system: systemFor(base) };
   addSystemCaveats(input);
   const layout = layoutOf(cluster, input);
+  reportUnusedOptions(layout, given.configurations[0]);
   const testedServices = usedServices(layout);
   const clients = testedServices.flatMap(({ clientSetup }) => clientSetup.clients);
   const manager =

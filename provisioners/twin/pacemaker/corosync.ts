@@ -1,5 +1,12 @@
 import { quorumDeviceOf } from '../../../lab/own-cluster/fencing.ts';
-import { isOn, optionOf, valueOf, sourcesOf, type Line } from '../../../lab/own-cluster/source.ts';
+import {
+  isOn,
+  optionOf,
+  valueOf,
+  sourcesOf,
+  type Line,
+  type Option,
+} from '../../../lab/own-cluster/source.ts';
 import { versionOf } from '../../../lab/own-cluster/versions.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
@@ -82,13 +89,30 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, cluste
     const { member: name, entry } = server;
     return { id: nodeIdOf(layout, server), name, addresses, votes: valueOf(entry, 'quorum_votes') };
   });
-  return corosyncConf({
+  const generated = corosyncConf({
     tokenMs: numberSetting(settings, 'token'),
     nodes,
     quorum: userQuorum ?? majorityQuorum,
     logFile: '/var/log/corosync/corosync.log',
     facility: 'daemon',
   }).replace('totem {', `$&${lines(corosyncSections.totem)}`);
+  reportUnusedOptions(layout, generated);
+  return generated;
+}
+
+/** Lists the options of the user's file that the generated one lacks. */
+function reportUnusedOptions({ configuration, addCaveat }: Layout, generated: string): void {
+  const isKept = ({ name, value }: Option): boolean => {
+    // The nodes and the quorum section are carried over.
+    if (/^(?:nodelist|quorum)\./.test(name)) return true;
+    const key = name.replace(/.*\./, '');
+    // --set may have changed a number.
+    return generated.includes(/^\d+$/.test(value) ? ` ${key}: ` : ` ${key}: ${value}\n`);
+  };
+  const unused = (configuration.corosync?.options ?? []).filter((option) => !isKept(option));
+  if (unused[0] === undefined) return;
+  const names = [...new Set(unused.map(({ name }) => name))];
+  addCaveat(unused[0].at, `The generated corosync.conf does not have your ${names.join(', ')}.`);
 }
 
 /** Adapts the quorum device: turns TLS off, because the twin has no certificates, and adds each timeout that the user has set with --set but not in the file. */

@@ -14,6 +14,28 @@ import { serverSettings } from '../tunables.ts';
 /** The variables that the twin takes from the user's file, with the defaults of Debian. */
 const copiedVariables = { SBD_PACEMAKER: 'yes', SBD_STARTMODE: 'always', SBD_DELAY_START: 'no' };
 
+/** The variables that the twin always sets like this. */
+const fixedVariables: Readonly<Record<string, string>> = {
+  SBD_WATCHDOG_DEV: '/dev/watchdog',
+  SBD_TIMEOUT_ACTION: 'flush,reboot',
+  SBD_SYNC_RESOURCE_STARTUP: 'yes',
+};
+
+/** Further options that the twin uses. */
+const usedOptions = ['SBD_DEVICE', 'SBD_WATCHDOG_TIMEOUT', 'watchdog', 'msgwait'];
+
+function reportUnusedOptions({ configuration, addCaveat }: Layout): void {
+  const unused = configuration.sbd
+    .filter(({ name }) => !(name in copiedVariables) && !usedOptions.includes(name))
+    .filter(({ name, value }) => value !== fixedVariables[name]);
+  if (unused[0] === undefined) return;
+  const names = unused.map(({ name }) => name).join(', ');
+  addCaveat(
+    unused[0].at,
+    `The twin does not use these options of SBD: ${names}. It sets SBD up for its own watchdog and disks.`,
+  );
+}
+
 /** Sets up SBD, which then starts with Corosync. */
 export function sbdSteps(layout: Layout, settings: Settings): PlanStep[] {
   const { configuration, nodes, addCaveat } = layout;
@@ -30,6 +52,7 @@ export function sbdSteps(layout: Layout, settings: Settings): PlanStep[] {
       sbd.at,
       `Your files do not include SBD's timeouts, so the twin uses the defaults. Add ${paths.length > 0 ? "the output of 'sbd -d <disk> dump' as sbd.txt" : '/etc/sysconfig/sbd'}.`,
     );
+  reportUnusedOptions(layout);
   const variables = (server: Configuration): string[] => [
     ...Object.entries(copiedVariables).map(([name, otherwise]) => {
       const own = optionOf(server.sbd, name);
@@ -37,9 +60,7 @@ export function sbdSteps(layout: Layout, settings: Settings): PlanStep[] {
     }),
     ...(paths.length > 0 ? [`SBD_DEVICE="${paths.join(';')}"`] : []),
     `SBD_WATCHDOG_TIMEOUT=${serverSettings(server, settings)['sbd.watchdogTimeout'] ?? watchdog}`,
-    'SBD_WATCHDOG_DEV=/dev/watchdog',
-    'SBD_TIMEOUT_ACTION=flush,reboot',
-    'SBD_SYNC_RESOURCE_STARTUP=yes',
+    ...Object.entries(fixedVariables).map(([name, value]) => `${name}=${value}`),
   ];
   return [
     ...layout.servers.map((each) =>

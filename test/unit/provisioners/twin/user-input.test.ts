@@ -149,6 +149,18 @@ describe("a twin and the user's input", function () {
       expect((await twin(tgt)).standIns).to.include('power: the twin does not use your ip, because');
     });
 
+    it('lists the options of SBD and of lab.yaml that it does not use', async () => {
+      const { standIns } = await twin({
+        ...lvm,
+        'etc/default/sbd':
+          'SBD_PACEMAKER=yes\nSBD_WATCHDOG_DEV=/dev/watchdog\nSBD_TIMEOUT_ACTION=flush,off\n',
+        'lab.yaml': 'twin: { export: /srv/other, keep: [wbe], clients: nfs, port: 81 }\n',
+      });
+      expect(standIns).to.include('these options of SBD: SBD_TIMEOUT_ACTION.');
+      for (const option of ['twin.export', 'twin.port', 'wbe in twin.keep'])
+        expect(standIns).to.include(`does not use ${option} from lab.yaml`);
+    });
+
     const ignored = {
       'target.allowed_initiators': '192.0.2.9',
       'web.port': 8080,
@@ -171,7 +183,9 @@ describe("a twin and the user's input", function () {
       expect(await refusalOf(twin(files, { max_messages: 10 }))).to.include(
         'max_messages would have no effect',
       );
-      expect(await refusalOf(twin(files, { token: 5000 }))).to.equal('not refused');
+      expect((await twin(files, { token: 5000 })).standIns).to.include(
+        'does not have your totem.max_messages.',
+      );
     });
 
     it('refuses a list of clients in one exportfs resource', async () => {
