@@ -7,7 +7,7 @@ import { run } from '../parts/guest/steps.ts';
 import { fencePeerStep } from '../parts/pacemaker/pacemaker-steps.ts';
 import { portblockStep } from '../parts/pacemaker/portblock-agent.ts';
 import type { Layout } from './layout.ts';
-import { implementationOf } from './services/iscsi-targets.ts';
+import { implementationOf } from './services/iscsi-implementation.ts';
 
 export const agentsSetting: Setting = {
   name: 'agents',

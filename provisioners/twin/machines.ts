@@ -6,21 +6,13 @@ import type { PlanSection } from '../../lab/stack/plans/plan.ts';
 import { schemaProblems } from '../../lab/util/strict-schema.ts';
 import { node } from '../parts/cluster/machines.ts';
 import { bootScriptSteps } from './boot-script.ts';
+import type { Client } from './client.ts';
 import type { Helper } from './helpers.ts';
 import { NoTwinError } from './input.ts';
 import { isWithin, nthAddress } from './ipv4.ts';
 import { ipOf, type Layout } from './layout.ts';
 import { hostsSteps } from './name-resolution.ts';
 import { releaseCardsStep, renameCardCommands } from './network-cards.ts';
-
-export interface Client {
-  name: string;
-  address: string;
-  /** The source address that the client uses if the service would reject the client's own address. */
-  source?: string;
-  /** An additional host name for the client, which the service accepts. */
-  alias?: string;
-}
 
 export function clientsOf({ servers, networks }: Layout): Client[] {
   const namePrefix = servers.some((server) => /^sv0\d$/.test(server.node)) ? 'client' : 'sv0';

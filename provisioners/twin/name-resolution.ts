@@ -7,7 +7,7 @@ import { file } from '../parts/guest/steps.ts';
 import { hasName, hostEntriesOf, type HostEntry } from './hosts-file.ts';
 import { nthAddress } from './ipv4.ts';
 import { ipOf, type Layout } from './layout.ts';
-import type { Client } from './machines.ts';
+import type { Client } from './client.ts';
 
 type Entry = Pick<HostEntry, 'address' | 'names'>;
 

@@ -43,12 +43,10 @@ const knownInTypeCycles = [
   'lab/stack/fault-targets.ts',
   'provisioners/twin/helpers.ts',
   'provisioners/twin/layout.ts',
-  'provisioners/twin/machines.ts',
   'provisioners/twin/networks.ts',
   'provisioners/twin/own-scripts.ts',
   'provisioners/twin/services/iscsi.ts',
   'provisioners/twin/services/service-type.ts',
-  'provisioners/twin/services/service.ts',
   'provisioners/twin/storage.ts',
 ];
 

@@ -8,7 +8,7 @@ import type { Layout } from '../layout.ts';
 import { runsUnchanged, unitOf } from '../own-scripts.ts';
 import { ocfAgents, sbdAgents, watchdogAgent } from '../real-agents.ts';
 import { dataFolderOf, postgresPrograms } from '../services/database-servers.ts';
-import { implementationOf } from '../services/iscsi-targets.ts';
+import { implementationOf } from '../services/iscsi-implementation.ts';
 import { sbdDisks } from '../shared-disks.ts';
 import { kdumpSeconds, powerSwitchParams } from './fence-devices.ts';
 import { pairsOf, removePairs, setPairs } from './pairs.ts';

@@ -1,23 +1,10 @@
-import type { Configuration, Resource } from '../../../lab/own-cluster/cluster.ts';
 import { resourcesOf } from '../../../lab/own-cluster/resources.ts';
-import { valueOf } from '../../../lab/own-cluster/source.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { iscsiPort } from '../../parts/iscsi/iscsi-initiator.ts';
 import { NoTwinError } from '../input.ts';
 import type { Layout } from '../layout.ts';
-import { iscsiImplementations } from '../real-agents.ts';
 import { paramOf } from '../tuned-files.ts';
-
-/** Returns the implementation with which the twin runs an iSCSITarget or an iSCSILogicalUnit. */
-export function implementationOf(configuration: Configuration, resource: Resource): string {
-  const given = valueOf(resource.params, 'implementation');
-  if (given !== undefined) return iscsiImplementations.includes(given) ? given : 'lio-t';
-  // Without the parameter, the agent takes the one that is installed. The other resources show which one that is.
-  const usesTgt = resourcesOf(configuration, 'target', 'lun').some(
-    ({ type, params }) => type.startsWith('tgt') || valueOf(params, 'implementation') === 'tgt',
-  );
-  return usesTgt ? 'tgt' : 'lio-t';
-}
+import { implementationOf } from './iscsi-implementation.ts';
 
 /**
  * Checks that the clients will be able to log in to their target.

@@ -16,8 +16,8 @@ import {
   loginCommand,
 } from '../../parts/iscsi/iscsi-initiator.ts';
 import type { Layout } from '../layout.ts';
-import type { Client } from '../machines.ts';
-import { implementationOf } from './iscsi-targets.ts';
+import type { Client } from '../client.ts';
+import { implementationOf } from './iscsi-implementation.ts';
 
 export interface Lun {
   iqn: string;

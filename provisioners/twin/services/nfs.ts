@@ -18,7 +18,7 @@ import { resolved } from '../hosts-file.ts';
 import { NoTwinError } from '../input.ts';
 import { commonPrefix, prefixOfMask, takeAddress } from '../ipv4.ts';
 import type { Layout } from '../layout.ts';
-import type { Client } from '../machines.ts';
+import type { Client } from '../client.ts';
 import {
   clientsCanUse,
   printEach,

@@ -6,7 +6,7 @@ import { allEditions, wholeSeconds } from '../../parts/guest/setting-values.ts';
 import { wait, file, run } from '../../parts/guest/steps.ts';
 import { clientsWithTimeout, webClients } from '../../parts/web/web-clients.ts';
 import type { Layout } from '../layout.ts';
-import type { Client } from '../machines.ts';
+import type { Client } from '../client.ts';
 import { databasePort, dataFolderOf, postgresPrograms } from './database-servers.ts';
 import { clientsCanUse, printEach, recordsFolder, recordsIn, type ClientSetup } from './service.ts';
 import { posix } from 'node:path';

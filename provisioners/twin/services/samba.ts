@@ -7,7 +7,7 @@ import { printEncoded } from '../../model/replicas.ts';
 import { allEditions, oneOf, wholeSeconds } from '../../parts/guest/setting-values.ts';
 import { file, run, wait } from '../../parts/guest/steps.ts';
 import type { Layout } from '../layout.ts';
-import type { Client } from '../machines.ts';
+import type { Client } from '../client.ts';
 import { clientsCanUse, recordsFolder, recordsIn, type ClientSetup } from './service.ts';
 
 const settings: Setting[] = [

@@ -5,7 +5,7 @@ import { designOf } from '../../../../provisioners/twin/design.ts';
 import { volumeGroupsOf } from '../../../../provisioners/twin/lvm/volume-groups.ts';
 import { unitOf } from '../../../../provisioners/twin/own-scripts.ts';
 import * as real from '../../../../provisioners/twin/real-agents.ts';
-import { implementationOf } from '../../../../provisioners/twin/services/iscsi-targets.ts';
+import { implementationOf } from '../../../../provisioners/twin/services/iscsi-implementation.ts';
 import { filesOf } from '../../../own-clusters/files.ts';
 import { coveringClusters, usualInterfaces } from '../../../twins/clusters.ts';
 import { storedTools } from '../../audit/stored-tools.ts';
