@@ -10,12 +10,18 @@ export type YamlPath = readonly (string | number)[];
 /** Returns `file, line n` of a value, or of its nearest parent if the value does not exist. */
 export type LineOf = (path: YamlPath) => string;
 
+/** Like `LineOf`, but returns only the number; undefined if not even a parent exists. */
+export type LineNumberOf = (path: YamlPath) => number | undefined;
+
 /**
  * Parses YAML. An empty text is an empty mapping.
  * @param file its name, for messages
  * @throws UsageError with the line of the syntax error
  */
-export function readYaml(text: string, file: string): { value: unknown; lineOf: LineOf } {
+export function readYaml(
+  text: string,
+  file: string,
+): { value: unknown; lineOf: LineOf; lineNumberOf: LineNumberOf } {
   rejectUnicodeSpaces(text, file);
   const lines = new LineCounter();
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false });
@@ -25,12 +31,16 @@ export function readYaml(text: string, file: string): { value: unknown; lineOf: 
       `${file}, line ${lines.linePos(syntaxError.pos[0]).line}: ${syntaxError.message.split('\n')[0] ?? ''}`,
       'check the indentation, brackets and quotes there and in the line before',
     );
-  const lineOf: LineOf = (path) => {
+  const lineNumberOf: LineNumberOf = (path) => {
     const offset = offsetOf(document, path);
-    return offset === undefined ? file : `${file}, line ${lines.linePos(offset).line}`;
+    return offset === undefined ? undefined : lines.linePos(offset).line;
+  };
+  const lineOf: LineOf = (path) => {
+    const line = lineNumberOf(path);
+    return line === undefined ? file : `${file}, line ${line}`;
   };
   try {
-    return { value: document.toJS() ?? {}, lineOf };
+    return { value: document.toJS() ?? {}, lineOf, lineNumberOf };
   } catch (error) {
     // toJS throws if an alias is undefined, or if aliases expand to a huge value.
     throw new UsageError(`${file}: ${messageOf(error)}`);

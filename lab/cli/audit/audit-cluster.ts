@@ -45,22 +45,21 @@ export async function auditCluster(opened: OpenedCluster, request: AuditRequest)
     if (scenarioNamed(scenario).unsuited?.(subject) !== undefined) return undefined;
     return `lab scenario ${scenario} --stack ${stackArguments.map(shellQuote).join(' ')}`;
   };
-  // These three fields are internal to the audit, and are not printed.
-  const printable = found.map(({ isNotReproducedByTwin, about: _about, set: _set, ...each }) => {
-    if (each.severity === 'note' || isNotReproducedByTwin === true) return each;
+  const withCommands = found.map((each) => {
+    if (each.severity === 'note' || each.isNotReproducedByTwin === true) return each;
     const command = commandFor(catalogue[each.id].scenario);
     return command === undefined ? each : { ...each, command };
   });
 
   const configs = path === cwd || opened.own === undefined ? [opened.config] : [opened.own, opened.config];
-  const findings = withAccepted([...printable, ...twinNotes], configs.flatMap(acceptancesOf));
+  const findings = withAccepted([...withCommands, ...twinNotes], configs.flatMap(acceptancesOf));
   return { findings, answers, firstRun: commandFor('hard-halt') };
 }
 
 /** Returns the entries of `accept`, each with its line in lab.yaml. */
-function acceptancesOf({ accept = [], lineOf }: LabConfig) {
+function acceptancesOf({ accept = [], lineNumberOf }: LabConfig) {
   return accept.map((entry, n) => {
-    const line = Number(/\d+/.exec(lineOf(['accept', n]))?.[0] ?? 1);
+    const line = lineNumberOf?.(['accept', n]) ?? 1;
     return { ...entry, at: { file: 'lab.yaml', line } };
   });
 }

@@ -3,7 +3,7 @@ import { dirname, join, relative, resolve } from 'node:path';
 import { Option } from '@commander-js/extra-typings';
 import { annotationsOf, sarifOf, type Locate } from '../../../reports/audit/for-ci.ts';
 import { auditText } from '../../../reports/audit/text.ts';
-import { isGap } from '../../own-cluster/audit/finding.ts';
+import { isGap, printable } from '../../own-cluster/audit/finding.ts';
 import { simulatedOutcomes, clusterSummary } from '../../own-cluster/audit/summary.ts';
 import { electionOutcomes } from '../../own-cluster/audit/vrrp/outcomes.ts';
 import { collect } from '../../own-cluster/input/collect.ts';
@@ -62,7 +62,7 @@ export function define(subcommand: Subcommand, context: CliContext): void {
       const { findings, answers, firstRun } = await auditCluster(opened, request);
       const locate = locator(path, context.cwd);
       const [first = {}] = answers;
-      if (format === 'json') printJson(context, findings);
+      if (format === 'json') printJson(context, findings.map(printable));
       else if (format === 'sarif') printJson(context, sarifOf(findings, locate));
       else if (format === 'github') print(context, annotationsOf(findings, locate).join('\n'));
       else {

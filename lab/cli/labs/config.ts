@@ -5,7 +5,7 @@ import { readConfigFile } from '../../util/config-file.ts';
 import { choiceOf } from '../options.ts';
 import { PackageSource } from '../../machines/platforms/package-source.ts';
 import { VirtualHardware } from '../../providers/qemu/virtual-time/hardware.ts';
-import { readYaml, yamlErrorOf, type LineOf, type YamlPath } from '../../util/yaml.ts';
+import { readYaml, yamlErrorOf, type LineNumberOf, type LineOf, type YamlPath } from '../../util/yaml.ts';
 import { currentSystems } from '../../machines/platforms/current-systems.ts';
 import { stacks, type ProviderOptions } from '../registry.ts';
 import { isPath } from '../load/own-file.ts';
@@ -44,6 +44,8 @@ const Config = z.strictObject({
 export interface LabConfig extends Omit<z.infer<typeof Config>, 'boxes'> {
   boxes?: Readonly<Record<string, Box>>;
   lineOf: LineOf;
+  /** Absent if there is no such file. */
+  lineNumberOf?: LineNumberOf;
 }
 
 /**
@@ -60,11 +62,16 @@ export async function readConfig(cwd: string): Promise<LabConfig> {
 
 /** @throws UsageError with the line number of the problem */
 export function parseConfig(text: string): LabConfig {
-  const { value, lineOf } = readYaml(text, configFile);
+  const { value, lineOf, lineNumberOf } = readYaml(text, configFile);
   const parsed = Config.safeParse(value);
   if (!parsed.success) throw yamlErrorOf(parsed.error.issues[0], lineOf, validKeysAt);
   const { boxes, ...rest } = parsed.data;
-  return { ...rest, ...(boxes === undefined ? {} : { boxes: parsedBoxes(boxes, lineOf) }), lineOf };
+  return {
+    ...rest,
+    ...(boxes === undefined ? {} : { boxes: parsedBoxes(boxes, lineOf) }),
+    lineOf,
+    lineNumberOf,
+  };
 }
 
 function validKeysAt([key]: YamlPath): string[] {

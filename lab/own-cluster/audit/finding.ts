@@ -22,6 +22,8 @@ export interface AuditFinding extends Place {
   command?: string;
   /** True if the twin does not reproduce the cause, so a run on the twin would pass. This is not printed. */
   isNotReproducedByTwin?: boolean;
+  /** True if the cluster, or a resource of it, cannot start, provided that the finding is serious. Not printed. */
+  preventsStart?: boolean;
   /** What the finding concerns, e.g. servers, resources or an IP address. Reports compare that with what failed in a run. Not printed. */
   about?: string[];
   /** The remedy as arguments of `--set` for the twin, the most important one first. This is not printed. */
@@ -40,15 +42,21 @@ export function finding(
   id: FindingId,
   severity: AuditFinding['severity'],
   { file, line }: Place,
-  words: Pick<AuditFinding, 'message' | 'consequence' | 'remedy' | 'isNotReproducedByTwin' | 'about' | 'set'>,
+  words: Omit<AuditFinding, 'id' | 'severity' | keyof Place | 'command' | 'accepted'>,
 ): AuditFinding {
   const [message, remedy] = [maskPlaceholders(words.message), maskPlaceholders(words.remedy)];
   return { id, severity, file, line, ...words, message, remedy };
 }
 
-export function keepsFromStarting({ id, severity, consequence }: AuditFinding): boolean {
+export function keepsFromStarting({ id, severity, preventsStart }: AuditFinding): boolean {
   const fatal = ['unknown-node', 'unknown-option', 'never-promoted', 'watchdog-without-sbd'];
-  return severity === 'serious' && (fatal.includes(id) || consequence === 'It does not start.');
+  return severity === 'serious' && (fatal.includes(id) || preventsStart === true);
+}
+
+/** Returns a finding without the fields that are internal to the audit. */
+export function printable(whole: AuditFinding): AuditFinding {
+  const { isNotReproducedByTwin, preventsStart, about, set, ...printed } = whole;
+  return printed;
 }
 
 /** Returns true if this finding says that something could not be checked. */

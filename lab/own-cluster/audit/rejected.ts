@@ -59,6 +59,7 @@ export const rejectedByAgent: Rule = (configuration, toolResults) => {
     return finding(isSure ? 'rejected' : 'not-checked', seriousIf(isSure), at, {
       message,
       consequence: isSure ? 'It does not start.' : 'It may not start.',
+      preventsStart: true,
       remedy: `Correct it; 'crm_resource --validate --resource ${id}' checks it with your installed agent.`,
     });
   });
@@ -79,6 +80,7 @@ export const rejectedByCorosync: Rule = (configuration, { corosyncErrors = '' })
         severity === 'serious'
           ? 'It does not start.'
           : 'Corosync 3 does not start with this file; older releases may.',
+      preventsStart: true,
       remedy,
     });
   // Corosync 2 refuses the same quorum options, so this is serious with any version.

@@ -107,18 +107,26 @@ export const noTakeover: Rule = (configuration, toolResults) => {
           ? "Check its constraints; 'crm_simulate --show-scores' shows where it may run."
           : `The likely cause is ${cause.text}.`,
       about: isSerious && failed !== undefined ? [failed] : [],
-      isNotReproducedByTwin: /maintenance-mode|in standby|drbd-fence-by-handler/.test(cause?.text ?? ''),
+      isNotReproducedByTwin: cause?.isLeftOutOfTwin === true,
     });
     return reversed.concat(found);
   });
 };
 
-/** Guesses why resources do not start, because the scheduler gives no reason. `isIntended` marks target-role=Stopped. */
+interface Cause extends Line {
+  /** True for target-role=Stopped. */
+  isIntended?: boolean;
+  /** True for a ban that depends on an attribute, such as a ping rule. */
+  isConditional?: boolean;
+  isLeftOutOfTwin?: boolean;
+}
+
+/** Guesses why resources do not start, because the scheduler gives no reason. */
 function causeOf(
   configuration: Configuration,
   down: readonly Resource[],
   failed: string | undefined,
-): (Line & { isIntended?: boolean; isConditional?: boolean }) | undefined {
+): Cause | undefined {
   const { cib } = configuration;
   const metas = (name: string) => down.flatMap((each) => metaOf(configuration, each, name) ?? []);
   const stopped = metas('target-role').find(({ value }) => /^stopped$/i.test(value));
@@ -129,7 +137,12 @@ function causeOf(
   const unmanaged = metas('is-managed').find(({ value }) => !isOn(value));
   const setting = switches.find(({ value }) => isOn(value)) ?? unmanaged ?? stopped;
   if (setting !== undefined)
-    return { text: `${setting.name}=${setting.value}`, at: setting.at, isIntended: setting === stopped };
+    return {
+      text: `${setting.name}=${setting.value}`,
+      at: setting.at,
+      isIntended: setting === stopped,
+      isLeftOutOfTwin: setting.name === 'maintenance-mode',
+    };
   const lineWith = (text: string, word: string): Line | undefined => {
     const pattern = new RegExp(wordPattern(word));
     const at = (cib && linesOf(cib.source).find((line) => pattern.test(line.text)))?.at ?? down[0]?.at;
@@ -146,11 +159,13 @@ function causeOf(
   if (
     onStandby[0] !== undefined &&
     clusterMembersOf(configuration).every(({ name }) => name === failed || onStandby.includes(name))
-  )
-    return lineWith(
+  ) {
+    const line = lineWith(
       `that ${listed(onStandby)} ${onStandby.length > 1 ? 'are' : 'is'} in standby or maintenance`,
       'standby',
     );
+    return line && { ...line, isLeftOutOfTwin: true };
+  }
   const allBans = locationsOf(configuration).filter(
     (each) =>
       [each, ...each.children].some((part) => attribute(part, 'score') === '-INFINITY') &&
@@ -163,7 +178,8 @@ function causeOf(
   const suspects = byName.length > 0 ? byName : allBans.filter((ban) => !isByName(ban));
   const ids = suspects.map((ban) => attribute(ban, 'id'));
   const line = ids[0] === undefined ? undefined : lineWith(`the constraint ${ids.join(' or ')}`, ids[0]);
-  return line && { ...line, isConditional: byName.length === 0 };
+  const isLeftOutOfTwin = ids.some((id) => id.startsWith('drbd-fence-by-handler'));
+  return line && { ...line, isConditional: byName.length === 0, isLeftOutOfTwin };
 }
 
 function reversedColocation(

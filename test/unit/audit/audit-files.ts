@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { auditCluster } from '../../../lab/cli/audit/audit-cluster.ts';
 import { parseConfig } from '../../../lab/cli/labs/config.ts';
-import type { AuditFinding } from '../../../lab/own-cluster/audit/finding.ts';
+import { printable, type AuditFinding } from '../../../lab/own-cluster/audit/finding.ts';
 import { collect } from '../../../lab/own-cluster/input/collect.ts';
 import { readCluster } from '../../../lab/own-cluster/read-cluster.ts';
 import { folderWith, type Files } from '../../own-clusters/files.ts';
@@ -20,7 +20,7 @@ export function auditWithStoredAnswers(suite: Mocha.Suite, name: string) {
     const opened = { cluster, own, config: parseConfig(''), tools };
     const { findings } = await auditCluster(opened, { path, cwd: dirname(path), stackArguments: [path] });
     expectOneSeverity(findings);
-    return findings;
+    return findings.map(printable);
   }
 
   return {
