@@ -53,6 +53,11 @@ export function isWitness(server: Configuration, { configurations }: OwnCluster)
   return withDisk.length >= Math.max(2, ...hostCounts) && !withDisk.includes(server);
 }
 
+/** Returns corosync.conf, or else the part of it that follows from `pcs cluster setup`. */
+export function corosyncOf({ corosync, cib }: Configuration): Configuration['corosync'] {
+  return corosync ?? cib?.impliedCorosync;
+}
+
 export function corosyncNodes(corosync: Configuration['corosync']): NamedNode[] {
   return sectionsOf(corosync, 'nodelist.node').flatMap(({ options }) => {
     const name = optionOf(options, 'name');

@@ -28,9 +28,6 @@ import { isOlderThan } from './versions.ts';
 import { readKeepalived } from './formats/keepalived.ts';
 import { readSbd } from './formats/sbd.ts';
 
-const changesCluster =
-  /(?<![\w-])(?:pcs +(?:-\S+ +(?:\S+ +)?)*(?:"?\$|(?:resource|stonith|constraint|property|cluster|node|quorum|tag) )|crm (?:-\S+ )*(?:configure|resource|node)|cibadmin .*-(?:[CMRDP]|-create|-modify|-replace|-delete)|crm_(?:attribute|resource) )/;
-
 type Report = Pick<OwnCluster, 'unread' | 'skipped' | 'unchecked'>;
 
 /**
@@ -41,30 +38,18 @@ export async function readCluster(
   { sources: given, others, unchecked, unread, secrets }: Collected,
   tools: Tools,
 ): Promise<OwnCluster> {
-  // Set aside the `foreign` lines of each script, which are commands for programs other than crm and pcs.
-  const stripped = given.map((source) =>
-    source.kind === 'crmsh' ? plainCrmsh(source) : { source, foreign: [] },
+  const stripped = given.map((source): ReturnType<typeof plainCrmsh> =>
+    source.kind === 'crmsh' ? plainCrmsh(source) : { source },
   );
   const filledIn = stripped.map(({ source }) => withoutPlaceholders(source));
   const sources = filledIn.map(({ source }) => source);
   const scripts = sources.filter(({ kind }) => kind === 'pcs').map(readPcsScript);
   const placeholders = [...filledIn, ...scripts].flatMap((each) => each.placeholders);
-  const foreign = [...stripped, ...scripts].map((script) => script.foreign);
+  const leftOut = [...stripped, ...scripts].flatMap((script) => script.leftOut ?? []);
   const report = {
     unread: [...unread],
-    unchecked: [
-      ...unchecked,
-      ...foreign
-        .flat()
-        .filter(({ text }) => changesCluster.test(text))
-        .map(({ at }) => ({ text: 'This command can change the cluster, but lab ignores it', at })),
-    ],
-    skipped: foreign
-      .flatMap((lines) => lines.slice(0, 1))
-      .map(({ at }) => ({
-        text: "Only the pcs and 'crm configure' commands in this script are read",
-        at,
-      })),
+    unchecked: [...unchecked, ...leftOut.flatMap((each) => each.unchecked)],
+    skipped: leftOut.flatMap((each) => each.skipped),
   };
   const [first, ...further] = await Promise.all(
     byServer(sources).map(([folder, own]) => readConfiguration(folder, own, tools, report)),

@@ -9,6 +9,10 @@ export interface Source {
   path?: string;
   kind: Kind;
   text: string;
+  /** For a script of crmsh: the lines that crmsh receives, in that order. In a loop, several have one place. */
+  lines?: Line[];
+  /** True for a script that another script runs only under some condition. */
+  mayNotRun?: boolean;
 }
 
 export function sourcesOf({ sources }: { sources: readonly Source[] }, ...kinds: Kind[]): Source[] {
@@ -40,8 +44,15 @@ export function nameOf({ file, path = file }: Source): string {
   return path.slice(path.lastIndexOf('/') + 1);
 }
 
-export function linesOf({ file, text }: Pick<Source, 'file' | 'text'>): Line[] {
-  return text.split('\n').map((each, n) => ({ text: each, at: { file, line: n + 1 } }));
+export function linesOf({ file, text, lines }: Pick<Source, 'file' | 'text' | 'lines'>): Line[] {
+  return lines ?? text.split('\n').map((each, n) => ({ text: each, at: { file, line: n + 1 } }));
+}
+
+/** Returns a source that consists of these lines. In its `text`, each of them has its original number. */
+export function withLines(source: Source, lines: Line[]): Source {
+  const numbered = source.text.split('\n').map((): string[] => []);
+  for (const { text, at } of lines) numbered[at.line - 1]?.push(text);
+  return { ...source, lines, text: numbered.map((each) => each.join('; ')).join('\n') };
 }
 
 /** Removes a comment that starts with a # outside of double quotes. */

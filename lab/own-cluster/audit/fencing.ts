@@ -14,7 +14,7 @@ import {
 import { propertyOf } from '../formats/cib-pairs.ts';
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
 import { hasPlaceholder } from '../input/placeholders.ts';
-import { clusterMembersOf, nodeLists } from '../nodes.ts';
+import { clusterMembersOf, corosyncOf, nodeLists } from '../nodes.ts';
 import { kindOf, managerOf, metaOf, resourcesOf } from '../resources.ts';
 import { isOff, isOn, optionOf, secondsOf, valueOf, type Place } from '../source.ts';
 import { isOlderThan, versionOf } from '../versions.ts';
@@ -192,7 +192,8 @@ export const fenceRace: Rule = (configuration) => {
   const deviceToDelay =
     racingDevices[1] ?? racingDevices.find((device) => targetsOf(device).length === nodes.length);
   const canBothFence =
-    (isOn(valueOf(configuration.corosync?.options, 'quorum.two_node')) && !quorumDeviceOf(configuration)) ||
+    (isOn(valueOf(corosyncOf(configuration)?.options, 'quorum.two_node')) &&
+      !quorumDeviceOf(configuration)) ||
     (nodes.length === 2 && valueOf(configuration.cib?.properties, 'no-quorum-policy') === 'ignore');
   if (deviceToDelay === undefined || !canBothFence || !usesFencing(configuration)) return [];
   const hasAny = (pattern: RegExp): boolean =>
@@ -289,7 +290,7 @@ export const sbdWithoutMajority: Rule = (configuration) => {
   const sbd = sbdOf(configuration);
   const nodeCount = Math.max(0, ...nodeLists(configuration).map(({ length }) => length));
   if (sbd?.disks.length !== 0 || nodeCount !== 2) return [];
-  if (configuration.corosync === undefined || quorumDeviceOf(configuration) !== undefined) return [];
+  if (corosyncOf(configuration) === undefined || quorumDeviceOf(configuration) !== undefined) return [];
   return finding('sbd-without-majority', 'serious', sbd.at, {
     message: 'SBD has neither a disk nor a third vote.',
     consequence: 'When one of the two servers fails, the survivor resets itself too.',

@@ -1,7 +1,7 @@
 import type { Configuration, Resource } from '../cluster.ts';
 import { isFencingOff } from '../fencing.ts';
 import { sectionsOf, type Section } from '../formats/corosync.ts';
-import { nodeLists } from '../nodes.ts';
+import { corosyncOf, nodeLists } from '../nodes.ts';
 import { kindOf, locationsOf, managerOf, metaOf, resourcesOf } from '../resources.ts';
 import { isOn, optionOf, valueOf, type Option } from '../source.ts';
 import type { Element } from '../tools/element.ts';
@@ -13,7 +13,7 @@ import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
  * `ofDevice`, the votes of the quorum device. If there are more than two votes, `heavy` is a node with at least half of them.
  */
 export function votesOf(configuration: Configuration) {
-  const { corosync } = configuration;
+  const corosync = corosyncOf(configuration);
   const [quorum] = sectionsOf(corosync, 'quorum');
   if (quorum === undefined) return undefined;
   const nodeSections = sectionsOf(corosync, 'nodelist.node');
@@ -99,7 +99,9 @@ export const ignoresQuorum: Rule = (configuration) => {
 };
 
 /** Returns the number of links that carry heartbeats; undefined if the files do not say. */
-export function linksOf({ haCf, corosync }: Configuration): number | undefined {
+export function linksOf(configuration: Configuration): number | undefined {
+  const { haCf } = configuration;
+  const corosync = corosyncOf(configuration);
   const paths = (haCf ?? []).flatMap(({ name, value }) => {
     if (/^(?:bcast|serial|udp)$/.test(name)) return value.split(' ');
     return /^[mu]cast6?$/.test(name) ? value.split(' ').slice(0, 1) : [];
@@ -115,7 +117,8 @@ export function linksOf({ haCf, corosync }: Configuration): number | undefined {
 }
 
 export const oneLink: Rule = (configuration) => {
-  const { haCf, corosync } = configuration;
+  const { haCf } = configuration;
+  const corosync = corosyncOf(configuration);
   const options = [...(haCf ?? []), ...(corosync?.options ?? [])].toReversed();
   const corosyncLinkOptions = ['nodelist.node.ring0_addr', 'totem.interface.bindnetaddr'];
   const link = optionOf(options, 'bcast', 'ucast', 'mcast', 'serial', ...corosyncLinkOptions);
@@ -127,9 +130,15 @@ export const oneLink: Rule = (configuration) => {
   return finding('one-link', isFenced ? 'note' : 'warning', link.at, {
     message: 'The servers exchange heartbeats over only one link.',
     consequence: `Unless it is a bond, a single cable or switch failure ${isFenced ? 'gets a healthy server fenced' : 'causes a split brain'}.`,
-    remedy: `Add ${corosync === undefined ? 'a second ucast or bcast' : 'ring1_addr'} on another network.`,
+    remedy: secondLinkRemedy(configuration),
   });
 };
+
+function secondLinkRemedy({ corosync, cib }: Configuration): string {
+  if (corosync !== undefined) return 'Add ring1_addr on another network.';
+  if (cib?.impliedCorosync !== undefined) return 'Give each node a second addr= on another network.';
+  return 'Add a second ucast or bcast on another network.';
+}
 
 /** Returns true if Pacemaker can move a resource when a check of the network fails. */
 function followsPing(configuration: Configuration, resource: Resource): boolean {

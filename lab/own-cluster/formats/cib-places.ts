@@ -1,4 +1,4 @@
-import { linesOf, firstLineOf, wordPattern, type Line, type Place, type Source } from '../source.ts';
+import { wordPattern, type Line, type Place } from '../source.ts';
 
 /** Finds where the parts of a Pacemaker configuration are in the user's files. The tools that parse it keep no line numbers. */
 export interface CibPlaces {
@@ -10,9 +10,9 @@ export interface CibPlaces {
   ofMessage(message: string): Place;
 }
 
-export function cibPlaces(sources: readonly Source[]): CibPlaces {
-  const lines = sources.flatMap(linesOf).filter(({ text }) => !text.trimStart().startsWith('#'));
-  const start = firstLineOf(sources[0]?.file);
+/** @param start the place to return if no line fits */
+export function cibPlaces(all: readonly Line[], start: Place): CibPlaces {
+  const lines = all.filter(({ text }) => !text.trimStart().startsWith('#'));
   const wordsOf = (text: string): string[] => [...new Set(text.match(/[\w.-]+/g))];
   const byWord = new Map<string, Line[]>();
   for (const line of lines)

@@ -1,7 +1,9 @@
 import { z } from 'zod';
 import type { Resource } from '../cluster.ts';
 import {
+  firstLineOf,
   isOn,
+  linesOf,
   unreadable,
   valueOf,
   type Line,
@@ -15,6 +17,8 @@ import type { Tools } from '../tools/sandbox.ts';
 import { askAgents, type AgentAnswers } from './cib-agents.ts';
 import { pairsOf } from './cib-pairs.ts';
 import { cibPlaces, type CibPlaces } from './cib-places.ts';
+import type { Corosync } from './corosync.ts';
+import { corosyncAfter } from './pcs-setup.ts';
 import { readPcsScript } from './pcs.ts';
 import { count } from '../../util/counted.ts';
 import { UsageError } from '../../util/errors.ts';
@@ -29,6 +33,8 @@ export interface Cib extends AgentAnswers {
   isPartial: boolean;
   configuration: Element;
   nodes: { name: string; addresses: string[]; at: Place }[];
+  /** What `pcs cluster setup` writes to corosync.conf; undefined without that command, or if it is unknown. */
+  impliedCorosync: Corosync | undefined;
   properties: Option[];
   /** The meta attributes in rsc_defaults. */
   defaults: Option[];
@@ -81,12 +87,15 @@ export async function readCib(
   report: { unread: UnreadableError[]; unchecked: Line[] },
 ): Promise<Cib> {
   const sources = [source, ...further];
-  const places = cibPlaces(sources);
   const scripts = source.kind === 'pcs' ? sources.map(readPcsScript) : [];
+  const lines = source.kind === 'pcs' ? scripts.flatMap((script) => script.lines) : sources.flatMap(linesOf);
+  const places = cibPlaces(lines, firstLineOf(source.file));
   const pcsConfig = source.kind === 'pcs-config' ? readPcsConfig(source) : undefined;
   const kind = pcsConfig === undefined ? source.kind : 'cib';
   const text = pcsConfig?.xml ?? sources.map((each) => each.text.replace(/^\s*<\?xml[^>]*>/, '')).join('\n');
-  const size = text.match(/<primitive\b|^\s*primitive\s|\b(?:resource|stonith) create\b/gm)?.length ?? 0;
+  const statements = pcsConfig?.xml ?? lines.map((line) => line.text).join('\n');
+  const size =
+    statements.match(/<primitive\b|^\s*primitive\s|\b(?:resource|stonith) create\b/gm)?.length ?? 0;
   if (size > maxResources)
     throw new UsageError(
       `${source.file} has ${count(size)} resources; the limit is ${maxResources}`,
@@ -131,11 +140,14 @@ export async function readCib(
     .map(({ attributes: { uname = '' } }) => ({ name: uname, addresses: [], at: places.ofId(uname) }));
   const templates = childrenOf(section('resources'), 'template');
   const resources = resourcesIn(section('resources'), [], templates, places);
+  const setup = scripts.findLast((script) => script.setup !== undefined)?.setup;
+  const isSetupFinal = setup !== undefined && !scripts.some((script) => script.mayChangeCorosync);
   return {
     source,
     isPartial: refused.length + skipped.length > 0,
     configuration,
-    nodes: scripts.findLast((script) => script.nodes.length > 0)?.nodes ?? nodes,
+    nodes: setup?.nodes ?? nodes,
+    impliedCorosync: isSetupFinal ? corosyncAfter(setup) : undefined,
     properties: pairsOf(section('crm_config'), 'cluster_property_set', places),
     defaults: pairsOf(section('rsc_defaults'), 'meta_attributes', places),
     operationDefaults: pairsOf(section('op_defaults'), 'meta_attributes', places),

@@ -1,44 +1,84 @@
-import { statementsOf, type Line, type Place, type Source } from '../source.ts';
-import { prompt } from '../input/shell-scripts.ts';
-import { expandInCommand, expandInText, scriptReader } from '../input/shell-variables.ts';
+import { changesCluster, crmWordsOf } from '../shell/cluster-commands.ts';
+import { argumentsOf, type ShellCommand, type Text } from '../shell/command.ts';
+import { actsOnCluster, leftOutOf, scriptOf, type LeftOut } from '../shell/left-out.ts';
+import { prompt } from '../shell/transcript.ts';
+import { linesOf, statementsOf, withLines, type Line, type Place, type Source } from '../source.ts';
+import { groupBy } from '../../util/group-by.ts';
+import { withoutSecrets } from '../../util/secrets.ts';
 
-const program = String.raw`(?:sudo )?crm(?: -[\w-]+)*`;
-/** Matches the prefix of a statement: `crm configure` in a shell, `configure` in a file for crm -f, or crmsh's prompt. */
-const prefixPattern = String.raw`(?:(?:${program} )?configure\b|crm\([^)]*\)configure#)`;
+type ScriptLine = Pick<Text, 'text' | 'line'>;
 
-const prefix = new RegExp(String.raw`^[ \t]*${prefixPattern}[ \t]*`);
-const shellCommand = new RegExp(String.raw`^${program} configure\s+\w`);
-const hereDocument = new RegExp(String.raw`^${program}(?: configure)?\s*<<-?\s*['"\\]?([\w.!@%+-]+)`);
+/** Matches the prefix of a statement: `crm configure`, `configure` in a file for crm -f, or crmsh's prompt. */
+const prefix = /^[ \t]*(?:(?:(?:sudo )?crm(?: -[\w-]+)* )?configure\b|crm\([^)]*\)configure#)[ \t]*/;
 const definition =
-  /^(?:node|primitive|rsc_template|tag|fencing_topology|group|clone|ms|master|coll?ocation|order|location|property|rsc_defaults|op_defaults)\s+[\w$]/;
-const quotedDelimiter = /<<-?\s*['"\\]/;
+  /^(?:node|primitive|rsc_template|tag|fencing_topology|group|clone|ms|master|coll?ocation|order|location|property|rsc_defaults|op_defaults)$/;
 const promptLine = new RegExp(`${prompt}.*`);
 const sessionCommand = /^[ \t]*(?:commit|verify|show|end|exit|quit|bye)[ \t]*$/;
 
+const plainLine = (line: string): string =>
+  line.replace(prefix, '').replace(sessionCommand, '').replace(promptLine, '').trimEnd();
+
+/** Converts a shell script, or a script for `crm -f`, to the format of `crm configure show`. Every line keeps its number. */
+export function plainCrmsh(source: Source): { source: Source; leftOut?: LeftOut } {
+  const { file } = source;
+  const plain = linesOf(source).map(({ text }) => plainLine(text));
+  const withoutPrompts = source.text.replace(/^[ \t]*crm\([^)]*\)configure#/gm, '');
+  const script = scriptOf({ ...source, text: withoutPrompts });
+  if (!/^#!.*\b(?:ba|da)?sh\b/.test(source.text) && !script.commands.some(givesStatements))
+    return { source: { ...source, text: plain.join('\n') } };
+  const read = new Set<ShellCommand>();
+  const lines: Line[] = [];
+  for (const command of script.commands.filter(actsOnCluster)) {
+    const statements = statementsOfCommand(command, plain);
+    if (statements !== undefined) read.add(command);
+    // A variable or an argument may have carried a secret here, under a name that did not give it away.
+    for (const { text, line } of statements ?? [])
+      lines.push({ text: withoutSecrets(text), at: { file, line } });
+  }
+  return { source: withLines(source, lines), leftOut: leftOutOf(file, script, read) };
+}
+
+/** Returns true if a command passes statements to crmsh. A bare `crm configure` only starts a session. */
+function givesStatements(command: ShellCommand): boolean {
+  if (!changesCluster(command)) return false;
+  if (command.program !== 'crm') return command.isPiped || command.input !== undefined;
+  return command.input !== undefined || crmWordsOf(command).length > 1;
+}
+
 /**
- * Converts a shell script, or a script for `crm -f`, to the format of `crm configure show`. Every line keeps its number.
- * @returns the converted source, and in `foreign` the commands of other programs, which are left out
+ * Returns what a command adds to the configuration; undefined if it is not for crmsh, or if lab cannot tell.
+ * @param written the lines of the file, for statements that stand among the shell's commands
  */
-export function plainCrmsh(source: Source): { source: Source; foreign: Line[] } {
-  const statements = statementsOf(source);
-  const isScript = statements.some(({ text }) => shellCommand.test(text) || hereDocument.test(text));
-  const { markers, foreign } = isScript ? notForCrmsh(statements) : { markers: [], foreign: [] };
-  const leftOut = new Set([...markers, ...foreign]);
-  const starts = new Map(statements.map((statement) => [statement.at.line, statement]));
-  const { variables, read } = scriptReader();
-  let statement: Line | undefined;
-  let opener: Line | undefined;
-  const lines = source.text.split('\n').map((line, n) => {
-    statement = starts.get(n + 1) ?? statement;
-    if (statement !== undefined && leftOut.has(statement)) {
-      if (starts.has(n + 1)) read(statement.text);
-      opener = hereDocument.test(statement.text) ? statement : undefined;
-      return '';
-    }
-    const plain = line.replace(prefix, '').replace(sessionCommand, '').replace(promptLine, '').trimEnd();
-    return isScript ? afterShell(plain, opener, variables) : plain;
+function statementsOfCommand(command: ShellCommand, written: readonly string[]): ScriptLine[] | undefined {
+  const { program, line, lastLine, input } = command;
+  if (definition.test(program) || program === 'configure')
+    return written.slice(line - 1, lastLine).map((text, n) => ({ text, line: line + n }));
+  if (program !== 'crm') return undefined;
+  const [level, ...words] = crmWordsOf(command);
+  const usesShadow = argumentsOf(command).some((word) => word === '-c' || word.startsWith('--cib'));
+  if (usesShadow || (level !== undefined && level.text !== 'configure')) return undefined;
+  const loadsInput = /^load \w+ (?:-|\/dev\/stdin)$/.test(words.map(({ text }) => text).join(' '));
+  if (words.length === 0 || loadsInput)
+    return input?.lines?.map((each) => ({ ...each, text: plainLine(each.text) })) ?? (input ? undefined : []);
+  if (!changesCluster(command) || words[0]?.text === 'commit') return [];
+  return words[0]?.text === 'load' ? undefined : continuedLines(words);
+}
+
+/** Joins the arguments of crm to a statement, which continues on the next line wherever the command does. */
+function continuedLines(words: readonly Text[]): ScriptLine[] {
+  const isInOrder = words.every(({ line }, n) => line >= (words[n - 1]?.line ?? 0));
+  const byLine = [...groupBy(words, ({ line }) => (isInOrder ? String(line) : '')).values()];
+  return byLine.map((own, n) => {
+    const text = own.map((word) => (words.length > 1 ? quoted(word.text) : word.text)).join(' ');
+    return { text: n < byLine.length - 1 ? `${text} \\` : text, line: own[0].line };
   });
-  return { source: { ...source, text: lines.join('\n') }, foreign };
+}
+
+/** Quotes a value with spaces, as crmsh does with its arguments. */
+function quoted(word: string): string {
+  const [, name = '', value = ''] = /^([\w$.-]+=)?(.*)$/s.exec(word) ?? [];
+  if (/^".*"$|^'.*'$/s.test(value) || (value !== '' && !/[\s;]/.test(value))) return word;
+  return value.includes('"') ? `${name}'${value}'` : `${name}"${value}"`;
 }
 
 /** Returns the statements of sources that `plainCrmsh` has converted. `words` has one element: the whole statement. */
@@ -63,28 +103,4 @@ function withAgentOptionsLast(_: string, head: string, options: string): string 
   const isForAgent = (option: string): number => Number(/^(?:depth|OCF_\w+)=/.test(option));
   const all = options.match(/[\w-]+=(?:"[^"]*"|\S+)/g) ?? [];
   return [head, ...all.toSorted((a, b) => isForAgent(a) - isForAgent(b))].join(' ');
-}
-
-/** Returns a script's line as crmsh receives it after shell expansion. `opener` starts the enclosing here-document, if any. */
-function afterShell(line: string, opener: Line | undefined, variables: ReadonlyMap<string, string>): string {
-  if (opener !== undefined && quotedDelimiter.test(opener.text)) return line;
-  const expand = opener === undefined ? expandInCommand : expandInText;
-  return expand(line, variables).replace(/\\([$#*])/g, '$1');
-}
-
-/** Returns the lines that begin or end a here-document for crmsh, and the commands of other programs (`foreign`). */
-function notForCrmsh(statements: readonly Line[]): { markers: Line[]; foreign: Line[] } {
-  const markers: Line[] = [];
-  const foreign: Line[] = [];
-  let delimiter: string | undefined;
-  for (const statement of statements) {
-    const { text } = statement;
-    const opened = hereDocument.exec(text)?.[1];
-    if (opened !== undefined || text === delimiter) {
-      markers.push(statement);
-      delimiter = opened;
-    } else if (delimiter === undefined && !prefix.test(text) && !definition.test(text))
-      foreign.push(statement);
-  }
-  return { markers, foreign };
 }

@@ -1,65 +1,92 @@
-import { statementsOf, unreadable, type Line, type Place, type Source } from '../source.ts';
 import { madeUpValue } from '../input/placeholders.ts';
-import { scriptReader, withoutComment } from '../input/shell-variables.ts';
+import { changesCluster, pcsArgumentsOf } from '../shell/cluster-commands.ts';
+import { argumentsOf, textsOf, type ShellCommand } from '../shell/command.ts';
+import { actsOnCluster, leftOutOf, scriptOf, type LeftOut } from '../shell/left-out.ts';
+import type { Line, Place, Source } from '../source.ts';
+import { groupBy } from '../../util/group-by.ts';
+import { withoutSecrets } from '../../util/secrets.ts';
+import { readSetup, type PcsSetup } from './pcs-setup.ts';
 
 /** A shell script with pcs commands. lab never runs the script; it only extracts the arguments of those commands. */
 export interface PcsScript {
   /** The commands that change the CIB, in the syntax of pcs 0.11. */
   commands: { words: string[]; at: Place }[];
-  /** The nodes that `pcs cluster setup` names. */
-  nodes: { name: string; addresses: string[]; at: Place }[];
+  /** The lines of the pcs commands that run, with their variables expanded. */
+  lines: Line[];
+  setup: PcsSetup | undefined;
+  /** True if a command other than that setup may change the nodes, links or votes. */
+  mayChangeCorosync: boolean;
   /** The pcs commands and Corosync options that lab does not evaluate, although they may affect the cluster. */
   skipped: Line[];
   /** For each file of `pcs -f`, the first change that the script does not push to the cluster. */
   unpushed: Map<string, Place>;
-  /** Commands of other programs. */
-  foreign: Line[];
+  leftOut: LeftOut;
   /** Variables that the script uses, but does not set. */
   placeholders: Line[];
 }
 
 const changesCib =
   /^(?:(?:resource|stonith) (?:create|update|meta|clone|promotable|master|group|defaults|op|level|delete|enable|disable)|constraint (?:order|colocation|location)|property (?:set|unset)|node attribute) \S/;
-const changesNothing =
-  /^(?:cluster (?:auth|cib|cib-push|start|enable|status|verify|sync|destroy|stop)|host auth|status|config|\w+ (?:show|list|config|status|cleanup|refresh|describe|restart|agents|providers|standards))\b|^\w+$/;
+const changesCorosync = /\b(?:quorum (?:device|update)|cluster (?:node|link|config)|stonith sbd)\b/;
 
-const unexpandedVariable = /\$(?:\{[^}]*\}|\([^)]*\)?|\w+)/g;
+const unexpandedVariable = /\$(?:\{[^}]*\}|\([^)]*\)?|\w+|[@*])|`[^`]*`/g;
 
 export function readPcsScript(source: Source): PcsScript {
-  const unpushed = new Map<string, Place>();
-  const script: PcsScript = { commands: [], nodes: [], skipped: [], unpushed, foreign: [], placeholders: [] };
-  const { read } = scriptReader();
-  for (const { text, at } of statementsOf(source, withoutComment))
-    for (const statement of read(text)) {
-      const [program = '', ...all] = (
-        statement
-          .replace(/^(?:(?:sudo|env|then|do|else|\w+=[\w.-]*)\s+)+/, '')
-          .replace(/("[^"]*"|'[^']*')|\s\d?>+\s*\S*/g, '$1') // Drop redirections, unless they are quoted.
-          .match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? []
-      ).map((word) => word.replace(/"([^"]*)"|'([^']*)'|\\(.)/g, '$1$2$3'));
-      const given = all.filter(
-        (word, n) => word !== '-f' && all[n - 1] !== '-f' && !/^--(?:wait|force)/.test(word),
-      );
-      const words = given.map((word) =>
-        word.replace(unexpandedVariable, (found, offset: number) =>
-          madeUpValue(found, word.slice(0, offset)),
-        ),
-      );
-      const command = words.join(' ');
-      const isForPcs = /(?:^|\/)pcs$/.test(program) && !/\bCIB_(?:file|shadow)=/.test(text);
-      const [unknown] = given.join(' ').match(unexpandedVariable) ?? [];
-      if (isForPcs && unknown !== undefined && !changesNothing.test(command))
-        script.placeholders.push({ text: unknown, at });
-      const file = all.find((_, n) => all[n - 1] === '-f');
-      if (isForPcs && file && changesCib.test(command)) unpushed.set(file, unpushed.get(file) ?? at);
-      if (/^cluster \S*push/.test(command)) for (const word of given) unpushed.delete(word);
-      if (!isForPcs) script.foreign.push({ text: statement.trim(), at });
-      else if (changesNothing.test(command)) continue;
-      else if (command.startsWith('cluster setup')) readSetup(words.slice(2), at, script);
-      else if (changesCib.test(command)) script.commands.push({ words: inCurrentSyntax(words), at });
-      else script.skipped.push({ text: `pcs ${words.slice(0, 2).join(' ')}`, at });
-    }
+  const { file } = source;
+  const whole = scriptOf(source);
+  const running = whole.commands.filter((each) => each.program === 'pcs' && actsOnCluster(each));
+  const script: PcsScript = {
+    commands: [],
+    lines: running.flatMap((each) => expandedLines(each, file)),
+    setup: undefined,
+    mayChangeCorosync: whole.commands.some(
+      (each) => each.runs !== 'never' && changesCorosync.test(textsOf(each.words).join(' ')),
+    ),
+    skipped: [],
+    unpushed: new Map(),
+    leftOut: leftOutOf(file, whole, new Set(running)),
+    placeholders: [],
+  };
+  for (const command of running.filter(changesCluster))
+    addCommand(command, { file, line: command.line }, script);
   return script;
+}
+
+function expandedLines({ words }: ShellCommand, file: string): Line[] {
+  const byLine = groupBy(words, ({ line }) => String(line));
+  return [...byLine.values()].map((own) => ({
+    text: textsOf(own).join(' '),
+    at: { file, line: own[0].line },
+  }));
+}
+
+function addCommand(shellCommand: ShellCommand, at: Place, script: PcsScript): void {
+  const { unpushed } = script;
+  const given = pcsArgumentsOf(shellCommand);
+  if (/^cluster \S*push/.test(given.join(' '))) {
+    for (const word of given) unpushed.delete(word);
+    return;
+  }
+  const [unknown] = given.join(' ').match(unexpandedVariable) ?? [];
+  if (unknown !== undefined) script.placeholders.push({ text: unknown, at });
+  // A variable or an argument may have carried a secret here, under a name that did not give it away.
+  const words = given.map((word) => withoutSecrets(withMadeUpValues(word)));
+  const command = words.join(' ');
+  if (command.startsWith('cluster setup')) {
+    script.setup = readSetup(words.slice(2), at);
+    const { options } = script.setup;
+    if (options.length > 0) script.skipped.push({ text: options.join(' '), at });
+  } else if (changesCib.test(command)) {
+    const cibFile = argumentsOf(shellCommand).find((_, n, all) => all[n - 1] === '-f');
+    if (cibFile !== undefined && !unpushed.has(cibFile)) unpushed.set(cibFile, at);
+    script.commands.push({ words: inCurrentSyntax(words), at });
+  } else script.skipped.push({ text: `pcs ${words.slice(0, 2).join(' ')}`, at });
+}
+
+function withMadeUpValues(word: string): string {
+  return word.replace(unexpandedVariable, (found, offset: number) =>
+    madeUpValue(found, word.slice(0, offset)),
+  );
 }
 
 function inCurrentSyntax(words: string[]): string[] {
@@ -80,18 +107,4 @@ function inCurrentSyntax(words: string[]): string[] {
   // --force makes pcs accept unknown agents and options, so that the audit can report them, and the nodes of fencing levels.
   const isForced = ['create', 'update', 'set'].includes(verb) || (verb === 'level' && words[2] === 'add');
   return isForced ? [...renamed, '--force'] : renamed;
-}
-
-function readSetup(all: string[], at: Place, script: PcsScript): void {
-  const plain = all.filter((word) => !/^--(?:start|enable|local)$/.test(word));
-  script.nodes = [];
-  const name = plain.indexOf('--name');
-  const words = name < 0 ? plain.slice(1) : plain.toSpliced(name, 2);
-  const end = words.findIndex((word) => /^(?:--|(?:transport|totem|quorum)$)/.test(word));
-  if (end >= 0) script.skipped.push({ text: words.slice(end).join(' '), at });
-  for (const word of end < 0 ? words : words.slice(0, end))
-    if (word.startsWith('addr=')) script.nodes.at(-1)?.addresses.push(word.slice('addr='.length));
-    else script.nodes.push({ name: word.split(',')[0] ?? '', addresses: [], at });
-  if (script.nodes.length === 0)
-    throw unreadable(at, 'pcs cluster setup names no node', 'put its options after the nodes');
 }

@@ -20,7 +20,9 @@ import {
 } from './file-kinds.ts';
 import { withoutSecrets } from '../../util/secrets.ts';
 import { filledIn, isTaskFile, scriptOfTasks, variablesOf, type Variables } from './ansible.ts';
-import { partsOf, commandsInTranscript, type Part } from './shell-scripts.ts';
+import { followSetupScripts, kindOfScript } from './script-gaps.ts';
+import { commandsInTranscript } from '../shell/transcript.ts';
+import { partsOf, type Part } from '../shell/written-files.ts';
 
 export interface Collected {
   sources: Source[];
@@ -97,13 +99,14 @@ export async function collect(path: string): Promise<Collected> {
     else if (content === reactorDescription) collected.unchecked.push({ text: reactorWarning, at });
     else if (sources.length === 0) collected.others.push({ file, content });
     else collected.sources.push(...sources);
-    if (isText && sources.some(({ kind }) => kind !== 'verbatim'))
-      collected.unchecked.push(...unevaluatedLines(file, text, (name) => byName.has(name)));
   }
+  const scripts = isReport ? undefined : followSetupScripts(texts, collected.sources);
   if (collected.sources.some(({ kind, text }) => clusterKinds.includes(kind) && text.trim() !== '')) {
     const original = ({ file }: Source) => ({ path: file, original: texts.get(file) ?? '' });
     const servers = byServer(collected.sources).map(([folder, own]) => [folder, own.map(original)] as const);
-    return { ...collected, secrets: servers.length > 1 ? compareSecrets(new Map(servers)) : [] };
+    const secrets = servers.length > 1 ? compareSecrets(new Map(servers)) : [];
+    const unchecked = [...collected.unchecked, ...(scripts?.unchecked ?? [])];
+    return { ...collected, ...scripts, unchecked, secrets };
   }
   if (collected.unread[0] !== undefined) throw collected.unread[0];
   const found = [
@@ -117,23 +120,6 @@ export async function collect(path: string): Promise<Collected> {
       `found: ${found.length === 0 ? 'nothing; it is empty' : listed(found, 8)}`,
     collectHint,
   );
-}
-
-/** Returns the places where a script or an Ansible file configures the cluster in a way that lab does not follow. */
-function unevaluatedLines(file: string, text: string, isSupplied: (name: string) => boolean): Line[] {
-  const tasks = 'These are Ansible tasks. Their conditions, loops and modules were not evaluated';
-  if (isTaskFile(file, text)) return [{ text: tasks, at: { file, line: 1 } }];
-  const exportLine = text
-    .split('\n')
-    .findIndex((line) => /^[^#]{0,200}\bexport [^#;]{0,200}\bCIB_(?:file|shadow)\b/.test(line));
-  const otherCib = 'The commands after this line may change a copy of the CIB instead of the cluster';
-  const auditedKinds = [...clusterKinds, 'exports', 'nfs.conf', 'sbd'];
-  const edits = partsOf(text, isSupplied).otherChanges.flatMap(({ path, line }) => {
-    const mayBeAudited = auditedKinds.includes(kindByPath(path) ?? '') || /^\$\{?\w+\}?$/.test(path);
-    const message = `This command changes ${path}, so lab cannot tell what that file contains`;
-    return mayBeAudited ? { text: message, at: { file, line } } : [];
-  });
-  return exportLine < 0 ? edits : [{ text: otherCib, at: { file, line: exportLine + 1 } }, ...edits];
 }
 
 /**
@@ -154,12 +140,14 @@ function sourcesIn(
   if (referenced.has(posix.basename(file)) && kindByPath(file) === undefined)
     return [{ file, kind: 'verbatim', text: withoutSecrets(text) }];
   if (isNeverConfiguration(file)) return [];
-  const parts = kindOf(file, '') === 'verbatim' ? [{ text }] : partsOf(text).parts;
+  const parts = kindOf(file, '') === 'verbatim' ? [{ text }] : partsOf(text);
   return parts.flatMap((original: Part) => {
-    const isSession = original.path === undefined && kindOf(file, original.text) === undefined;
+    const name = original.path ?? file;
+    const ownKind = kindOf(name, original.text) ?? kindOfScript(name, original.text);
+    const isSession = original.path === undefined && ownKind === undefined;
     const part = isSession ? { text: commandsInTranscript(original.text) } : original;
     const kind =
-      parts.length > 1 && part.text.trim() === '' ? undefined : kindOf(part.path ?? file, part.text);
+      parts.length > 1 && part.text.trim() === '' ? undefined : (ownKind ?? kindOf(name, part.text));
     if (kind === undefined || (kind === 'verbatim' && part.path !== undefined)) return [];
     return {
       file,

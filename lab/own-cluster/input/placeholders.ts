@@ -1,11 +1,11 @@
-import { linesOf, uncommented, type Line, type Source } from '../source.ts';
+import { linesOf, uncommented, withLines, type Line, type Source } from '../source.ts';
 import { clusterKinds } from './file-kinds.ts';
 
 const templateMarker =
   /\{\{[^}]*\}\}|\{%.*?%\}|<%[^%]*%>|%[A-Z]\w{2,}%|@[A-Z][A-Z\d_]{2,}@|\b(?=[\d.]*[xy])(?:(?:\d{1,3}|[xy]{1,3})\.){3}(?:\d{1,3}|[xy]{1,3})\b|\b(?:change_?me|replace_?me|your[_-]\w+)\b/i;
-const inBrackets = /<[A-Za-z][\w .-]{0,60}>/;
-/** Matches a shell variable, but not a crmsh keyword such as $id=. */
-const variable = /\$\{[^}]*\}|\$[A-Za-z_][\w-]*(?![\w=-])/;
+const inBrackets = /(?<!<)<[A-Za-z][\w .-]{0,60}>/;
+/** Matches a shell variable or a command substitution, but not a crmsh keyword such as $id=. */
+const variable = /\$\{[^}]*\}|\$[A-Za-z_][\w-]*(?![\w=-])|\$[\d@]|\$\([^)]*\)|`[^`]*`/;
 const beforeNumber =
   /(?:\/dev\/drbd|\/|\b(?:\w*netmask|minor|node-?id|\w*time(?:out)?|\w*dead|keepalive|\w*votes|priority|fsid)\W+)$/;
 const beforeAddress = /\b(?:\w*addr(?:ess)?|ip|ipv4|ucast \S+|ping|IPaddr2?)\W+$/;
@@ -45,13 +45,15 @@ export function withoutPlaceholders(source: Source): { source: Source; placehold
   const find = (text: string): string | undefined => {
     const code = uncommented(text);
     // `$name` is not a placeholder in a quoted command (text with a space), nor in pcs scripts and keepalived.conf.
+    // What a script passes to crmsh is already expanded, so there it is one even in quotes.
+    const isCommand = (quoted: string): boolean => quoted.includes(' ') && source.lines === undefined;
     const plain =
-      kind === 'cib' ? '' : code.replace(/"[^"]*"/g, (quoted) => (quoted.includes(' ') ? '' : quoted));
+      kind === 'cib' ? '' : code.replace(/"[^"]*"/g, (quoted) => (isCommand(quoted) ? '' : quoted));
     return (templateMarker.exec(code) ??
       inBrackets.exec(plain) ??
       (kind === 'pcs' || kind === 'keepalived' ? null : variable.exec(plain)))?.[0];
   };
-  const lines = linesOf(source).map(({ text: written, at }) => {
+  const filledIn = ({ text: written, at }: Line): string => {
     // In a pcs script, skip all lines except pcs commands, variable assignments and indented (continuation) lines.
     if (kind === 'pcs' && !/\bpcs\b|^\s*\w+=|^\s/.test(written)) return written;
     // Skip XML tags, which look like placeholders. crmsh prints XML for anything that its own syntax cannot express.
@@ -65,6 +67,8 @@ export function withoutPlaceholders(source: Source): { source: Source; placehold
       text = before + madeUpValue(found, before) + text.slice(before.length + found.length);
     }
     return text;
-  });
-  return { source: { ...source, text: lines.join('\n') }, placeholders };
+  };
+  const lines = linesOf(source).map((line) => ({ ...line, text: filledIn(line) }));
+  if (source.lines !== undefined) return { source: withLines(source, lines), placeholders };
+  return { source: { ...source, text: lines.map(({ text }) => text).join('\n') }, placeholders };
 }

@@ -1,0 +1,137 @@
+import { basename } from 'node:path/posix';
+import { changesCluster } from '../shell/cluster-commands.ts';
+import { argumentsOf, textsOf, type ShellCommand } from '../shell/command.ts';
+import { uncertainChanges } from '../shell/left-out.ts';
+import { readScript } from '../shell/read-script.ts';
+import { writesOf, type FileChange } from '../shell/written-files.ts';
+import { firstLineOf, type Line, type Source } from '../source.ts';
+import { isTaskFile } from './ansible.ts';
+import { clusterKinds, kindByPath, kindOf, type Kind } from './file-kinds.ts';
+
+interface SetupScript {
+  file: string;
+  commands: ShellCommand[];
+  /** What lab reads from it: the script itself, and the files that it writes. */
+  sources: Source[];
+}
+
+const auditedKinds = [...clusterKinds, 'exports', 'nfs.conf', 'sbd'];
+
+const looksLikeScript = (file: string, text: string): boolean =>
+  file.endsWith('.sh') || /^#!.*sh\b/.test(text);
+
+/** Returns `pcs` or `crmsh` for a script with such commands in any position, e.g. after `then`. */
+export function kindOfScript(file: string, text: string): Kind | undefined {
+  if (!looksLikeScript(file, text) || !/\b(?:pcs|crm)\b/.test(text)) return undefined;
+  const lines = readScript(text)
+    .commands.filter(changesCluster)
+    .flatMap((each) => [[each.program, ...argumentsOf(each)].join(' '), ...textsOf(each.input?.lines ?? [])]);
+  const kind = kindOf(file, lines.join('\n'));
+  return kind === 'pcs' || kind === 'crmsh' ? kind : undefined;
+}
+
+/**
+ * Finds the places where scripts and Ansible tasks configure the cluster in a way that lab does not follow.
+ * @param texts all supplied files
+ * @returns those places, and the sources, in which the scripts that may not run are marked
+ */
+export function followSetupScripts(
+  texts: ReadonlyMap<string, string | undefined>,
+  sources: readonly Source[],
+): { sources: Source[]; unchecked: Line[] } {
+  const suppliedNames = new Set([...texts.keys()].map((file) => basename(file)));
+  const scripts: SetupScript[] = [];
+  const unchecked: Line[] = [];
+  for (const [file, text = ''] of texts) {
+    const own = sources.filter((each) => each.file === file);
+    const isRead = own.some(({ kind, path }) => kind === 'pcs' || path !== undefined);
+    if (own.some(({ kind }) => kind === 'verbatim') || text.includes('\0')) continue;
+    if (own.length > 0 && isTaskFile(file, text)) {
+      const tasks = 'These are Ansible tasks. Their conditions, loops and modules were not evaluated';
+      unchecked.push({ text: tasks, at: firstLineOf(file) });
+    } else if (isRead || looksLikeScript(file, text) || (own.length > 0 && /^\s*(?:sudo )?crm /m.test(text)))
+      scripts.push({ file, commands: readScript(text).commands, sources: own });
+  }
+  for (const script of scripts)
+    unchecked.push(...ownGapsOf(script, suppliedNames), ...callsOfOtherFunctions(script, scripts));
+  const uncertain = uncertainlyRun(scripts);
+  for (const { at, file } of uncertain) unchecked.push({ text: `${file} may or may not run`, at });
+  const mayNotRun = ({ file }: Source): boolean => uncertain.some((each) => each.file === file);
+  return {
+    sources: sources.map((each) => (mayNotRun(each) ? { ...each, mayNotRun: true } : each)),
+    unchecked,
+  };
+}
+
+function ownGapsOf({ file, commands, sources }: SetupScript, suppliedNames: ReadonlySet<string>): Line[] {
+  const reachable = commands.filter(({ runs }) => runs !== 'never');
+  const { otherChanges } = writesOf(commands, (name) => suppliedNames.has(name));
+  // A script from which lab reads nothing is listed as not used, unless it may have written a missing part.
+  const changes = otherChanges.filter((each) => sources.length > 0 || each.uncertainText !== undefined);
+  const edits = changes
+    .filter(isAudited)
+    .map((each) => ({ text: changeText(each), at: { file, line: each.line } }));
+  if (sources.length === 0) return edits;
+  const otherCib = 'The commands after this line may change a copy of the CIB instead of the cluster';
+  const exports = reachable.filter(
+    (each) =>
+      each.program === 'export' && argumentsOf(each).some((word) => /^CIB_(?:file|shadow)\b/.test(word)),
+  );
+  const missingScripts = reachable.flatMap((each) => {
+    const name = scriptRunBy(each);
+    if (!name.endsWith('.sh') || suppliedNames.has(name)) return [];
+    return { text: `The script ${name} is not among the files`, at: { file, line: each.line } };
+  });
+  // The readers of pcs and crmsh report such commands themselves.
+  const hasReader = sources.some(({ path }) => path === undefined);
+  return [
+    ...exports.map(({ line }) => ({ text: otherCib, at: { file, line } })),
+    ...edits,
+    ...missingScripts,
+    ...(hasReader ? [] : uncertainChanges(file, commands)),
+  ];
+}
+
+function isAudited({ path, uncertainText = '' }: FileChange): boolean {
+  const kind = kindByPath(path) ?? kindOf(path, uncertainText) ?? '';
+  return auditedKinds.includes(kind) || /^\$\{?\w+\}?$/.test(path);
+}
+
+function changeText({ path, uncertainText }: FileChange): string {
+  if (uncertainText !== undefined)
+    return `This command writes ${path}, but may or may not run, so lab leaves it out`;
+  return `This command changes ${path}, so lab cannot tell what that file contains`;
+}
+
+/** Returns the name of the file that a command runs or sources. */
+function scriptRunBy(command: ShellCommand): string {
+  if (!/^(?:\.|source|(?:ba|da)?sh)$/.test(command.program)) return command.program;
+  return basename(argumentsOf(command).find((word) => !word.startsWith('-')) ?? '');
+}
+
+/** Finds calls of functions that another script defines, and that change the configuration. */
+function callsOfOtherFunctions({ file, commands }: SetupScript, scripts: readonly SetupScript[]): Line[] {
+  const changing = scripts
+    .filter((other) => other.file !== file)
+    .flatMap((other) => other.commands.filter((each) => changesCluster(each) || each.input?.isHereDocument));
+  const names = new Set(changing.map(({ uncalledFunction }) => uncalledFunction));
+  return commands
+    .filter(({ runs, program }) => runs !== 'never' && names.has(program))
+    .map(({ program, line }) => ({
+      text: `${program} is a function of another script, which lab does not follow`,
+      at: { file, line },
+    }));
+}
+
+/** Returns the scripts that lab reads and that other scripts call, but never for certain, with such a call. */
+function uncertainlyRun(scripts: readonly SetupScript[]): { file: string; at: Line['at'] }[] {
+  const calls = scripts.flatMap(({ file, commands }) =>
+    commands.map((each) => ({ name: scriptRunBy(each), runs: each.runs, at: { file, line: each.line } })),
+  );
+  return scripts
+    .filter(({ sources }) => sources.length > 0)
+    .flatMap(({ file }) => {
+      const own = calls.filter(({ name, at }) => name === basename(file) && at.file !== file);
+      return own[0] === undefined || own.some(({ runs }) => runs === 'always') ? [] : { file, at: own[0].at };
+    });
+}

@@ -1,0 +1,64 @@
+import type { Line, Source } from '../source.ts';
+import { changesCluster } from './cluster-commands.ts';
+import type { ShellCommand } from './command.ts';
+import { readScript, type Script } from './read-script.ts';
+
+/** The parts of a setup script that do not count for the configuration. */
+export interface LeftOut {
+  /** What may change the cluster, and so makes the audit incomplete. */
+  unchecked: Line[];
+  /** What does not change it. */
+  skipped: Line[];
+}
+
+export const scriptOf = ({ text, mayNotRun }: Pick<Source, 'text' | 'mayNotRun'>): Script =>
+  readScript(text, mayNotRun === true ? 'maybe' : 'always');
+
+/** Returns true if a command surely runs here, and works on the cluster's own CIB. */
+export function actsOnCluster({ runs, isRemote, environment }: ShellCommand): boolean {
+  return runs === 'always' && !isRemote && !environment.some((name) => /^CIB_(?:file|shadow)$/.test(name));
+}
+
+/** Returns the changes to the cluster that a script may or may not make. */
+export function uncertainChanges(file: string, commands: readonly ShellCommand[]): Line[] {
+  const text = 'This command changes the cluster, but may or may not run, so lab leaves it out';
+  const uncertain = commands.filter((each) => each.runs === 'maybe' && changesCluster(each));
+  return uncertain.map(({ line }) => ({ text, at: { file, line } }));
+}
+
+/** @param read the commands that the caller has read as configuration */
+export function leftOutOf(
+  file: string,
+  { commands, gaps }: Script,
+  read: ReadonlySet<ShellCommand>,
+): LeftOut {
+  const lineOf = ({ line }: { line: number }, text: string): Line => ({ text, at: { file, line } });
+  const others = commands.filter((each) => !read.has(each) && each.words.length > 0);
+  const running = others.filter(({ runs }) => runs === 'always');
+  const ignored = running.filter(changesCluster);
+  const neverRun = others.filter((each) => each.runs === 'never' && changesCluster(each));
+  // A branch that one call of a function skips may be taken by another call.
+  const reachedLines = new Set(commands.flatMap(({ runs, line }) => (runs === 'never' ? [] : line)));
+  const isWorthNoting = (command: ShellCommand): boolean =>
+    command.uncalledFunction === undefined
+      ? !reachedLines.has(command.line)
+      : neverRun.find((each) => each.uncalledFunction === command.uncalledFunction) === command;
+  return {
+    unchecked: [
+      ...gaps.map((gap) => lineOf(gap, gap.text)),
+      ...uncertainChanges(file, others),
+      ...ignored.map((each) => lineOf(each, 'This command can change the cluster, but lab ignores it')),
+    ],
+    skipped: [
+      ...running
+        .slice(0, 1)
+        .map((each) => lineOf(each, "Only the pcs and 'crm configure' commands in this script are read")),
+      ...neverRun.filter(isWorthNoting).map((each) => lineOf(each, whyNeverRun(each))),
+    ],
+  };
+}
+
+function whyNeverRun({ uncalledFunction }: ShellCommand): string {
+  if (uncalledFunction === undefined) return 'The script never reaches this command, so lab leaves it out';
+  return `This script never calls the function ${uncalledFunction}, so lab leaves out its commands`;
+}

@@ -1,0 +1,110 @@
+import type { Function as FunctionDefinition } from 'unbash';
+import {
+  leastOf,
+  textsOf,
+  type Input,
+  type OutputFile,
+  type Runs,
+  type ShellCommand,
+  type Text,
+} from './command.ts';
+import type { Scope, Variables } from './expand.ts';
+
+export type Jump = 'exit' | 'return' | 'break' | 'continue';
+
+/** The exit status of a command: true for success, and undefined if it is unknown. */
+export type Status = boolean | undefined;
+
+export interface ShellFunction {
+  node: FunctionDefinition;
+  lineAt: Scope['lineAt'];
+  /** Whether the script runs the definition. */
+  runs: Runs;
+  isCalled: boolean;
+}
+
+/** What is collected while a script is followed. */
+export interface Trace {
+  commands: ShellCommand[];
+  /** All definitions, in the order in which they were found. */
+  functions: ShellFunction[];
+  /** The places that lab could not follow, with the reason. */
+  gaps: { text: string; line: number }[];
+  /** True once a command has changed the configuration. */
+  hasChanges: boolean;
+  stepsLeft: number;
+}
+
+/** Where in a script a command is, and what is known there. A branch gets its own copy (see `branchOf`). */
+export interface State extends Scope {
+  trace: Trace;
+  /** What the enclosing conditions say about the command. */
+  runs: Runs;
+  /** The jumps that were taken, or may have been taken, and have not yet reached their target. */
+  jumps: Map<Jump, Runs>;
+  /** The values from before the call, for the local variables of the current function. */
+  shadowed: Map<string, Text[] | undefined>;
+  /** The functions that are being called, the outermost first. */
+  calls: readonly string[];
+  input: Input | undefined;
+  outputs: OutputFile[];
+  isPiped: boolean;
+  isRemote: boolean;
+  uncalledFunction: string | undefined;
+}
+
+export function runsIn({ runs, jumps }: State): Runs {
+  const afterJumps = [...jumps.values()].map((taken) => (taken === 'always' ? 'never' : 'maybe'));
+  return leastOf(runs, ...afterJumps);
+}
+
+/** Takes a jump, unless an earlier one may have led elsewhere. */
+export function takeJump({ jumps }: State, jump: Jump): void {
+  const isOnlyJump = [...jumps.keys()].every((earlier) => earlier === jump);
+  jumps.set(jump, isOnlyJump ? 'always' : 'maybe');
+}
+
+/** Returns a function to call at the target of a jump. It keeps a jump of that kind in an enclosing loop. */
+export function targetOf({ jumps }: State, jump: Jump): () => void {
+  const outer = jumps.get(jump);
+  return () => {
+    if (outer === undefined) jumps.delete(jump);
+    else jumps.set(jump, outer);
+  };
+}
+
+/** Returns a copy of the state, whose changes do not affect the original. */
+export function branchOf(state: State, runs: Runs): State {
+  const variables = new Map(state.variables);
+  return { ...state, runs: leastOf(state.runs, runs), variables, jumps: new Map(state.jumps) };
+}
+
+/** Continues after branches of which exactly one was taken. A variable stays known if all agree on its value. */
+export function joinBranches(state: State, branches: readonly [State, ...State[]]): void {
+  const agreed = [...branches[0].variables].filter(([name, value]) =>
+    branches.every(({ variables }) => isSameValue(variables.get(name), value)),
+  );
+  const jumps = new Set(branches.flatMap((branch) => [...branch.jumps.keys()]));
+  for (const jump of jumps) {
+    const isCertain = branches.every((branch) => branch.jumps.get(jump) === 'always');
+    state.jumps.set(jump, isCertain ? 'always' : 'maybe');
+  }
+  state.variables.clear();
+  for (const [name, value] of agreed) state.variables.set(name, value);
+}
+
+function isSameValue(one: Text[] | undefined, other: Text[]): boolean {
+  return one === other || (one !== undefined && textsOf(one).join('\0') === textsOf(other).join('\0'));
+}
+
+export function setVariable({ variables, jumps }: State, name: string, value: Text[] | undefined): void {
+  // After `return` or `break`, the script continues, perhaps without having made this assignment.
+  const mayBeSkipped = [...jumps.keys()].some((jump) => jump !== 'exit');
+  const isKnown = value?.every((each) => each.isKnown) === true && !mayBeSkipped;
+  restoreVariable(variables, name, isKnown ? value : undefined);
+}
+
+export function restoreVariable(variables: Variables, name: string, value: Text[] | undefined): void {
+  if (value === undefined) variables.delete(name);
+  else variables.set(name, value);
+}
