@@ -106,6 +106,16 @@ export function delaySecondsFor(node: string, value = '0'): number {
 
 /** Returns the devices with which Pacemaker can fence a node, judging by their parameters, location bans and fencing levels. */
 export function devicesThatCanFence(configuration: Configuration, node: string, nodes: string[]): Resource[] {
+  return devicesMeantFor(configuration, node, nodes, () => false);
+}
+
+/** Like `devicesThatCanFence`, but also counts the unreliable devices for which `counts` returns true. */
+export function devicesMeantFor(
+  configuration: Configuration,
+  node: string,
+  nodes: string[],
+  counts: (unreliable: Resource) => boolean,
+): Resource[] {
   const others = nodes.filter((each) => each !== node);
   const locations = locationsOf(configuration);
   // In an opt-in cluster, a device needs a location constraint. One with a pattern or a set may cover it.
@@ -131,7 +141,7 @@ export function devicesThatCanFence(configuration: Configuration, node: string, 
       (isOptIn && own.length === 0) || own.some((each) => bans(each, other));
     return (
       isListed &&
-      !isUnreliableFenceAgent(type) &&
+      (!isUnreliableFenceAgent(type) || counts(device)) &&
       metaOf(configuration, device, 'target-role')?.value.toLowerCase() !== 'stopped' &&
       !others.every(isBanned)
     );

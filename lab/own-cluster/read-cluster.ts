@@ -64,8 +64,30 @@ export async function readCluster(
       ...report.unchecked,
       ...placeholders.filter((one) => !isHarmlessPlaceholder(one, sources)),
     ].some(({ at }) => sources.some(({ file, kind }) => file === at.file && kind === each.source.kind));
+  report.skipped.push(...unmentionedSources(sources, [first, ...further], report));
   ensureOneCluster([first, ...further], placeholders.length > 0);
   return { configurations: [first, ...further], placeholders, others, secrets, ...report };
+}
+
+/** Returns a note for each file that no server uses, and that the report does not mention yet. */
+function unmentionedSources(
+  all: readonly Source[],
+  configurations: readonly Configuration[],
+  report: Report,
+): Line[] {
+  const used = configurations.flatMap(({ sources }) => sources);
+  const mentioned = [...report.unread, ...report.unchecked, ...report.skipped].map(({ at }) => at.file);
+  const accountedFor = new Set([...used.map(({ file }) => file), ...mentioned]);
+  return all
+    .filter(({ file }) => !accountedFor.has(file))
+    .map((source) => {
+      const original = used.find(({ kind, text }) => kind === source.kind && text === source.text);
+      const text =
+        original === undefined
+          ? 'This file is not used, because it is in the folder of no server'
+          : `This file is not used, because it is a copy of ${original.file}`;
+      return { text, at: firstLineOf(source.file) };
+    });
 }
 
 /** Returns true if the only placeholders in a line are addresses or accounts, which the scheduler ignores. */

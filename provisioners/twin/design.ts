@@ -9,7 +9,7 @@ import { managerOf, membersOf, isPromotable, resourcesOf } from '../../lab/own-c
 import { linesOf, valueOf, firstLineOf } from '../../lab/own-cluster/source.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import { versionsOf, versionOf } from '../../lab/own-cluster/versions.ts';
-import { isUnknownStorage, selfReplicating } from '../../lab/own-cluster/audit/needs.ts';
+import { isUnknownStorage, selfReplicating } from '../../lab/own-cluster/audit/data/keeps-data.ts';
 import { clusterFileSystems } from '../../lab/own-cluster/audit/storage.ts';
 import { withAddressAndExport } from './address-and-export.ts';
 import type { Client } from './client.ts';

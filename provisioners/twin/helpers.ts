@@ -1,5 +1,5 @@
 import { isIPv4 } from 'node:net';
-import { isUnknownStorage, selfReplicating } from '../../lab/own-cluster/audit/needs.ts';
+import { isUnknownStorage, selfReplicating } from '../../lab/own-cluster/audit/data/keeps-data.ts';
 import type { Configuration } from '../../lab/own-cluster/cluster.ts';
 import { quorumDeviceOf, sbdOf } from '../../lab/own-cluster/fencing.ts';
 import { kindOf, resourcesOf, paramsOf, type ResourceKind } from '../../lab/own-cluster/resources.ts';

@@ -9,9 +9,9 @@ export type Locate = (at: Place) => Place;
 const textOf = ({ message, consequence, remedy }: AuditFinding): string =>
   `${message} ${consequence} ${remedy}`;
 
-/** Returns false for what CI reports leave out: notes about a twin's stand-ins, and findings that lab.yaml accepts. */
+/** Returns false for what CI reports leave out: a twin's stand-ins, what is taken on trust, and findings that lab.yaml accepts. */
 export const isOpen = ({ id, accepted }: AuditFinding): boolean =>
-  id !== 'stand-in' && accepted === undefined;
+  id !== 'stand-in' && id !== 'taken-on-trust' && accepted === undefined;
 
 export function sarifOf(all: readonly AuditFinding[], locate: Locate): unknown {
   const findings = all.filter(isOpen);

@@ -7,15 +7,20 @@ import { isOpen } from './for-ci.ts';
 
 export interface AuditReport {
   understood: readonly Row[]; // A summary of the cluster, as lab read it from the files.
-  consequences: readonly Row[]; // What Pacemaker does after each kind of failure.
+  manager: string;
+  consequences: readonly Row[]; // What that cluster manager does after each kind of failure.
   election?: readonly Row[]; // What keepalived does.
   findings: readonly AuditFinding[];
   /** The command that runs a scenario on the twin; undefined without a twin. */
   firstRun: string | undefined;
 }
 
+const maxTrusted = 6;
+
+const omitted = (count: number): string[] => (count > 0 ? [`  ${count} more: see --json`] : []);
+
 export function auditText(
-  { understood, consequences, election = [], findings, firstRun }: AuditReport,
+  { understood, manager, consequences, election = [], findings, firstRun }: AuditReport,
   width: number,
 ): string {
   const block = (title: string, lines: readonly string[]): string[] =>
@@ -28,16 +33,23 @@ export function auditText(
     some.flatMap((each) => hanging('  - ', `${text(each)} (${each.file}:${each.line})`, width));
   const hint = (remedy: string): string[] => hanging('  hint: ', remedy, width);
   const open = findings.filter(isOpen);
-  const [gaps, problems] = [open.filter(isGap), open.filter((each) => !isGap(each))];
+  const gaps = open.filter(isGap);
+  const unused = open.filter(({ id }) => id === 'not-read');
+  const problems = open.filter((each) => !isGap(each) && !unused.includes(each));
   const accepted = findings.filter((each) => each.accepted !== undefined);
   const standIns = findings.filter(({ id }) => id === 'stand-in');
   const countOf = (severity: string): number => problems.filter((each) => each.severity === severity).length;
   const counts = severities
     .map((name) => counted(countOf(name), name === 'serious' ? 'serious finding' : name))
     .join(', ');
+  const isPassed = gaps.length === 0 && countOf('serious') === 0;
+  const trusted = findings.filter(
+    ({ id, accepted: reason }) => id === 'taken-on-trust' && reason === undefined,
+  );
+  const trustLines = [...list(trusted.slice(0, maxTrusted)), ...omitted(trusted.length - maxTrusted)];
   return [
     ...block('Understood', table(understood)),
-    ...block('What Pacemaker does if each of these fails', table(consequences)),
+    ...block(`What ${manager} does if each of these fails`, table(consequences)),
     ...block('What keepalived does if each of these fails', table(election)),
     ...problems.flatMap(({ id, severity, file, line, message, consequence, remedy, command }) => [
       `${file}:${line}: ${severity}: ${id}`,
@@ -50,12 +62,14 @@ export function auditText(
       'Accepted in lab.yaml',
       list(accepted, (each) => `${each.id}: ${each.accepted ?? ''}`),
     ),
+    ...block('Not used', list(unused)),
     ...block('Stand-ins of the twin', list(standIns)),
     ...block('Not checked', [...list(gaps), ...[...new Set(gaps.map(({ remedy }) => remedy))].flatMap(hint)]),
     gaps.length === 0
       ? counts
       : `Incomplete: ${counted(gaps.length, 'part')} could not be checked. In the rest: ${counts}`,
     ...(firstRun === undefined ? [] : [`To measure a failover: ${firstRun}`]),
+    ...(isPassed && trusted.length > 0 ? ['', 'Taken on trust', ...trustLines] : []),
   ].join('\n');
 }
 

@@ -11,6 +11,7 @@ describe('the result of an audit', () => {
         'fencing ipmi1 (fence_ipmilan), ipmi2 (fence_ipmilan) ' +
         'replication DRBD orders on DB_1.example.com, DB_2.example.com; protocol C (assumed); fencing resource-and-stonith ' +
         'service disk (drbd), volumes (LVM), files (Filesystem), database (pgsql), address (IPaddr2) ' +
+        'data /srv/orders/data > /srv/orders > /dev/shop/orders > the volume group shop > DRBD orders (assumed) ' +
         'What Pacemaker does if each of these fails ' +
         'DB_1.example.com it is fenced; DB_2.example.com takes over disk, volumes, files, database, address; nothing moves when it returns',
     );

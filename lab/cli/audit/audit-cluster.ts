@@ -4,6 +4,7 @@ import type { Answers } from '../../own-cluster/audit/ask/answers.ts';
 import { audit } from '../../own-cluster/audit/audit.ts';
 import { catalogue } from '../../own-cluster/audit/catalogue.ts';
 import { finding, keepsFromStarting, type AuditFinding } from '../../own-cluster/audit/finding.ts';
+import { takenOnTrust } from '../../own-cluster/audit/trust.ts';
 import { resolveSettings } from '../../stack/settings.ts';
 import { asSentence } from '../../util/sentence.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
@@ -52,7 +53,8 @@ export async function auditCluster(opened: OpenedCluster, request: AuditRequest)
   });
 
   const configs = path === cwd || opened.own === undefined ? [opened.config] : [opened.own, opened.config];
-  const findings = withAccepted([...withCommands, ...twinNotes], configs.flatMap(acceptancesOf));
+  const all = [...withCommands, ...twinNotes, ...takenOnTrust(opened.cluster)];
+  const findings = withAccepted(all, configs.flatMap(acceptancesOf));
   return { findings, answers, firstRun: commandFor('hard-halt') };
 }
 

@@ -4,7 +4,8 @@ import { Option } from '@commander-js/extra-typings';
 import { annotationsOf, sarifOf, type Locate } from '../../../reports/audit/for-ci.ts';
 import { auditText } from '../../../reports/audit/text.ts';
 import { isGap, printable } from '../../own-cluster/audit/finding.ts';
-import { simulatedOutcomes, clusterSummary } from '../../own-cluster/audit/summary.ts';
+import { failureOutcomes } from '../../own-cluster/audit/outcomes.ts';
+import { clusterSummary } from '../../own-cluster/audit/summary.ts';
 import { electionOutcomes } from '../../own-cluster/audit/vrrp/outcomes.ts';
 import { collect } from '../../own-cluster/input/collect.ts';
 import { UsageError, exitCode } from '../../util/errors.ts';
@@ -69,7 +70,8 @@ export function define(subcommand: Subcommand, context: CliContext): void {
         const [configuration] = opened.cluster.configurations;
         const report = {
           understood: clusterSummary(configuration, first),
-          consequences: simulatedOutcomes(configuration, first, findings),
+          manager: configuration.cib === undefined ? 'heartbeat' : 'Pacemaker',
+          consequences: failureOutcomes(configuration, first, findings),
           election: electionOutcomes(opened.cluster),
           findings,
           firstRun,

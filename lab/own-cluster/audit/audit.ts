@@ -1,9 +1,10 @@
 import type { OwnCluster } from '../cluster.ts';
 import { sharedName } from '../formats/drbd-includes.ts';
 import type { Answers } from './ask/answers.ts';
-import { missingParts, skippedFiles, unparsedParts } from './coverage.ts';
+import { missingParts, unparsedParts } from './coverage.ts';
 import { differentSecrets, missingCopies, serversDiffer } from './servers-differ.ts';
-import { earlyAcknowledgement, bypassesDrbd, oneReplica, outsideMounts } from './durability.ts';
+import { brokenChains } from './data/broken-chains.ts';
+import { earlyAcknowledgement, oneReplica } from './durability.ts';
 import {
   fenceDelayTooLong,
   fenceRace,
@@ -30,6 +31,7 @@ import {
 } from './replication.ts';
 import { neverPromoted, promotedTwice, runsTwice, twoPrimaries, withoutNotify } from './storage.ts';
 import { failsBack, noTakeover, notRestarted, notMonitored } from './takeover.ts';
+import { unusedParts } from './unused-files.ts';
 import { unknownOption } from './known-options.ts';
 import { auditElection } from './vrrp/audit-election.ts';
 
@@ -39,7 +41,7 @@ const rules: readonly Rule[] = [
   ...[watchdogWithoutSbd, sbdWithoutMajority, watchdogShorterThanQdeviceTimeout],
   ...[unknownNode, ignoredFile, votes, ignoresQuorum, oneLink, clientLinkNotMonitored],
   ...[twoPrimaries, promotedTwice, staleDataProtection, handlerOfOtherVersion, needsDrbd9, riskyOptions],
-  ...[earlyAcknowledgement, bypassesDrbd, oneReplica, outsideMounts, hangingHandler],
+  ...[earlyAcknowledgement, brokenChains, oneReplica, hangingHandler],
   ...[neverPromoted, withoutNotify, runsTwice, notTiedToData, addressElsewhere],
   ...[noTakeover, failsBack, notRestarted, notMonitored],
   ...[waitsForLease, stateStaysBehind, serverScope, addressBeforeExport],
@@ -76,7 +78,7 @@ export function audit(cluster: OwnCluster, answers: readonly Answers[] = []): Au
     ...missingCopies(cluster),
     ...differentSecrets(cluster, ofElection),
     ...ofElection,
-    ...skippedFiles(cluster),
+    ...unusedParts(cluster),
   ]
     .filter(isNew)
     .sort((a, b) => severities.indexOf(a.severity) - severities.indexOf(b.severity));

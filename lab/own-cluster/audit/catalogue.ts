@@ -104,6 +104,10 @@ const entries = {
     finds: 'data bypasses DRBD or is outside the cluster-managed mounts, or DRBD runs on one server only',
     source: 'drbd.conf(5), disk; Pacemaker Explained, clone-max',
   },
+  'wrong-device': {
+    finds: 'a mount or LUN uses a volume group or DRBD device that the cluster does not activate for it',
+    source: 'the agents Filesystem, LVM-activate and ocf:linbit:drbd',
+  },
   'stale-takeover': {
     finds: 'DRBD has neither a fencing policy nor quorum',
     scenario: 'stale-standby',
@@ -225,6 +229,7 @@ const entries = {
   placeholder: { finds: 'a value that was never filled in; the exit code is 2' },
   'not-read': { finds: 'files and commands that lab did not use' },
   'unused-accept': { finds: 'an entry of accept in lab.yaml that matches no finding' },
+  'taken-on-trust': { finds: 'something that the result depends on, and that the files cannot show' },
   'stand-in': { finds: 'a part of the cluster that the twin replaces' },
   'no-twin': { finds: 'something prevents lab from building a twin' },
 } satisfies Record<string, Entry>;

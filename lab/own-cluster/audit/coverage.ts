@@ -1,14 +1,15 @@
 import type { OwnCluster } from '../cluster.ts';
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
 import { include } from '../formats/keepalived.ts';
-import { collectHint, othersInWords } from '../input/collect.ts';
+import { collectHint } from '../input/collect.ts';
 import { exportsOf, kindOf, managerOf, resourcesOf } from '../resources.ts';
 import { firstLineOf, valueOf, type Line } from '../source.ts';
-import { counted, listed } from '../../util/counted.ts';
+import { listed } from '../../util/counted.ts';
 import { asSentence } from '../../util/sentence.ts';
 import { isWitness } from '../nodes.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';
-import { deviceOf, isDrbdDevice, drbdResourceName, selfReplicating } from './needs.ts';
+import { deviceOf, isDrbdDevice, drbdResourceName } from './data/devices.ts';
+import { selfReplicating } from './data/keeps-data.ts';
 import { groupBy } from '../../util/group-by.ts';
 
 const addFilesRemedy = `Add the missing files; ${collectHint}.`;
@@ -125,16 +126,3 @@ export const missingParts: Rule = (configuration, { simulations }, cluster) => {
   ];
   return gaps.flatMap((each) => (each === false ? [] : notChecked(each, each.remedy)));
 };
-
-export function skippedFiles(cluster: OwnCluster): AuditFinding[] {
-  const { skipped, others } = cluster;
-  const text = `lab did not use ${counted(others.length, 'file')}: ${listed(othersInWords(cluster), 8)}`;
-  return [...skipped, ...others.slice(0, 1).map(({ file }) => ({ text, at: { file, line: 1 } }))].map(
-    (each) =>
-      finding('not-read', 'note', each.at, {
-        message: `${each.text}.`,
-        consequence: 'Anything that lab skips is neither audited nor copied to the twin.',
-        remedy: 'If it matters, see docs/own-clusters.md for the files that lab reads.',
-      }),
-  );
-}

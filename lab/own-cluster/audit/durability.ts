@@ -1,18 +1,9 @@
 import type { Configuration } from '../cluster.ts';
 import type { Host } from '../formats/drbd.ts';
 import { membersOn, clusterMembersOf } from '../nodes.ts';
-import {
-  drbdResourceOf,
-  writableExports,
-  isBelow,
-  metaOf,
-  resourcesOf,
-  isInNoClone,
-  paramsOf,
-} from '../resources.ts';
+import { drbdResourceOf, writableExports, metaOf, resourcesOf } from '../resources.ts';
 import { optionOf, valueOf } from '../source.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
-import { deviceOf, isUnknownStorage } from './needs.ts';
 import { drbdOptionLists } from './replication.ts';
 
 const areClusterNodes = (configuration: Configuration, hosts: readonly Host[]): boolean =>
@@ -59,21 +50,6 @@ export const earlyAcknowledgement: Rule = (configuration) => [
   }),
 ];
 
-export function bypassesDrbd(configuration: Configuration): AuditFinding[] {
-  return resourcesOf(configuration, 'filesystem', 'lun').flatMap((resource) => {
-    const device = deviceOf(resource) ?? 'none';
-    const owner = configuration.drbd?.resources.find(({ hosts }) =>
-      hosts.some(({ volumes }) => volumes.some(({ disk }) => disk === device)),
-    );
-    if (owner === undefined || !device.startsWith('/dev/')) return [];
-    return finding('not-replicated', 'serious', resource.at, {
-      message: `${resource.id} uses ${device}, which is the backing disk of the DRBD resource ${owner.name}.`,
-      consequence: 'It cannot start while DRBD holds that disk. If it does start, nothing is replicated.',
-      remedy: `Use the DRBD device of ${owner.name}.`,
-    });
-  });
-}
-
 export function oneReplica(configuration: Configuration): AuditFinding[] {
   return resourcesOf(configuration, 'drbd').flatMap((disk) => {
     const cloneMax = metaOf(configuration, disk, 'clone-max');
@@ -86,29 +62,4 @@ export function oneReplica(configuration: Configuration): AuditFinding[] {
       remedy: `Set clone-max=${hosts.length}.`,
     });
   });
-}
-
-/** Finds data outside the cluster's mounts. This is only a warning, because the files do not show symbolic links or fstab mounts. */
-export function outsideMounts(configuration: Configuration): AuditFinding[] {
-  const all = resourcesOf(configuration);
-  const mounts = paramsOf(configuration, 'filesystem', 'directory').map(({ value }) => value);
-  if (mounts.length === 0 || all.some(isUnknownStorage) || configuration.cib?.isPartial === true) return [];
-  const shared = [...mounts, ...all.flatMap(({ params }) => valueOf(params, 'link') ?? [])];
-  const folders = [
-    ...writableExports(configuration).map(({ directory, at }) => ({ value: directory, at })),
-    ...resourcesOf(configuration, 'mariadb', 'postgresql')
-      .filter(isInNoClone)
-      .flatMap(({ params }) => optionOf(params, 'datadir', 'pgdata') ?? []),
-  ];
-  // The NFSv4 root may be a parent directory of the mounts, so a path above a mount is accepted too.
-  const moves = (path: string): boolean => shared.some((each) => isBelow(path, each) || isBelow(each, path));
-  return folders
-    .filter(({ value }) => value.startsWith('/') && !moves(value))
-    .map(({ value, at }) =>
-      finding('not-replicated', 'warning', at, {
-        message: `${value} is not on any file system that the cluster mounts.`,
-        consequence: 'Unless it is a symlink into one, its data does not fail over.',
-        remedy: `Move it below ${mounts[0] ?? ''}.`,
-      }),
-    );
 }

@@ -11,6 +11,7 @@ import {
   defaultWatchdogSeconds,
   watchdogPropertyOf,
 } from '../fencing.ts';
+import { fenceOutcomeOf } from '../fence-outcome.ts';
 import { propertyOf } from '../formats/cib-pairs.ts';
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
 import { hasPlaceholder } from '../input/placeholders.ts';
@@ -19,27 +20,9 @@ import { kindOf, managerOf, metaOf, resourcesOf } from '../resources.ts';
 import { isOff, isOn, optionOf, secondsOf, valueOf, type Place } from '../source.ts';
 import { isOlderThan, versionOf } from '../versions.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
-import { deviceOf, mayKeepData } from './needs.ts';
-import { quorumOf } from './replication.ts';
-
-/** Returns how severe a split brain would be for this cluster, and its consequence. */
-function splitBrainOf(configuration: Configuration): Pick<AuditFinding, 'severity' | 'consequence'> {
-  const { resources: replicated = [] } = configuration.drbd ?? {};
-  const all = resourcesOf(configuration).filter((each) => kindOf(each) !== 'fence');
-  const hasQuorum = replicated.every(({ options, hosts }) => {
-    const quorum = quorumOf(options)?.value ?? '';
-    return ['majority', 'all'].includes(quorum) || Number(quorum) > hosts.length / 2;
-  });
-  const losesWrites = replicated.length > 0 ? !hasQuorum : all.length === 0 || all.some(mayKeepData);
-  const whySafe =
-    replicated.length > 0
-      ? "DRBD's quorum protects the data on DRBD, but no other data"
-      : 'As far as lab can tell, no resource of the cluster stores data';
-  const outcome = losesWrites
-    ? 'become active, and the writes to one of them are lost'
-    : `can hold the address. ${whySafe}`;
-  return { severity: seriousIf(losesWrites), consequence: `When the servers lose contact, both ${outcome}.` };
-}
+import { deviceOf } from './data/devices.ts';
+import { keepsData } from './data/keeps-data.ts';
+import { splitBrainOf } from './split-brain.ts';
 
 /** Returns the nodes that no other node can fence. */
 export function unfenceable(configuration: Configuration): string[] {
@@ -103,11 +86,19 @@ export const noFencing: Rule = (configuration, { simulations }) => {
       consequence: 'If this is the whole configuration, Pacemaker starts no resource.',
       remedy,
     });
+  const outcomes = unfenceableNodes.map((node) => fenceOutcomeOf(configuration, node));
+  const [outcome] = outcomes;
+  if (outcome?.kind === 'pretended' && outcomes.every(({ kind }) => kind === 'pretended')) {
+    const { id, type, at: place } = outcome.device;
+    const message = `${id} (${type}) reports success without switching a server off, so Pacemaker takes over without real fencing.`;
+    return splitBrainFinding(place, message, realDeviceRemedy);
+  }
   if (unfenceableNodes.length > 0)
     return cannotFenceFinding({
       message: noDeviceMessage,
-      consequence:
-        'If such a server fails, the others keep waiting for it to be fenced, and nothing takes over.',
+      consequence: outcomes.some(({ kind }) => kind === 'impossible')
+        ? 'If such a server fails, the others keep waiting for it to be fenced, and nothing takes over.'
+        : 'If such a server hangs or loses power, either nothing takes over, or the takeover has no real fencing.',
       remedy: `${realDeviceRemedy} Location constraints must allow the device on the server that has to use it.${fencingLevelsOf(configuration, unfenceableNodes[0] ?? '').length > 0 ? ' The device must also be in a fencing level whose devices all work.' : ''}`,
       about: unfenceableNodes,
     });
@@ -165,9 +156,10 @@ export const skipsFencing: Rule = (configuration) =>
     .filter(() => usesFencing(configuration))
     .map(({ name, value, at }) =>
       finding('no-fencing', 'warning', at, {
-        message: `With ${name}=${value}, Pacemaker can use the data before a missing server is fenced.`,
-        consequence:
-          'If that server is still running, both servers write to the data, unless DRBD or the disk prevents it.',
+        message: `With ${name}=${value}, Pacemaker can start resources before a missing server is fenced.`,
+        consequence: resourcesOf(configuration).some((each) => keepsData(each) === 'yes')
+          ? 'If that server is still running, both servers write to the data, unless DRBD or the disk prevents it.'
+          : 'If that server is still running, both servers run the service.',
         remedy: `Remove ${name}.`,
       }),
     );

@@ -28,6 +28,8 @@ export interface AuditFinding extends Place {
   about?: string[];
   /** The remedy as arguments of `--set` for the twin, the most important one first. This is not printed. */
   set?: string[];
+  /** All the files that a `not-read` note is about. */
+  files?: string[];
   /** The reason for which lab.yaml accepts the finding. An accepted finding does not affect the exit code. */
   accepted?: string;
 }

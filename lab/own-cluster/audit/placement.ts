@@ -5,7 +5,8 @@ import { listed } from '../../util/counted.ts';
 import type { Answers } from './ask/answers.ts';
 import { activationsIn, startWithoutPacemaker, type Activation } from './ask/transition.ts';
 import { finding, seriousIf, type Rule } from './finding.ts';
-import { isUnknownStorage, storageNeedsOf, agentsWithoutData } from './needs.ts';
+import { agentsWithoutData, containerVolumesOf, isUnknownStorage } from './data/keeps-data.ts';
+import { storageNeedsOf } from './data/needs.ts';
 import { groupBy } from '../../util/group-by.ts';
 
 /** Returns the ways in which the whole cluster may start. Each lists which resource starts on which node, and what it waits for. */
@@ -84,6 +85,7 @@ export const unknownDataLocation: Rule = (configuration, toolResults) => {
     !isInPlainClone(each) &&
     !isPromotable(each) &&
     !agentsWithoutData.test(each.type) &&
+    containerVolumesOf(each)?.length !== 0 &&
     ['other', ...serviceKinds].includes(kindOf(each)) &&
     // If the cluster mounts file systems, exports are left to the finding not-replicated.
     (kindOf(each) !== 'export' || mounts.length === 0);

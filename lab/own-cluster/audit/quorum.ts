@@ -1,4 +1,5 @@
 import type { Configuration, Resource } from '../cluster.ts';
+import { fenceOutcomeOf } from '../fence-outcome.ts';
 import { isFencingOff } from '../fencing.ts';
 import { sectionsOf, type Section } from '../formats/corosync.ts';
 import { corosyncOf, nodeLists } from '../nodes.ts';
@@ -53,7 +54,7 @@ export const votes: Rule = (configuration) => {
       finding('votes', 'serious', twoNode.at, {
         message: `two_node is on, but there are ${total} votes.`,
         consequence:
-          'A node that is cut off keeps quorum, and can fence the majority or write at the same time.',
+          'A node that is cut off keeps quorum, and can fence the majority or run the service at the same time.',
         remedy: 'Remove two_node.',
         isNotReproducedByTwin: true,
       }),
@@ -72,7 +73,7 @@ export const votes: Rule = (configuration) => {
       finding('votes', seriousIf(!isQuorumIgnored), at, {
         message: `The cluster has two votes, and ${tieBreaker === undefined ? 'two_node is off' : 'auto_tie_breaker prefers one node'}.`,
         consequence: isQuorumIgnored
-          ? 'It relies on no-quorum-policy=ignore, so a server that boots alone starts the service, even with old data unless DRBD prevents it.'
+          ? bootsAloneConsequence(configuration)
           : `When ${tieBreaker === undefined ? 'one server' : 'that node'} fails, the other loses quorum and stops the service.`,
         remedy: `${tieBreaker === undefined ? 'Set' : 'Replace it with'} two_node: 1 in quorum, or add a quorum device.`,
         set: ['two_node=1', ...(tieBreaker === undefined ? [] : ['auto_tie_breaker=0'])],
@@ -80,6 +81,12 @@ export const votes: Rule = (configuration) => {
     );
   return found;
 };
+
+function bootsAloneConsequence(configuration: Configuration): string {
+  if (resourcesOf(configuration, 'drbd').length === 0)
+    return 'It relies on no-quorum-policy=ignore, so a server that boots alone starts the service.';
+  return 'It relies on no-quorum-policy=ignore, so a server that boots alone starts the service, even with old data unless DRBD prevents it.';
+}
 
 /**
  * Finds an unnecessary no-quorum-policy=ignore. Skips two-vote clusters without two_node: with heartbeat or Corosync 1 they need
@@ -92,7 +99,9 @@ export const ignoresQuorum: Rule = (configuration) => {
   if (policy?.value !== 'ignore' || (total <= 2 && voteCount?.twoNode === undefined)) return [];
   return finding('ignores-quorum', 'warning', policy.at, {
     message: `Pacemaker ignores quorum, although ${total > 2 ? `there are ${total} votes` : 'two_node already keeps a single server quorate'}.`,
-    consequence: 'A server that is cut off, or boots alone, fences the others and starts the service.',
+    consequence: isFencingOff(configuration)
+      ? 'A server that is cut off, or boots alone, starts the service too.'
+      : 'A server that is cut off, or boots alone, fences the others and starts the service.',
     remedy: 'Remove no-quorum-policy=ignore.',
     set: ['property.no-quorum-policy=stop'],
   });
@@ -126,13 +135,17 @@ export const oneLink: Rule = (configuration) => {
   const isFenced =
     managerOf(configuration) === 'heartbeat'
       ? optionOf(haCf, 'stonith', 'stonith_host') !== undefined && unfenceable(configuration).length === 0
-      : !isFencingOff(configuration);
+      : !isFencingOff(configuration) && !pretendsToFence(configuration);
   return finding('one-link', isFenced ? 'note' : 'warning', link.at, {
     message: 'The servers exchange heartbeats over only one link.',
     consequence: `Unless it is a bond, a single cable or switch failure ${isFenced ? 'gets a healthy server fenced' : 'causes a split brain'}.`,
     remedy: secondLinkRemedy(configuration),
   });
 };
+
+function pretendsToFence(configuration: Configuration): boolean {
+  return unfenceable(configuration).some((node) => fenceOutcomeOf(configuration, node).kind === 'pretended');
+}
 
 function secondLinkRemedy({ corosync, cib }: Configuration): string {
   if (corosync !== undefined) return 'Add ring1_addr on another network.';

@@ -5,7 +5,6 @@ import {
   kindOf,
   managerOf,
   metaOf,
-  minorOf,
   outermostOf,
   resourcesOf,
 } from '../resources.ts';
@@ -13,16 +12,13 @@ import { isOn, optionOf, placeText, valueOf } from '../source.ts';
 import { possibleDrbdVersions } from '../versions.ts';
 import type { Activation } from './ask/transition.ts';
 import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
-import { deviceOf, isDrbdDevice, storageNeedsOf, drbdResourceName } from './needs.ts';
+import { traceDevice } from './data/chain.ts';
+import { deviceOf } from './data/devices.ts';
 import { drbdOptionLists } from './replication.ts';
 import type { Configuration, Resource } from '../cluster.ts';
 import type { Answers } from './ask/answers.ts';
 
 export const clusterFileSystems = ['gfs', 'gfs2', 'ocfs2'];
-
-/** Returns the storage that a resource depends on. Each of its dependencies lists in `anyOf` the resources that can satisfy it. */
-const storageBelow = (needs: ReturnType<typeof storageNeedsOf>, resource: Resource): Resource[] =>
-  (needs.get(resource) ?? []).flatMap(({ anyOf }) => anyOf);
 
 export const twoPrimaries: Rule = (configuration) =>
   drbdOptionLists(configuration).flatMap((options, n) => {
@@ -30,18 +26,13 @@ export const twoPrimaries: Rule = (configuration) =>
     if (allowed === undefined || !isOn(allowed.value)) return [];
     // If the files define no DRBD resource, `name` is undefined, and `options` is the section `common`, which applies to every device.
     const name = configuration.drbd?.resources[n]?.name;
-    const needs = storageNeedsOf(configuration);
-    // A file system may be on the DRBD device directly, or through an LVM volume group (the kind `volumes`).
+    // A file system may be on the DRBD device directly, or through a volume group.
     const isOnThisDevice = (mount: Resource): boolean => {
-      if (minorOf(configuration, deviceOf(mount)) !== undefined)
-        return name === undefined || drbdResourceName(configuration, deviceOf(mount)) === name;
-      const layers = storageBelow(needs, mount).flatMap((one) =>
-        kindOf(one) === 'volumes' ? [one, ...storageBelow(needs, one)] : one,
-      );
-      return layers.some(
-        (one) =>
-          kindOf(one) === 'drbd' && (name === undefined || valueOf(one.params, 'drbd_resource') === name),
-      );
+      const { end, user } = traceDevice(configuration, mount) ?? {};
+      if (user !== mount) return false;
+      if (end?.kind === 'drbd') return name === undefined || end.name === name;
+      const disks = end?.kind === 'hidden-disks' ? end.disks : [];
+      return disks.some(({ params }) => name === undefined || valueOf(params, 'drbd_resource') === name);
     };
     const mounts = resourcesOf(configuration, 'filesystem').filter(isOnThisDevice);
     const typeOf = ({ params }: Resource): string => valueOf(params, 'fstype') ?? 'auto';
@@ -60,13 +51,13 @@ export const twoPrimaries: Rule = (configuration) =>
 
 export function neverPromoted(configuration: Configuration): AuditFinding[] {
   const disks = resourcesOf(configuration, 'drbd');
-  const needs = storageNeedsOf(configuration);
   const versions = possibleDrbdVersions(configuration);
   // A cluster with heartbeat is assumed to run DRBD 8.
   const isSurely84 = !versions.includes('9') || managerOf(configuration) === 'heartbeat';
-  const unpromoted = resourcesOf(configuration).filter(
-    (each) => isDrbdDevice(deviceOf(each)) && !storageBelow(needs, each).some((one) => disks.includes(one)),
-  );
+  const unpromoted = resourcesOf(configuration).filter((each) => {
+    const { end, user } = traceDevice(configuration, each) ?? {};
+    return user === each && end?.kind === 'drbd' && end.promoters.length === 0;
+  });
   const isCibComplete = configuration.cib?.isPartial !== true;
   const isPromotedAtBoot = drbdOptionLists(configuration).some(
     (each) => valueOf(each, 'become-primary-on') === 'both',

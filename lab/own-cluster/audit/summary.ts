@@ -1,14 +1,12 @@
 import type { Answers } from './ask/answers.ts';
 import type { Activation } from './ask/transition.ts';
 import { unfenceable } from './fencing.ts';
-import { keepsFromStarting, type AuditFinding } from './finding.ts';
-import { words } from './known-options.ts';
-import { isDrbdDevice } from './needs.ts';
+import { chainText, mainChainsOf } from './data/chain-text.ts';
+import { isDrbdDevice } from './data/devices.ts';
 import { linksOf, votesOf } from './quorum.ts';
 import { quorumOf } from './replication.ts';
-import { outcomeOf } from './takeover.ts';
 import type { Configuration, Resource } from '../cluster.ts';
-import { isFencingOff, sbdOf, watchdogPropertyOf } from '../fencing.ts';
+import { isFencingOff, sbdOf } from '../fencing.ts';
 import { unicastServers } from '../formats/keepalived.ts';
 import { maskPlaceholders } from '../input/placeholders.ts';
 import { clusterMembersOf, nodeLists, ringAddresses } from '../nodes.ts';
@@ -16,17 +14,11 @@ import { isInPlainClone, kindOf, managerOf, movingWith, resourcesOf } from '../r
 import { valueOf } from '../source.ts';
 import { counted, listed } from '../../util/counted.ts';
 import { possibleStarts } from './placement.ts';
-import { groupBy } from '../../util/group-by.ts';
 
 export type Row = readonly [label: string, text: string];
 
 const unknown = 'unknown';
-const maskRow = ([label, text]: Row): Row => [maskPlaceholders(label), maskPlaceholders(text)];
-const idsOf = (resources: readonly Resource[]): string =>
-  listed(
-    resources.map(({ id }) => id),
-    6,
-  );
+export const maskRow = ([label, text]: Row): Row => [maskPlaceholders(label), maskPlaceholders(text)];
 
 /** Returns a summary of the cluster as lab has understood it, so that the user can check it. */
 export function clusterSummary(configuration: Configuration, { simulations }: Answers): Row[] {
@@ -49,6 +41,7 @@ export function clusterSummary(configuration: Configuration, { simulations }: An
     ['fencing', fencingText(configuration)],
     ...replicationTexts(configuration).map((text): Row => ['replication', text]),
     ...serviceTexts(configuration, start).map((text): Row => ['service', text]),
+    ...truncate(mainChainsOf(configuration).map(chainText)).map((text): Row => ['data', text]),
   ];
   return rows.map(maskRow);
 }
@@ -131,46 +124,4 @@ function serviceTexts(configuration: Configuration, start: readonly Activation[]
 
 function truncate(texts: readonly string[]): string[] {
   return texts.length <= 8 ? [...texts] : [...texts.slice(0, 7), `and ${texts.length - 7} more`];
-}
-
-/** Returns what Pacemaker's scheduler would do after each failure, assuming that quorum, fencing and the agents work. */
-export function simulatedOutcomes(
-  configuration: Configuration,
-  { simulations }: Answers,
-  findings: readonly AuditFinding[],
-): Row[] {
-  // Show nothing if the real cluster would not start, e.g. without a fence device. (The simulation adds a dummy device.)
-  const lacksDevice =
-    resourcesOf(configuration, 'fence').length === 0 && watchdogPropertyOf(configuration) === undefined;
-  if ((lacksDevice && !isFencingOff(configuration)) || findings.some(keepsFromStarting)) return [];
-  const idsThatMayChangeOutcome = words(`
-    votes sbd-without-majority watchdog-before-vote fence-delay-eats-timeout quorum-of-two policy-without-handler without-notify
-    no-fencing not-tied-to-data not-replicated rejected`);
-  const serious = findings.flatMap(({ id, severity }) => (severity === 'serious' ? id : []));
-  const foundIds = [...new Set(serious)].filter((id) => idsThatMayChangeOutcome.includes(id));
-  const rows = [
-    ...(simulations?.byNode ?? []).map((each): Row => {
-      const { moved, down, back } = outcomeOf(each);
-      const parts = [
-        each.isFenced ? 'it is fenced' : 'it is not fenced',
-        ...[...groupBy(moved, ({ node }) => node)].map(
-          ([node, taken]) => `${node} takes over ${idsOf(taken.map(({ resource }) => resource))}`,
-        ),
-        ...(down.length > 0 ? [`no node takes over ${idsOf(down)}`] : []),
-        ...(moved.length + down.length === 0 ? ['nothing has to move'] : []),
-        ...(moved.length === 0
-          ? []
-          : [`${back.length > 0 ? `it takes ${idsOf(back)} back` : 'nothing moves'} when it returns`]),
-      ];
-      return [each.node, parts.join('; ')];
-    }),
-    // ask-scheduler.py fails only the first eight services one at a time. The other results may affect each other, so omit them.
-    ...(simulations?.failures ?? []).slice(0, 8).map(({ resource, from, to }): Row => {
-      if (to === undefined) return [resource.id, 'it stays down'];
-      return [resource.id, to === from ? 'it is restarted on the same node' : 'it moves to another node'];
-    }),
-  ].map(maskRow);
-  return rows.length === 0 || foundIds.length === 0
-    ? rows
-    : [...rows, ['but', `some findings may change the outcome; see ${foundIds.join(', ')}`]];
 }

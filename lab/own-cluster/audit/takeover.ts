@@ -3,7 +3,6 @@ import { bans } from '../fencing.ts';
 import { wordsOf } from '../formats/heartbeat.ts';
 import { clusterMembersOf } from '../nodes.ts';
 import {
-  isInPlainClone,
   isPromotable,
   kindOf,
   locationsOf,
@@ -11,6 +10,7 @@ import {
   membersOf,
   metaOf,
   monitorsOf,
+  movingWith,
   outermostOf,
   resourcesOf,
   serviceKinds,
@@ -19,40 +19,13 @@ import { isOff, isOn, optionOf, valueOf, wordPattern, linesOf, type Line } from 
 import { attribute, descendantsOf, type Element } from '../tools/element.ts';
 import { listed } from '../../util/counted.ts';
 import { servicesOf, type Simulation } from './ask/answers.ts';
-import type { Activation } from './ask/transition.ts';
+import { canFailOver, outcomeOf, resourcesIn } from './ask/outcome.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';
 import { missingConstraintSeverity } from './placement.ts';
 import { neverPromoted } from './storage.ts';
 
-/** Returns false for resources that never fail over: clones, fence devices, and those promoted on both servers. */
-const canFailOver = (resource: Resource): boolean =>
-  !isInPlainClone(resource) &&
-  kindOf(resource) !== 'fence' &&
-  !resource.parents.some(({ meta }) => Number(valueOf(meta, 'promoted-max', 'master-max')) > 1);
-const resourcesIn = (activations: readonly Activation[]): Resource[] =>
-  [...new Set(activations.map(({ resource }) => resource))].filter(canFailOver);
-
-/** Returns what happens to the failed node's resources: which ones are taken over, which stay down, and which later move back. */
-export function outcomeOf({ node, start, afterFailure, comeback }: Simulation): {
-  moved: Activation[];
-  down: Resource[];
-  back: Resource[];
-} {
-  const onFailedNode = resourcesIn(start.filter((each) => each.node === node));
-  const runningElsewhere = new Set(
-    resourcesIn([...start.filter((each) => each.node !== node), ...afterFailure]),
-  );
-  const moved = afterFailure.filter(({ resource }) => onFailedNode.includes(resource));
-  const startedOnReturn = comeback.filter((each) => each.node === node);
-  return {
-    moved,
-    down: onFailedNode.filter((each) => !runningElsewhere.has(each)),
-    back: resourcesIn(startedOnReturn).filter((each) => moved.some(({ resource }) => resource === each)),
-  };
-}
-
 export const noTakeover: Rule = (configuration, toolResults) => {
-  const { byNode: simulations = [] } = toolResults.simulations ?? {};
+  const { byNode: simulations = [], otherPlacements = [] } = toolResults.simulations ?? {};
   if (simulations.length === 0) return [];
   if (neverPromoted(configuration).some(({ severity }) => severity === 'serious')) return [];
   const all = resourcesOf(configuration).filter(canFailOver);
@@ -70,7 +43,7 @@ export const noTakeover: Rule = (configuration, toolResults) => {
     );
   const problems: { down: Resource[]; when: string; isMild?: boolean; failed?: string }[] = [
     { down: all.filter((each) => !started.has(each)), when: 'Pacemaker never starts' },
-    ...simulations.map((each) => ({
+    ...[...simulations, ...otherPlacements].map((each) => ({
       down: outcomeOf(each).down,
       when: `If ${each.node} fails, no other node starts`,
       failed: each.node,
@@ -219,24 +192,37 @@ export const failsBack: Rule = (configuration, { simulations }) => {
       remedy: 'Set auto_failback off.',
       set: ['autoFailback=off'],
     });
-  const outcomes = (simulations?.byNode ?? [])
+  const outcomes = [...(simulations?.byNode ?? []), ...(simulations?.otherPlacements ?? [])]
     .map((each) => ({ node: each.node, ...outcomeOf(each) }))
     .filter(({ down }) => down.length === 0);
-  const [resource] = outcomes.flatMap(({ back }) => back);
-  if (resource === undefined) return [];
-  const nodes = outcomes.flatMap(({ node, back }) => (back.includes(resource) ? node : []));
-  return finding('fails-back', 'warning', resource.at, {
-    message: `${outermostOf(resource).id} moves back when ${nodes.join(' or ')} returns.`,
-    consequence,
-    remedy:
-      'Set a resource-stickiness above its location scores, and clear any constraints left by a manual move.',
-    set: stickinessSetting(configuration, resource),
+  const moving = outcomes.flatMap(({ back, attracted }) => [...back, ...attracted]);
+  const isFirstOfService = (resource: Resource): boolean =>
+    moving.find((each) => movingWith(configuration, resource).includes(each)) === resource;
+  return [...new Set(moving)].filter(isFirstOfService).map((resource) => {
+    const movesBack = outcomes.some(({ back }) => back.includes(resource));
+    const causes = outcomes.filter(({ back, attracted }) =>
+      (movesBack ? back : attracted).includes(resource),
+    );
+    const nodes = [...new Set(causes.map(({ node }) => node))].join(' or ');
+    const { id } = outermostOf(resource);
+    return finding('fails-back', 'warning', resource.at, {
+      message: movesBack
+        ? `${id} moves back when ${nodes} returns.`
+        : `${id} moves to ${nodes} when that node returns.`,
+      consequence: movesBack ? consequence : 'Its clients stall at an unplanned moment.',
+      remedy:
+        'Set a resource-stickiness above its location and colocation scores, and clear any constraints left by a manual move.',
+      set: stickinessSetting(configuration, resource),
+    });
   });
 };
 
-/** Returns the `--set` argument that raises resource-stickiness above the sum of all location scores. */
+/** Returns the `--set` argument that raises resource-stickiness above the sum of all scores that could move it. */
 function stickinessSetting(configuration: Configuration, resource: Resource): string[] {
-  const scores = locationsOf(configuration)
+  const keptApart = descendantsOf(configuration.cib?.configuration, 'rsc_colocation').filter((each) =>
+    /^-\d/.test(attribute(each, 'score')),
+  );
+  const scores = [...locationsOf(configuration), ...keptApart]
     .flatMap((each) => [each, ...each.children])
     .map((each) => Math.abs(Number(attribute(each, 'score').replace(/^\+?INFINITY/, '1e6'))) || 0);
   const score = scores.reduce((sum, each) => sum + each, 100);

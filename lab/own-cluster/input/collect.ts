@@ -85,7 +85,8 @@ export async function collect(path: string): Promise<Collected> {
       const notText =
         link === undefined ? 'not a text file' : `a link to ${link}, which is not among the files`;
       const what = isText ? 'empty' : notText;
-      if (!isReport)
+      if (isReport) collected.others.push({ file, content: what });
+      else
         collected.unread.push(
           unreadable(at, `${posix.basename(file)} is ${what}`, 'copy the file itself from the server'),
         );
@@ -158,7 +159,7 @@ function sourcesIn(
   });
 }
 
-export function othersInWords({ others }: Pick<Collected, 'others'>): string[] {
+function othersInWords({ others }: Pick<Collected, 'others'>): string[] {
   return others.map(({ file, content }) => (content === '' ? file : `${file} (${content})`));
 }
 

@@ -371,7 +371,9 @@ describe('the audit', function () {
 
     it('reports a stand-in for a script only if it is not among the files', async () => {
       const about = async (files: Files) =>
-        (await findingsOf(files)).filter(({ message }) => message.startsWith('backup'));
+        (await findingsOf(files)).filter(
+          ({ id, message }) => id === 'stand-in' && message.startsWith('backup'),
+        );
       const [found] = await about(heartbeat);
       expect(found).to.include({ id: 'stand-in', file: 'haresources' });
       expect(found).to.have.all.keys('id', 'severity', 'file', 'line', 'message', 'consequence', 'remedy');

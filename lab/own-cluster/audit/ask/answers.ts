@@ -1,10 +1,14 @@
 import { z } from 'zod';
 import type { Configuration, Resource } from '../../cluster.ts';
 import type { Tools } from '../../tools/sandbox.ts';
+import { bans } from '../../fencing.ts';
+import { attribute } from '../../tools/element.ts';
 import type { Cib } from '../../formats/cib.ts';
 import {
   isPromotable,
   kindOf,
+  locationsOf,
+  membersOf,
   monitorsOf,
   movingWith,
   resourcesOf,
@@ -12,6 +16,7 @@ import {
   isInNoClone,
 } from '../../resources.ts';
 import { simulationCaveat, replicaNodesOf, nodesToSimulate, cibForSimulation } from './simulation-input.ts';
+import { resourcesIn, resourcesOn } from './outcome.ts';
 import { Transition, activationsIn, type Activation } from './transition.ts';
 
 /** What Pacemaker and Corosync report when they are run on a configuration in the sandbox. */
@@ -51,6 +56,8 @@ export interface Simulation {
 
 export interface Simulations {
   byNode: Simulation[];
+  /** Additional simulations, in which a node runs the services that it does not run in `byNode`. */
+  otherPlacements: Simulation[];
   /** Additional simulated starts, in which different DRBD resources have their current data on different nodes. */
   startsWithDisksOnDifferentNodes: Activation[][];
   /** One simulated resource failure for each monitored service: where the resource ran, and where it is restarted, if at all. */
@@ -103,14 +110,27 @@ async function simulate(configuration: Configuration, cib: Cib, tools: Tools): P
   ];
   const { error, answers } = Answer.parse(await tools('ask-scheduler.py', { nodes, questions }));
   const activations = (transition: Transition): Activation[] => activationsIn(configuration, transition);
-  const byNode = answers.slice(0, nodes.length).map(({ start, loss, comeback }, n) => ({
-    node: nodes[n] ?? '',
-    hasData: hasData(nodes[n] ?? ''),
+  const simulationOf = (node: string, { start, loss, comeback }: (typeof answers)[number]): Simulation => ({
+    node,
+    hasData: hasData(node),
     start: activations(start),
     afterFailure: activations(loss),
     isFenced: loss.some(({ operation }) => operation === 'stonith'),
     comeback: comeback.flatMap(activations),
-  }));
+  });
+  const byNode = answers.slice(0, nodes.length).map((answer, n) => simulationOf(nodes[n] ?? '', answer));
+  const otherPlacements = await placeOtherServices(configuration, byNode, async (placements) => {
+    const further = placements.map(({ node, pinned }) => {
+      const primaries = new Map(disks.map((disk, n) => [disk, replicas[n]?.find((each) => each !== node)]));
+      return {
+        node,
+        configuration: cibForSimulation(configuration, cib, nodes, node, primaries, pinned),
+        failures: [],
+      };
+    });
+    const reply = Answer.parse(await tools('ask-scheduler.py', { nodes, questions: further }));
+    return reply.answers.map((answer, n) => simulationOf(further[n]?.node ?? '', answer));
+  });
   const failures = monitored.flatMap(({ resource }) => {
     const restarts = activations(answers[firstDataNodeIndex]?.failures[resource.id] ?? []);
     const nodeIn = (among: readonly Activation[] = []): string | undefined =>
@@ -120,6 +140,7 @@ async function simulate(configuration: Configuration, cib: Cib, tools: Tools): P
   });
   return {
     byNode,
+    otherPlacements,
     startsWithDisksOnDifferentNodes: answers.slice(nodes.length).map(({ start }) => activations(start)),
     failures,
     whyUnreliable:
@@ -127,6 +148,52 @@ async function simulate(configuration: Configuration, cib: Cib, tools: Tools): P
         ? simulationCaveat(configuration, cib)
         : `crm_simulate failed (${error.split('\n')[0]})`,
   };
+}
+
+interface Placement {
+  node: string;
+  /** The resources that should run on the node when it fails. */
+  pinned: Resource[];
+}
+
+/** Services that are kept apart need one round each, and every round takes about a second. */
+const maxPlacementRounds = 4;
+
+/** Lets each node fail again, until it has done so with every service that it can run. */
+async function placeOtherServices(
+  configuration: Configuration,
+  byNode: readonly Simulation[],
+  simulateAll: (placements: Placement[]) => Promise<Simulation[]>,
+): Promise<Simulation[]> {
+  // The first simulations have already put whatever follows DRBD on each of its nodes.
+  const movable = resourcesIn(byNode.flatMap(({ start }) => start)).filter((resource) =>
+    movingWith(configuration, resource).every((each) => !isPromotable(each)),
+  );
+  const isBanned = (resource: Resource, node: string): boolean =>
+    locationsOf(configuration)
+      .filter((location) => bans(location, node))
+      .flatMap((location) => membersOf(configuration, attribute(location, 'rsc')))
+      .some((each) => movingWith(configuration, resource).includes(each));
+  const remaining = (simulation: Simulation, wanted: readonly Resource[]): Placement => {
+    const { node } = simulation;
+    const placed = resourcesOn(simulation);
+    return { node, pinned: wanted.filter((each) => !placed.includes(each) && !isBanned(each, node)) };
+  };
+  const found: Simulation[] = [];
+  let open = byNode.map((each) => remaining(each, movable));
+  for (let round = 0; round < maxPlacementRounds; round++) {
+    const asked = open.filter(({ pinned }) => pinned.length > 0);
+    if (asked.length === 0) break;
+    open = [];
+    for (const [n, simulation] of (await simulateAll(asked)).entries()) {
+      const wanted = asked[n]?.pinned ?? [];
+      const rest = remaining(simulation, wanted);
+      if (rest.pinned.length === wanted.length) continue;
+      found.push(simulation);
+      open.push(rest);
+    }
+  }
+  return found;
 }
 
 /** Returns one resource for each service: its daemon, e.g. the NFS server, or else the last resource with an unknown agent, presumably the user's application. */

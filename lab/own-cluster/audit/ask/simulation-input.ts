@@ -108,6 +108,7 @@ function isStacked(configuration: Configuration, cib: Cib, disk: Resource): bool
  * missing colocations, it pins the storage to one node at first, and gives all other resources a weak preference for a different node.
  * @param node the node on which the service should start; if it is empty, no preferences are added
  * @param initialPrimaryByDisk for each DRBD resource, the node on which it is first promoted; undefined lets the scheduler choose
+ * @param pinned the resources to start on `node` in place of the storage
  */
 export function cibForSimulation(
   configuration: Configuration,
@@ -115,6 +116,7 @@ export function cibForSimulation(
   nodes: readonly string[],
   node: string,
   initialPrimaryByDisk: ReadonlyMap<Resource, string | undefined>,
+  pinned?: readonly Resource[],
 ): string {
   const copy = structuredClone(cib.configuration);
   const section = (tag: string): Element => childrenOf(copy, tag)[0] ?? element(tag, {});
@@ -165,10 +167,11 @@ export function cibForSimulation(
       : (firstWithKind('volumes', 'filesystem') ??
         uncloned.find((each) => kindOf(each) !== 'address') ??
         uncloned[0]));
+  const pinnedIds = (pinned ?? [anchor]).map(outermostIdOf);
   // Add preferences only in a symmetric cluster. In an opt-in cluster, they would let resources run on nodes that the user has not allowed.
   if (node !== '' && isOn(valueOf(cib.properties, 'symmetric-cluster') ?? 'true'))
     for (const [top, each] of new Map(uncloned.map((one) => [outermostIdOf(one), one])))
-      if (top === outermostIdOf(anchor)) addLocation('lab-first', each, node, '100000');
+      if (pinnedIds.includes(top)) addLocation('lab-first', each, node, '100000');
       else addLocation('lab-first', each, nodes.find((other) => other !== node) ?? node, '1');
   // Translate newer property names and values for this scheduler. If a property is set under both names, the new one wins: the old
   // entry gets a name that the scheduler ignores.

@@ -1,0 +1,100 @@
+import type { Configuration, Resource } from '../../cluster.ts';
+import type { DrbdResource } from '../../formats/drbd.ts';
+import { kindOf, minorOf, resourcesOf } from '../../resources.ts';
+import { valueOf } from '../../source.ts';
+
+/** Returns true for the path of a DRBD device. The prefix /dev/drbd is not enough, because a volume group may be named e.g. drbdvg. */
+export function isDrbdDevice(path = ''): boolean {
+  return /^\/dev\/drbd(?:[\d_][^/]*$|\/by-)/.test(path);
+}
+
+/** Returns the device that a file system or a LUN is on. */
+export function deviceOf(resource: Resource): string | undefined {
+  return ['filesystem', 'lun'].includes(kindOf(resource))
+    ? valueOf(resource.params, 'device', 'path')
+    : undefined;
+}
+
+/** Returns the name of the DRBD resource that provides this device; undefined if the files do not show it. */
+export function drbdResourceName(configuration: Configuration, device = ''): string | undefined {
+  const minor = minorOf(configuration, device);
+  const byDisk = /^\/dev\/drbd\/by-disk\/(.+)/.exec(device)?.[1];
+  const owner =
+    byDisk === undefined
+      ? configuration.drbd?.resources.find(({ hosts }) =>
+          hosts[0]?.volumes.some((each) => each.minor === minor),
+        )
+      : drbdResourceOn(configuration, `/dev/${byDisk}`);
+  return owner?.name ?? /^\/dev\/drbd\/by-res\/([^/]+)/.exec(device)?.[1];
+}
+
+export function backingDisksOf({ hosts }: DrbdResource): string[] {
+  return hosts.flatMap(({ volumes }) => volumes.map(({ disk }) => disk));
+}
+
+/** Returns the DRBD resource whose backing disk this device is. */
+export function drbdResourceOn({ drbd }: Configuration, device: string): DrbdResource | undefined {
+  const path = canonicalPath(device);
+  return drbd?.resources.find((each) => backingDisksOf(each).map(canonicalPath).includes(path));
+}
+
+/** Returns the cluster resources that may promote a DRBD device. */
+export function promotersOf(configuration: Configuration, device = ''): Resource[] {
+  const name = drbdResourceName(configuration, device);
+  const disks = resourcesOf(configuration, 'drbd');
+  if (name === undefined) return isDrbdDevice(device) ? disks : [];
+  // drbddisk without an argument promotes all DRBD resources.
+  return disks.filter(({ params }) => [name, 'all'].includes(valueOf(params, 'drbd_resource') ?? 'all'));
+}
+
+export interface LogicalVolume {
+  group: string;
+  name: string;
+  /** False for a name in /dev/mapper, which multipath or LUKS could have chosen too. */
+  isSure: boolean;
+}
+
+/** The folders in /dev that are not volume groups. */
+const otherDeviceFolders =
+  /^(?:mapper|disk|block|drbd|md|mpath|rbd|zvol|cciss|ida|etherd|evms|loop|dax|shm|oracleasm)$/;
+
+/** Returns the logical volume that a path names, in either of its spellings. */
+export function logicalVolumeOf(device = ''): LogicalVolume | undefined {
+  const [, group, name] = /^\/dev\/([^/]+)\/([^/]+)$/.exec(device) ?? [];
+  if (group === undefined || name === undefined) return undefined;
+  if (!otherDeviceFolders.test(group)) return { group, name, isSure: true };
+  // In /dev/mapper, a single hyphen separates the two names, and their own hyphens are doubled.
+  const [, first, second] = /^((?:[^-]|--)+)-(?!-)(.+)$/.exec(name) ?? [];
+  if (group !== 'mapper' || first === undefined || second === undefined) return undefined;
+  if (/^part\d+$/.test(second) || first === 'luks') return undefined;
+  return { group: first.replaceAll('--', '-'), name: second.replaceAll('--', '-'), isSure: false };
+}
+
+function canonicalPath(device: string): string {
+  const volume = logicalVolumeOf(device);
+  return volume === undefined ? device : `/dev/${volume.group}/${volume.name}`;
+}
+
+export const volumeGroupOf = ({ params }: Resource): string => valueOf(params, 'volgrpname', 'vgname') ?? '';
+
+/** Returns the cluster resources that activate a logical volume. */
+export function activatorsOf(configuration: Configuration, device: string | undefined): Resource[] {
+  const volume = logicalVolumeOf(device);
+  if (volume === undefined) return [];
+  return resourcesOf(configuration, 'volumes').filter(
+    (each) =>
+      volumeGroupOf(each) === volume.group && (valueOf(each.params, 'lvname') ?? volume.name) === volume.name,
+  );
+}
+
+/** Returns the resources that promote DRBD or activate a volume group, but whose devices no parameter names. */
+export function unnamedStorageOf(configuration: Configuration): Resource[] {
+  const paths = [
+    ...resourcesOf(configuration).flatMap(({ params }) => params.map(({ value }) => value)),
+    ...(configuration.drbd?.resources ?? []).flatMap(backingDisksOf),
+  ].filter((path) => path.startsWith('/dev/'));
+  const named = new Set(
+    paths.flatMap((path) => [...promotersOf(configuration, path), ...activatorsOf(configuration, path)]),
+  );
+  return resourcesOf(configuration, 'drbd', 'volumes').filter((each) => !named.has(each));
+}

@@ -1,0 +1,51 @@
+import type { Configuration, Resource } from '../../cluster.ts';
+import { isBelow, isInPlainClone, isPromotable, kindOf, resourcesOf, serviceKinds } from '../../resources.ts';
+import { groupBy } from '../../../util/group-by.ts';
+import { mountPointOf, usualFolders } from './chain.ts';
+import { activatorsOf, deviceOf, promotersOf, unnamedStorageOf } from './devices.ts';
+import { containerVolumesOf } from './keeps-data.ts';
+
+/** A dependency of a resource: it works only on a node that runs one of the resources in `anyOf`. */
+export interface Need {
+  anyOf: Resource[];
+  /** True if the resource's parameters show this dependency; false if it is a guess. */
+  isSure: boolean;
+}
+
+/** Returns the storage resources that each resource depends on. They are derived from its parameters, not from constraints. */
+export function storageNeedsOf(configuration: Configuration): Map<Resource, Need[]> {
+  const all = resourcesOf(configuration);
+  const mounts = resourcesOf(configuration, 'filesystem');
+  const usedGroups = all.flatMap((each) => activatorsOf(configuration, deviceOf(each)));
+  const unusedDisks = unnamedStorageOf(configuration).filter((each) => kindOf(each) === 'drbd');
+  const needs = (resource: Resource): Need[] => {
+    const [kind, device] = [kindOf(resource), deviceOf(resource)];
+    if (kind === 'drbd' || kind === 'fence' || isPromotable(resource)) return [];
+    if (isInPlainClone(resource) && device === undefined) return [];
+    const paths = [
+      ...resource.params.flatMap(({ value }) => (value.startsWith('/') ? value : [])),
+      ...(resource.params.length > 0 ? [] : (usualFolders[kind] ?? [])),
+      ...(containerVolumesOf(resource) ?? []),
+      ...(kind === 'nfs' ? configuration.exports.map((each) => each.directory) : []),
+    ];
+    const parentMounts = mounts.filter(
+      (each) =>
+        mountPointOf(each) !== '/' &&
+        !(kind === 'filesystem' && mountPointOf(each) === mountPointOf(resource)) &&
+        paths.some((path) => isBelow(path, mountPointOf(each))),
+    );
+    const sure = [
+      promotersOf(configuration, device),
+      activatorsOf(configuration, device),
+      usedGroups.includes(resource) ? unusedDisks : [],
+      ...groupBy(parentMounts, mountPointOf).values(),
+    ].filter(({ length }) => length > 0);
+    if (sure.length > 0) return sure.map((anyOf) => ({ anyOf, isSure: true }));
+    const usesMounts = serviceKinds.includes(kind) && kind !== 'export' && kind !== 'target';
+    const likelyMounts = usesMounts ? mounts.filter((each) => !isInPlainClone(each)) : [];
+    const likelyDisks = /^(?:\/dev\/|-[LU]|LABEL|UUID)/.test(device ?? '') ? unusedDisks : [];
+    const likely = device === undefined ? likelyMounts : likelyDisks;
+    return likely.length === 0 ? [] : [{ anyOf: likely, isSure: false }];
+  };
+  return new Map(all.map((each) => [each, needs(each)]));
+}

@@ -1,0 +1,150 @@
+import type { Configuration, Resource } from '../cluster.ts';
+import { fenceOutcomeOf, isHypervisorAgent, type FenceOutcome } from '../fence-outcome.ts';
+import { isFencingOff, watchdogPropertyOf } from '../fencing.ts';
+import { clusterMembersOf } from '../nodes.ts';
+import { managerOf, monitorsOf, outermostOf, resourceLinesOf, resourcesOf } from '../resources.ts';
+import { counted } from '../../util/counted.ts';
+import { groupBy } from '../../util/group-by.ts';
+import { servicesOf, type Answers, type Simulation, type Simulations } from './ask/answers.ts';
+import { canFailOver, outcomeOf, resourcesOn } from './ask/outcome.ts';
+import { keepsFromStarting, type AuditFinding } from './finding.ts';
+import { words } from './known-options.ts';
+import { maskRow, type Row } from './summary.ts';
+
+/** ask-scheduler.py fails only this many services one at a time. The other results may affect each other. */
+const servicesThatFailAlone = 8;
+const maxIdsInList = 6;
+
+const idsThatMayChangeOutcome = words(`
+  votes sbd-without-majority watchdog-before-vote fence-delay-eats-timeout quorum-of-two policy-without-handler without-notify
+  not-tied-to-data not-replicated rejected`);
+
+/** Names resources. A long list names their groups instead, so that no service is left out. */
+function idsOf(resources: readonly Resource[]): string {
+  const named = resources.length > maxIdsInList ? resources.map(outermostOf) : resources;
+  return [...new Set(named.map(({ id }) => id))].join(', ');
+}
+
+/** Returns what Pacemaker or heartbeat does after each failure, assuming that quorum and the agents work. */
+export function failureOutcomes(
+  configuration: Configuration,
+  { simulations }: Answers,
+  findings: readonly AuditFinding[],
+): Row[] {
+  const manager = managerOf(configuration);
+  if (manager !== 'pacemaker' && manager !== 'heartbeat') return [];
+  const idsAmong = (some: readonly AuditFinding[]): string =>
+    [...new Set(some.map(({ id }) => id))].join(', ');
+  const fatal = findings.filter(keepsFromStarting);
+  if (fatal.length > 0) return [['any', `unknown, because not everything starts; see ${idsAmong(fatal)}`]];
+  // Without a device the real cluster does not start, but the simulation does, because it gets a dummy.
+  const hasDevice =
+    resourcesOf(configuration, 'fence').length > 0 || watchdogPropertyOf(configuration) !== undefined;
+  if (manager === 'pacemaker' && !hasDevice && !isFencingOff(configuration))
+    return [['any', 'unknown, because fencing is on and lab has found no fence device']];
+  const rows =
+    simulations === undefined
+      ? heartbeatRows(configuration, findings)
+      : pacemakerRows(configuration, simulations);
+  const doubts = findings.filter(
+    ({ id, severity }) => severity === 'serious' && idsThatMayChangeOutcome.includes(id),
+  );
+  if (rows.length > 0 && doubts.length > 0)
+    rows.push(['but', `some findings may change the outcome; see ${idsAmong(doubts)}`]);
+  return rows.map(maskRow);
+}
+
+function heartbeatRows(configuration: Configuration, findings: readonly AuditFinding[]): Row[] {
+  const nodes = clusterMembersOf(configuration).map(({ name }) => name);
+  if (managerOf(configuration) !== 'heartbeat' || nodes.length !== 2) return [];
+  const lines = resourceLinesOf(configuration);
+  const failsBack = findings.some(({ id }) => id === 'fails-back');
+  return nodes.map((node, n) => {
+    const own = lines.filter((line) => line.node.toLowerCase() === node.toLowerCase());
+    const ids = own.flatMap(({ resources }) => resources.map(({ id }) => id));
+    const other = nodes[1 - n] ?? '';
+    if (ids.length === 0) return [node, `${other} takes over whatever has moved to it`];
+    const onReturn = failsBack ? 'it takes them back when it returns' : 'nothing moves when it returns';
+    return [node, `${other} takes over ${ids.join(', ')}; ${onReturn}`];
+  });
+}
+
+function pacemakerRows(
+  configuration: Configuration,
+  { byNode, otherPlacements, failures }: Simulations,
+): Row[] {
+  if (byNode.length === 0) return [];
+  const nodes = byNode.map(({ node }) => node);
+  const nodeRows = byNode.flatMap((first) => {
+    const fencing = first.isFenced ? fenceOutcomeOf(configuration, first.node, nodes) : undefined;
+    if (fencing?.kind === 'impossible') return [[first.node, unfenceableText(configuration)] as const];
+    const others = otherPlacements.filter(({ node }) => node === first.node);
+    return [
+      [first.node, `${fencingText(first.node, fencing)}; ${takeoverText(first)}`] as const,
+      ...others.map(
+        (each) => [each.node, `if it runs ${idsOf(resourcesOn(each))}: ${takeoverText(each)}`] as const,
+      ),
+    ];
+  });
+  const told = new Set([...byNode, ...otherPlacements].flatMap(resourcesOn));
+  const started = new Set(byNode.flatMap(({ start }) => start.map(({ resource }) => resource)));
+  const untold = resourcesOf(configuration).filter((each) => canFailOver(each) && !told.has(each));
+  const unmonitored = servicesOf(configuration).filter(
+    (each) => started.has(each) && monitorsOf(each).length === 0,
+  );
+  const unlisted = failures.length - servicesThatFailAlone;
+  return [
+    ...nodeRows,
+    ...failures.slice(0, servicesThatFailAlone).map(failureRow),
+    ...(unlisted > 0
+      ? [['others', `${counted(unlisted, 'more service')}; a finding names any that stays down`] as const]
+      : []),
+    ...unmonitored.map(({ id }): Row => [id, 'nothing happens, because it has no monitor']),
+    ...[...groupBy(untold, (each) => outermostOf(each).id).values()].map(([first]): Row => [
+      first.id,
+      started.has(first) ? 'the failure of its node was not simulated' : 'it does not run in the first place',
+    ]),
+  ];
+}
+
+function failureRow({ resource, from, to }: Simulations['failures'][number]): Row {
+  if (to === undefined) return [resource.id, 'it stays down'];
+  return [resource.id, to === from ? 'it is restarted on the same node' : 'it moves to another node'];
+}
+
+function unfenceableText({ cib }: Configuration): string {
+  if (cib?.isPartial === true)
+    return 'lab has found no device that can fence it; without one, nothing takes over';
+  return 'it cannot be fenced, so nothing takes over';
+}
+
+function fencingText(
+  node: string,
+  outcome: Exclude<FenceOutcome, { kind: 'impossible' }> | undefined,
+): string {
+  switch (outcome?.kind) {
+    case undefined:
+      return 'it is not fenced';
+    case 'fenced':
+      return 'it is fenced';
+    case 'fenced-by-name':
+      return `it is fenced only if ${isHypervisorAgent(outcome.device) ? 'the hypervisor' : outcome.device.id} knows it as ${node}`;
+    case 'pretended':
+      return `it is not really fenced, but ${outcome.device.id} reports that it is`;
+    case 'unreliable':
+      return `the rest happens only if ${outcome.device.id} (${outcome.device.type}) reports it as fenced`;
+  }
+}
+
+function takeoverText(simulation: Simulation): string {
+  const { moved, down, back, attracted } = outcomeOf(simulation);
+  if (moved.length + down.length + attracted.length === 0) return 'nothing has to move';
+  const parts = [...groupBy(moved, ({ node }) => node)].map(
+    ([node, taken]) => `${node} takes over ${idsOf(taken.map(({ resource }) => resource))}`,
+  );
+  if (down.length > 0) parts.push(`no node takes over ${idsOf(down)}`);
+  if (back.length > 0) parts.push(`it takes ${idsOf(back)} back when it returns`);
+  if (attracted.length > 0) parts.push(`it takes over ${idsOf(attracted)} when it returns`);
+  if (moved.length > 0 && back.length + attracted.length === 0) parts.push('nothing moves when it returns');
+  return parts.join('; ');
+}

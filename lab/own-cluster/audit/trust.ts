@@ -1,0 +1,130 @@
+import type { Configuration, OwnCluster, Resource } from '../cluster.ts';
+import { fenceOutcomeOf, isHypervisorAgent, needsMachineName } from '../fence-outcome.ts';
+import { isFencingOff, isSbdDevice, isUnreliableFenceAgent, sbdOf } from '../fencing.ts';
+import { clusterMembersOf } from '../nodes.ts';
+import { isInNoClone, kindOf, movingWith, resourcesOf } from '../resources.ts';
+import { firstLineOf, optionOf, type Line } from '../source.ts';
+import { possibleDrbdVersions } from '../versions.ts';
+import { listed } from '../../util/counted.ts';
+import { servicesOf } from './ask/answers.ts';
+import { chainsOf, mountPointOf, type Chain } from './data/chain.ts';
+import { drbdNamesOf } from './data/chain-text.ts';
+import { keepsData } from './data/keeps-data.ts';
+import { finding, type AuditFinding } from './finding.ts';
+
+/** Returns what the result depends on, although the files cannot show it. The most important comes first. */
+export function takenOnTrust(cluster: OwnCluster): AuditFinding[] {
+  const [configuration] = cluster.configurations;
+  const all = [
+    ...aboutFencing(configuration),
+    ...chainsOf(configuration).flatMap((chain) => aboutChain(configuration, chain) ?? []),
+    ...aboutServices(configuration),
+    ...aboutFiles(cluster),
+  ];
+  return all
+    .filter(({ text }, n) => all.findIndex((each) => each.text === text) === n)
+    .map(({ text, at }) =>
+      finding('taken-on-trust', 'note', at, {
+        message: text,
+        consequence: 'The files cannot show this, and the result of the audit depends on it.',
+        remedy: 'Check it on the servers.',
+      }),
+    );
+}
+
+const idsOf = (resources: readonly Resource[]): string => listed(resources.map(({ id }) => id));
+
+function aboutFencing(configuration: Configuration): Line[] {
+  const { cib, haCf } = configuration;
+  if (cib === undefined) {
+    const device = optionOf(haCf, 'stonith', 'stonith_host');
+    return device
+      ? [{ text: 'The fence devices work, and switch off the right server.', at: device.at }]
+      : [];
+  }
+  if (isFencingOff(configuration)) return [];
+  const lines: Line[] = [];
+  const nodes = clusterMembersOf(configuration).map(({ name }) => name);
+  const devices = resourcesOf(configuration, 'fence').filter(
+    (each) => !isUnreliableFenceAgent(each.type) && !isSbdDevice(each) && each.type !== 'fence_watchdog',
+  );
+  for (const device of devices.filter(needsMachineName)) {
+    const byName = nodes.filter((node) => {
+      const outcome = fenceOutcomeOf(configuration, node);
+      return outcome.kind === 'fenced-by-name' && outcome.device === device;
+    });
+    const who = isHypervisorAgent(device) ? `The hypervisor behind ${device.id}` : device.id;
+    const text =
+      byName.length > 0
+        ? `${who} knows the machines by their node names (${byName.join(', ')}). If not, set pcmk_host_map.`
+        : `${who} knows the machines by the names or ports in its parameters.`;
+    lines.push({ text, at: device.at });
+  }
+  if (devices[0] !== undefined)
+    lines.push({
+      text: `Fencing with ${idsOf(devices)} works, and hits the right server.`,
+      at: devices[0].at,
+    });
+  const sbd = sbdOf(configuration);
+  if (sbd !== undefined)
+    lines.push({ text: 'SBD runs on every server, with a watchdog that works.', at: sbd.at });
+  return lines;
+}
+
+function aboutChain(configuration: Configuration, { links, end, at }: Chain): Line | undefined {
+  const last = links.at(-1) ?? '';
+  switch (end.kind) {
+    case 'disk':
+      return { text: `${last} is the same shared disk on all servers.`, at };
+    case 'hidden-disks': {
+      const disk =
+        end.disks.length > 0
+          ? `the DRBD resource ${drbdNamesOf(end.disks)}`
+          : 'a disk that all servers share';
+      return { text: `The data of ${end.name} is on ${disk}.`, at };
+    }
+    case 'elsewhere':
+      return { text: `${last} has the same data on whichever server runs the service.`, at };
+    case 'drbd':
+      // With DRBD 8.4, the finding never-promoted reports this.
+      if (end.promoters.length > 0 || possibleDrbdVersions(configuration).includes('8.4')) return undefined;
+      return { text: `DRBD is up on all servers, and promotes ${last} when it is opened.`, at };
+    default:
+      return undefined;
+  }
+}
+
+/** Returns where services are assumed to keep their data, if no parameter says so. */
+function aboutServices(configuration: Configuration): Line[] {
+  const applications = resourcesOf(configuration).filter(
+    (each) => isInNoClone(each) && keepsData(each) === 'unknown',
+  );
+  const services = [...new Set([...servicesOf(configuration), ...applications])].filter(
+    (each) =>
+      !['nfs', 'export', 'target', 'lun'].includes(kindOf(each)) &&
+      !optionOf(each.params, 'datadir', 'pgdata'),
+  );
+  return services.flatMap((service) => {
+    const { id, at } = service;
+    const companions = movingWith(configuration, service);
+    const mounts = companions.filter((each) => kindOf(each) === 'filesystem');
+    if (mounts.length > 0)
+      return { text: `${id} keeps its data below ${listed(mounts.map(mountPointOf))}.`, at };
+    const storage = companions.filter((each) => each !== service && keepsData(each) === 'yes');
+    if (storage.length > 0) return { text: `${id} keeps its data on ${idsOf(storage)}.`, at };
+    return { text: `${id} keeps no data that has to move with it.`, at };
+  });
+}
+
+function aboutFiles({ configurations }: OwnCluster): Line[] {
+  const [{ sources, cib }] = configurations;
+  const script = sources.find(({ kind, path, lines }) => kind === 'pcs' || (path ?? lines) !== undefined);
+  if (script !== undefined) {
+    const text =
+      'The setup scripts ran to their end without an error, and nobody has changed the cluster since.';
+    return [{ text, at: firstLineOf(script.file) }];
+  }
+  const at = firstLineOf(cib?.source.file ?? sources[0]?.file);
+  if (configurations.length > 1) return [{ text: 'The servers run with these files.', at }];
+  return [{ text: 'All servers run with these same files.', at }];
+}

@@ -1,0 +1,90 @@
+import { basename } from 'node:path/posix';
+import type { Configuration, OwnCluster } from '../cluster.ts';
+import { isNeverConfiguration } from '../input/file-kinds.ts';
+import { exportsOf, managerOf, resourcesOf } from '../resources.ts';
+import { firstLineOf, wordPattern, type Source } from '../source.ts';
+import { listed } from '../../util/counted.ts';
+import { groupBy } from '../../util/group-by.ts';
+import { finding, type AuditFinding } from './finding.ts';
+
+interface UnusedFile {
+  file: string;
+  /** Files with the same reason are reported together. */
+  reason: string;
+}
+
+/** A longer list is cut short in the message. The field `files` has all names. */
+const maxFilesInMessage = 8;
+
+/** Returns a note for each file or command that lab did not use, with the reason. */
+export function unusedParts(cluster: OwnCluster): AuditFinding[] {
+  const advice = {
+    consequence: 'Anything that lab skips is neither audited nor copied to the twin.',
+    remedy: 'If it matters, see docs/audit-reference.md for the files that lab reads.',
+  };
+  const files = [...cluster.others.map(otherFile), ...idleSources(cluster)];
+  return [
+    ...cluster.skipped.map(({ text, at }) =>
+      finding('not-read', 'note', at, { message: `${text}.`, ...advice }),
+    ),
+    ...[...groupBy(files, ({ reason }) => reason)].map(([reason, group]) => {
+      const names = [...new Set(group.map(({ file }) => file))];
+      const message = `lab did not use ${listed(names, maxFilesInMessage)}: ${reason}.`;
+      return finding('not-read', 'note', firstLineOf(group[0].file), { message, ...advice, files: names });
+    }),
+  ];
+}
+
+function otherFile({ file, content }: OwnCluster['others'][number]): UnusedFile {
+  if (content !== '') return { file, reason: content };
+  if (isNeverConfiguration(file)) return { file, reason: 'by its name, a note, a backup or the like' };
+  return { file, reason: 'not recognised as cluster configuration' };
+}
+
+/** Returns the files of known kinds that matter to no server. */
+function idleSources({ configurations }: OwnCluster): UnusedFile[] {
+  const all = configurations.flatMap((configuration) =>
+    configuration.sources.map((source) => ({ file: source.file, reason: whyIdle(configuration, source) })),
+  );
+  const used = new Set(all.flatMap(({ file, reason }) => (reason === undefined ? file : [])));
+  return all.flatMap(({ file, reason }) => (reason === undefined || used.has(file) ? [] : { file, reason }));
+}
+
+function whyIdle(configuration: Configuration, source: Source): string | undefined {
+  const manager = managerOf(configuration);
+  if (manager === undefined) return undefined;
+  switch (source.kind) {
+    case 'verbatim':
+      return isCalled(configuration, source) ? undefined : 'no resource, handler or script calls it';
+    case 'fstab':
+      return manager === 'keepalived' ? undefined : 'only the scripts of keepalived mount by fstab';
+    case 'sbd':
+    case 'corosync':
+      return manager === 'pacemaker' ? undefined : `the cluster is managed by ${manager}, not by Pacemaker`;
+    case 'nfs.conf':
+    case 'nfs-variables':
+    case 'nfs-state': {
+      const hasNfs = resourcesOf(configuration, 'nfs').length + exportsOf(configuration).length > 0;
+      return hasNfs ? undefined : 'the cluster has no NFS server';
+    }
+    case 'keepalived':
+      return manager === 'keepalived'
+        ? undefined
+        : `lab tests one cluster manager, and here that is ${manager}`;
+    default:
+      return undefined;
+  }
+}
+
+/** Matches the files that take effect through their folder, or that the twin copies in any case. */
+const activeFolders = /(?:^|\/)(?:usr\/local|etc\/tgt|[^/]+\.service\.d)\//;
+
+function isCalled({ sources, keepalived }: Configuration, script: Source): boolean {
+  const isIncluded = keepalived?.lines.some(({ at }) => at.file === script.file) === true;
+  const name = basename(script.file, '.service');
+  const pattern = new RegExp(`${wordPattern(name)}|${wordPattern(`${name}.service`)}`);
+  const isNamed = sources.some(
+    (other) => other !== script && other.kind !== 'versions' && pattern.test(other.text),
+  );
+  return isIncluded || isNamed || activeFolders.test(script.file);
+}
