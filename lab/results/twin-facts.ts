@@ -3,7 +3,12 @@ import { z } from 'zod';
 const place = { file: z.string(), line: z.int().positive() };
 
 /** A place where a twin differs from the user's cluster, because lab had to substitute something that it cannot copy. */
-const StandIn = z.strictObject({ ...place, text: z.string() });
+const StandIn = z.strictObject({
+  ...place,
+  text: z.string(),
+  /** Nearly every twin has this stand-in, so the audit prints it only with `--json`. */
+  isRoutine: z.literal(true).optional(),
+});
 export type StandIn = z.infer<typeof StandIn>;
 
 /** The line of a setting in the user's files. `before` and `after` are the text of the line on either side of the value. */

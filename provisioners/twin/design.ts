@@ -162,11 +162,12 @@ function addSystemCaveats({ configuration, options, system, mainFile, addCaveat 
   addCaveat(
     mainFile,
     `The twin runs Debian ${release} with ${names.map((name) => `${name} ${versions[name]}`).join(', ')}${caveat}.`,
+    'routine',
   );
   for (const { name, value, at } of versionsOf(configuration))
     if (value !== versions[name]) addCaveat(at, `Your ${name} is ${value}; the twin runs ${versions[name]}.`);
   const secret = configuration.sources.flatMap(linesOf).find(({ text }) => text.includes(secretStandIn));
-  if (secret !== undefined) addCaveat(secret.at, 'Passwords and shared secrets are replaced.');
+  if (secret !== undefined) addCaveat(secret.at, 'Passwords and shared secrets are replaced.', 'routine');
 }
 
 /** Throws if twins cannot run this kind of cluster. */

@@ -11,8 +11,8 @@ export interface Input {
   system: System;
   /** The file and line to cite in messages that concern no particular line. */
   mainFile: Place;
-  /** Reports a stand-in: a place where the twin differs from the user's cluster. */
-  addCaveat: (at: Place, text: string) => void;
+  /** Reports a stand-in: a place where the twin differs from the user's cluster. `routine` marks what all twins share. */
+  addCaveat: (at: Place, text: string, weight?: 'routine') => void;
 }
 
 /** The files can be read, but no twin can be built from them. */

@@ -109,6 +109,7 @@ export function networksOf(input: Input, servers: Servers, service: Resource): N
     input.addCaveat(
       group[0]?.at ?? input.mainFile,
       `A virtual switch carries ${carried}: ${nic}, ${servers.map(({ node }, s) => `${node} ${addresses[s] ?? ''}/${prefix}`).join(', ')}.`,
+      'routine',
     );
     return {
       name: n === 0 ? 'cluster' : `network${n + 1}`,

@@ -63,8 +63,11 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
   /** Lists the differences from the user's cluster, by building a throwaway plan and collecting its `addCaveat` calls. */
   const standIns = (values: Settings): StandIn[] => {
     const found = new Map<string, StandIn>();
-    const reporting = designOf(cluster, options, ({ file, line }, text) =>
-      found.set(text, found.get(text) ?? { file, line, text }),
+    const reporting = designOf(cluster, options, ({ file, line }, text, weight) =>
+      found.set(
+        text,
+        found.get(text) ?? { file, line, text, ...(weight === 'routine' && { isRoutine: true }) },
+      ),
     );
     sectionsOf(reporting, values, { authkeys: 'none' });
     return [...found.values()];

@@ -121,6 +121,7 @@ export function storageOf(
     input.addCaveat(
       first.at,
       `Small, empty files replace the disks ${[...disks].join(', ')}; drbd.size sets their size.`,
+      'routine',
     );
   return {
     dataServers,

@@ -17,7 +17,8 @@ export interface AuditReport {
 
 const maxTrusted = 6;
 
-const omitted = (count: number): string[] => (count > 0 ? [`  ${count} more: see --json`] : []);
+const omitted = (count: number, noun: string): string[] =>
+  count > 0 ? [`  - ${counted(count, noun)}; see --json.`] : [];
 
 export function auditText(
   { understood, manager, consequences, election = [], findings, firstRun }: AuditReport,
@@ -38,6 +39,8 @@ export function auditText(
   const problems = open.filter((each) => !isGap(each) && !unused.includes(each));
   const accepted = findings.filter((each) => each.accepted !== undefined);
   const standIns = findings.filter(({ id }) => id === 'stand-in');
+  const important = standIns.filter(({ isRoutine }) => isRoutine !== true);
+  const standInLines = [...list(important), ...omitted(standIns.length - important.length, 'usual stand-in')];
   const countOf = (severity: string): number => problems.filter((each) => each.severity === severity).length;
   const counts = severities
     .map((name) => counted(countOf(name), name === 'serious' ? 'serious finding' : name))
@@ -46,7 +49,10 @@ export function auditText(
   const trusted = findings.filter(
     ({ id, accepted: reason }) => id === 'taken-on-trust' && reason === undefined,
   );
-  const trustLines = [...list(trusted.slice(0, maxTrusted)), ...omitted(trusted.length - maxTrusted)];
+  const trustLines = [
+    ...list(trusted.slice(0, maxTrusted)),
+    ...omitted(trusted.length - maxTrusted, 'further assumption'),
+  ];
   return [
     ...block('Understood', table(understood)),
     ...block(`What ${manager} does if each of these fails`, table(consequences)),
@@ -63,7 +69,7 @@ export function auditText(
       list(accepted, (each) => `${each.id}: ${each.accepted ?? ''}`),
     ),
     ...block('Not used', list(unused)),
-    ...block('Stand-ins of the twin', list(standIns)),
+    ...block('Stand-ins of the twin', standInLines),
     ...block('Not checked', [...list(gaps), ...[...new Set(gaps.map(({ remedy }) => remedy))].flatMap(hint)]),
     gaps.length === 0
       ? counts

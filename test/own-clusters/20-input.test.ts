@@ -97,9 +97,10 @@ describe('the files of a cluster', () => {
       'no-fencing 5',
       'not-checked 3',
       'not-checked 1',
-      'not-checked 2',
+      'not-checked 3',
       'not-read 1',
       'no-twin 1',
+      'taken-on-trust 1',
     ]);
     expect(existsSync(mark)).to.equal(false);
   });

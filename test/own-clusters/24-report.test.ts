@@ -139,7 +139,7 @@ describe('the result of an audit', () => {
       ['plan', folder, '--json'],
     ]) {
       const { stdout, stderr } = await typed(...words);
-      expect(stdout, stderr).to.include('Debian');
+      expect(stdout, stderr).to.match(/^Understood|Debian/);
       expect(stdout + stderr).to.not.include('do-not-keep');
     }
   });

@@ -83,6 +83,7 @@ async function planTwin(
         message: each.text,
         consequence: 'The twin may behave differently here.',
         remedy: 'Keep it in mind when you read its results.',
+        isRoutine: each.isRoutine === true,
       }),
     );
     return { subject: { stack, edition: 'current', settings }, twinNotes };

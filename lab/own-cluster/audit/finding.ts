@@ -28,6 +28,8 @@ export interface AuditFinding extends Place {
   about?: string[];
   /** The remedy as arguments of `--set` for the twin, the most important one first. This is not printed. */
   set?: string[];
+  /** True for a stand-in that nearly every twin has. The terminal leaves it out. Not printed. */
+  isRoutine?: boolean;
   /** All the files that a `not-read` note is about. */
   files?: string[];
   /** The reason for which lab.yaml accepts the finding. An accepted finding does not affect the exit code. */
@@ -57,7 +59,7 @@ export function keepsFromStarting({ id, severity, preventsStart }: AuditFinding)
 
 /** Returns a finding without the fields that are internal to the audit. */
 export function printable(whole: AuditFinding): AuditFinding {
-  const { isNotReproducedByTwin, preventsStart, about, set, ...printed } = whole;
+  const { isNotReproducedByTwin, preventsStart, isRoutine, about, set, ...printed } = whole;
   return printed;
 }
 

@@ -10,13 +10,13 @@ export function expandInText(text: string, variables: Variables): string {
 }
 
 /** Expands variables as the shell does in a command, where single quotes also prevent expansion. */
-export function expandInCommand(command: string, variables: Variables): string {
+function expandInCommand(command: string, variables: Variables): string {
   return command.replace(/"[^"]*"|'[^']*'|[^"']+/g, (part) =>
     part.startsWith("'") ? part : expandInText(part, variables),
   );
 }
 
-export const withoutComment = (line: string): string => line.replace(/("[^"]*"|'[^']*')|(?<!\S)#.*/g, '$1');
+const withoutComment = (line: string): string => line.replace(/("[^"]*"|'[^']*')|(?<!\S)#.*/g, '$1');
 
 /** Matches what can precede a command: keywords, the head of a function, and a pattern of `case`. */
 const keywords =

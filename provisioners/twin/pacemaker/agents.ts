@@ -46,19 +46,21 @@ interface Adaptation {
   reason: string;
   /** Parameters that take effect in another form. */
   translated?: readonly string[];
+  /** Set if nearly every twin has this change. */
+  weight?: 'routine' | undefined;
 }
 
 /** Adapts a primitive so that it can run in the twin. Reports the changes, and each parameter that it lost, as a stand-in. */
 export function adaptAgent(layout: Layout, resource: Resource, primitive: Element): void {
   if (runsUnchanged(layout, resource) || resource.agent === watchdogAgent) return;
   const before = pairsOf(primitive);
-  const { notes, reason, translated = [] } = adapt(layout, resource, primitive);
+  const { notes, reason, translated = [], weight } = adapt(layout, resource, primitive);
   const after = pairsOf(primitive);
   const lost = [...before.keys()].filter(
     (name) => after.get(name) !== before.get(name) && !translated.includes(name),
   );
   if (lost.length > 0) notes.push(`the twin does not use your ${lost.join(', ')}, because ${reason}.`);
-  for (const note of notes) layout.addCaveat(resource.at, `${resource.id}: ${note}`);
+  for (const note of notes) layout.addCaveat(resource.at, `${resource.id}: ${note}`, weight);
 }
 
 function adapt(layout: Layout, resource: Resource, primitive: Element): Adaptation {
@@ -112,6 +114,7 @@ function usePowerSwitch(layout: Layout, resource: Resource, primitive: Element):
     notes: unfences
       ? [note, "the twin does not use 'provides', because a power switch cannot unfence."]
       : [note],
+    weight: isKdump || unfences ? undefined : 'routine',
     reason: 'it has no such device',
     translated: isKdump ? [...fenceTargetParams, 'timeout'] : fenceTargetParams,
   };

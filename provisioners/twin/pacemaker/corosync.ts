@@ -61,6 +61,7 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, cluste
     layout.addCaveat(
       { file: source.file, line: 1 },
       'Your files set no token, so its default is 3000 ms. For a Corosync older than 3.1, use --set token=1000.',
+      'routine',
     );
   const text =
     source &&

@@ -136,6 +136,7 @@ export function nfsClientSetup(layout: Layout, defaultClients: readonly Client[]
   layout.addCaveat(
     chosen.at,
     `The clients write to ${chosen.directory}; nfs.version and nfs.mountOptions control how they mount it.`,
+    'routine',
   );
   return {
     title: 'NFS',

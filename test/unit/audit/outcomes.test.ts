@@ -119,6 +119,18 @@ describe('what the audit says about failures', function () {
   const textOf = async (files: Files) =>
     auditText({ ...(await auditOf(files)), manager: 'Pacemaker', firstRun: undefined }, 200);
 
+  it('shows only the stand-ins that set this twin apart, and keeps the others for JSON', async () => {
+    const files = fencedBy('fence_xvm');
+    const usual = 'A virtual switch carries';
+    expect(await textOf(files))
+      .to.include('A small test server')
+      .and.include('usual stand-ins; see --json');
+    expect(await textOf(files)).to.not.include(usual);
+    expect(JSON.stringify(await findingsOf(files)))
+      .to.include(usual)
+      .and.not.include('isRoutine');
+  });
+
   it('ends with what is taken on trust, if nothing is serious or unchecked', async () => {
     const text = await textOf(fencedBy('fence_xvm'));
     expect(text.slice(text.indexOf('0 serious findings')).split('\n').slice(2)).to.deep.equal([
