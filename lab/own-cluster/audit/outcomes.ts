@@ -137,14 +137,16 @@ function fencingText(
 }
 
 function takeoverText(simulation: Simulation): string {
-  const { moved, down, back, attracted } = outcomeOf(simulation);
-  if (moved.length + down.length + attracted.length === 0) return 'nothing has to move';
+  const { moved, down, displaced, back, attracted } = outcomeOf(simulation);
+  if (moved.length + down.length + displaced.length + attracted.length === 0) return 'nothing has to move';
   const parts = [...groupBy(moved, ({ node }) => node)].map(
     ([node, taken]) => `${node} takes over ${idsOf(taken.map(({ resource }) => resource))}`,
   );
   if (down.length > 0) parts.push(`no node takes over ${idsOf(down)}`);
+  if (displaced.length > 0) parts.push(`Pacemaker stops ${idsOf(displaced)} on the remaining nodes`);
   if (back.length > 0) parts.push(`it takes ${idsOf(back)} back when it returns`);
   if (attracted.length > 0) parts.push(`it takes over ${idsOf(attracted)} when it returns`);
-  if (moved.length > 0 && back.length + attracted.length === 0) parts.push('nothing moves when it returns');
+  if (moved.length > 0 && back.length + attracted.length + displaced.length === 0)
+    parts.push('nothing moves when it returns');
   return parts.join('; ');
 }

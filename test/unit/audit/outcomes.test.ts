@@ -96,6 +96,15 @@ describe('what the audit says about failures', function () {
     ]);
   });
 
+  it('covers a second service that has to make room for the first', async () => {
+    const files = twoServices('colocation apart -inf: b a');
+    expect(await rowsOf(files)).to.deep.equal([
+      'it is fenced; yew takes over a; Pacemaker stops b on the remaining nodes',
+      'if it runs b: no node takes over b',
+    ]);
+    expect(await verdictsOf(files)).to.deep.equal(['no-takeover crm.txt:2']);
+  });
+
   it('covers a second service that cannot move', async () => {
     const files = twoServices('location only b -inf: yew');
     expect((await rowsOf(files)).join()).to.include('no node takes over b');

@@ -17,7 +17,7 @@ import {
 } from '../../resources.ts';
 import { simulationCaveat, replicaNodesOf, nodesToSimulate, cibForSimulation } from './simulation-input.ts';
 import { resourcesIn, resourcesOn } from './outcome.ts';
-import { Transition, activationsIn, type Activation } from './transition.ts';
+import { Transition, activationsIn, deactivatedIn, type Activation } from './transition.ts';
 
 /** What Pacemaker and Corosync report when they are run on a configuration in the sandbox. */
 export interface Answers {
@@ -50,6 +50,8 @@ export interface Simulation {
   hasData: boolean;
   start: Activation[];
   afterFailure: Activation[];
+  /** The resources that are stopped or demoted after the failure, on any node. */
+  stopped: Resource[];
   isFenced: boolean;
   comeback: Activation[];
 }
@@ -115,6 +117,7 @@ async function simulate(configuration: Configuration, cib: Cib, tools: Tools): P
     hasData: hasData(node),
     start: activations(start),
     afterFailure: activations(loss),
+    stopped: deactivatedIn(configuration, loss),
     isFenced: loss.some(({ operation }) => operation === 'stonith'),
     comeback: comeback.flatMap(activations),
   });

@@ -8,6 +8,7 @@ interface Steps {
   node: string;
   start: Activation[];
   afterFailure: Activation[];
+  stopped: Resource[];
   comeback: Activation[];
 }
 
@@ -16,7 +17,9 @@ export interface Outcome {
   moved: Activation[];
   /** Those that no node takes over. */
   down: Resource[];
-  /** Those that move back when it returns. */
+  /** The resources of other nodes that stop, e.g. to make room for those that are taken over. */
+  displaced: Resource[];
+  /** Those of the failed node that move back when it returns. */
   back: Resource[];
   /** The resources of other nodes that move to it when it returns. */
   attracted: Resource[];
@@ -36,16 +39,21 @@ export const resourcesOn = ({ node, start }: Pick<Steps, 'node' | 'start'>): Res
   resourcesIn(start.filter((each) => each.node === node));
 
 export function outcomeOf(steps: Steps): Outcome {
-  const { node, start, afterFailure, comeback } = steps;
+  const { node, start, afterFailure, stopped, comeback } = steps;
   const onFailedNode = resourcesOn(steps);
   const onOtherNodes = resourcesIn(start.filter((each) => each.node !== node));
   const runningElsewhere = new Set([...onOtherNodes, ...resourcesIn(afterFailure)]);
   const moved = afterFailure.filter(({ resource }) => onFailedNode.includes(resource));
   const startedOnReturn = resourcesIn(comeback.filter((each) => each.node === node));
+  const bystanders = onOtherNodes.filter((each) => !onFailedNode.includes(each));
+  const displaced = bystanders.filter(
+    (each) => stopped.includes(each) && !resourcesIn(afterFailure).includes(each),
+  );
   return {
     moved,
+    displaced,
     down: onFailedNode.filter((each) => !runningElsewhere.has(each)),
     back: startedOnReturn.filter((each) => moved.some(({ resource }) => resource === each)),
-    attracted: startedOnReturn.filter((each) => onOtherNodes.includes(each) && !onFailedNode.includes(each)),
+    attracted: startedOnReturn.filter((each) => bystanders.includes(each) && !displaced.includes(each)),
   };
 }

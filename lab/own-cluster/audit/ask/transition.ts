@@ -44,6 +44,14 @@ export function activationsIn(configuration: Configuration, transition: Transiti
     .sort((a, b) => a.waitsFor.size - b.waitsFor.size);
 }
 
+/** Returns the resources that stop serving: they are stopped, or demoted if they are promotable. */
+export function deactivatedIn(configuration: Configuration, transition: Transition): Resource[] {
+  return resourcesOf(configuration).filter((each) => {
+    const ending = isPromotable(each) ? 'demote' : 'stop';
+    return transition.some(({ resource, operation }) => resource === each.id && operation === ending);
+  });
+}
+
 /** Returns the start actions of heartbeat or keepalived, which start the resources of each node one after the other. */
 export function startWithoutPacemaker(configuration: Configuration): Transition {
   const lastActionOnNode = new Map<string, string>();
