@@ -9,7 +9,9 @@ export interface Source {
   path?: string;
   kind: Kind;
   text: string;
-  /** For a script of crmsh: the lines that crmsh receives, in that order. In a loop, several have one place. */
+  /**
+   * For a script of crmsh: the lines that crmsh receives, in that order. In a loop, several have one place.
+   */
   lines?: Line[];
   /** True for a script that another script runs only under some condition. */
   mayNotRun?: boolean;

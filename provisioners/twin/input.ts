@@ -11,7 +11,10 @@ export interface Input {
   system: System;
   /** The file and line to cite in messages that concern no particular line. */
   mainFile: Place;
-  /** Reports a stand-in: a place where the twin differs from the user's cluster. `routine` marks what all twins share. */
+  /**
+   * Reports a stand-in: a place where the twin differs from the user's cluster. `routine` marks what all
+   * twins share.
+   */
   addCaveat: (at: Place, text: string, weight?: 'routine') => void;
 }
 

@@ -9,7 +9,10 @@ export type Locate = (at: Place) => Place;
 const textOf = ({ message, consequence, remedy }: AuditFinding): string =>
   `${message} ${consequence} ${remedy}`;
 
-/** Returns false for what CI reports leave out: a twin's stand-ins, what is taken on trust, and findings that lab.yaml accepts. */
+/**
+ * Returns false for what CI reports leave out: a twin's stand-ins, what is taken on trust, and findings that
+ * lab.yaml accepts.
+ */
 export const isOpen = ({ id, accepted }: AuditFinding): boolean =>
   id !== 'stand-in' && id !== 'taken-on-trust' && accepted === undefined;
 

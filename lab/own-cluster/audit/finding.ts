@@ -22,7 +22,10 @@ export interface AuditFinding extends Place {
   command?: string;
   /** True if the twin does not reproduce the cause, so a run on the twin would pass. This is not printed. */
   isNotReproducedByTwin?: boolean;
-  /** True if the cluster, or a resource of it, cannot start, provided that the finding is serious. Not printed. */
+  /**
+   * True if the cluster, or a resource of it, cannot start, provided that the finding is serious. Not
+   * printed.
+   */
   preventsStart?: boolean;
   /** What the finding concerns, e.g. servers, resources or an IP address. Reports compare that with what failed in a run. Not printed. */
   about?: string[];

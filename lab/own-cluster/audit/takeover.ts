@@ -217,7 +217,10 @@ export const failsBack: Rule = (configuration, { simulations }) => {
   });
 };
 
-/** Returns the `--set` argument that raises resource-stickiness above the sum of all scores that could move it. */
+/**
+ * Returns the `--set` argument that raises resource-stickiness above the sum of all scores that could move
+ * it.
+ */
 function stickinessSetting(configuration: Configuration, resource: Resource): string[] {
   const keptApart = descendantsOf(configuration.cib?.configuration, 'rsc_colocation').filter((each) =>
     /^-\d/.test(attribute(each, 'score')),

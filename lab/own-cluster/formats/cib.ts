@@ -33,7 +33,9 @@ export interface Cib extends AgentAnswers {
   isPartial: boolean;
   configuration: Element;
   nodes: { name: string; addresses: string[]; at: Place }[];
-  /** What `pcs cluster setup` writes to corosync.conf; undefined without that command, or if it is unknown. */
+  /**
+   * What `pcs cluster setup` writes to corosync.conf; undefined without that command, or if it is unknown.
+   */
   impliedCorosync: Corosync | undefined;
   properties: Option[];
   /** The meta attributes in rsc_defaults. */

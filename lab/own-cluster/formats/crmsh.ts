@@ -8,7 +8,9 @@ import { withoutSecrets } from '../../util/secrets.ts';
 
 type ScriptLine = Pick<Text, 'text' | 'line'>;
 
-/** Matches the prefix of a statement: `crm configure`, `configure` in a file for crm -f, or crmsh's prompt. */
+/**
+ * Matches the prefix of a statement: `crm configure`, `configure` in a file for crm -f, or crmsh's prompt.
+ */
 const prefix = /^[ \t]*(?:(?:(?:sudo )?crm(?: -[\w-]+)* )?configure\b|crm\([^)]*\)configure#)[ \t]*/;
 const definition =
   /^(?:node|primitive|rsc_template|tag|fencing_topology|group|clone|ms|master|coll?ocation|order|location|property|rsc_defaults|op_defaults)$/;
@@ -18,7 +20,10 @@ const sessionCommand = /^[ \t]*(?:commit|verify|show|end|exit|quit|bye)[ \t]*$/;
 const plainLine = (line: string): string =>
   line.replace(prefix, '').replace(sessionCommand, '').replace(promptLine, '').trimEnd();
 
-/** Converts a shell script, or a script for `crm -f`, to the format of `crm configure show`. Every line keeps its number. */
+/**
+ * Converts a shell script, or a script for `crm -f`, to the format of `crm configure show`. Every line keeps
+ * its number.
+ */
 export function plainCrmsh(source: Source): { source: Source; leftOut?: LeftOut } {
   const { file } = source;
   const plain = linesOf(source).map(({ text }) => plainLine(text));

@@ -33,7 +33,10 @@ export function readSetup(all: readonly string[], at: Place): PcsSetup {
 /** Matches the options of `pcs cluster setup` that change the votes or the links. */
 const votesOrLinks = /^quorum$|^--(?:auto_tie_breaker|last_man_standing|wait_for_all|addr\d|[bm]\w*cast\d)/;
 
-/** Returns the nodes, links and quorum options that pcs writes to corosync.conf; undefined if they are unknown. */
+/**
+ * Returns the nodes, links and quorum options that pcs writes to corosync.conf; undefined if they are
+ * unknown.
+ */
 export function corosyncAfter({ nodes, options, at }: PcsSetup): Corosync | undefined {
   if (options.some((word) => votesOrLinks.test(word))) return undefined;
   const section = (path: string, values: (readonly [string, string])[]): Section => ({

@@ -123,7 +123,9 @@ function callsOfOtherFunctions({ file, commands }: SetupScript, scripts: readonl
     }));
 }
 
-/** Returns the scripts that lab reads and that other scripts call, but never for certain, with such a call. */
+/**
+ * Returns the scripts that lab reads and that other scripts call, but never for certain, with such a call.
+ */
 function uncertainlyRun(scripts: readonly SetupScript[]): { file: string; at: Line['at'] }[] {
   const calls = scripts.flatMap(({ file, commands }) =>
     commands.map((each) => ({ name: scriptRunBy(each), runs: each.runs, at: { file, line: each.line } })),

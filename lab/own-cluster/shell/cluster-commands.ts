@@ -33,7 +33,10 @@ export function crmWordsOf({ words }: ShellCommand): ShellCommand['words'] {
   return first < 0 ? [] : words.slice(first);
 }
 
-/** Returns true if a command may change Pacemaker's configuration, itself or through a command that it is given. */
+/**
+ * Returns true if a command may change Pacemaker's configuration, itself or through a command that it is
+ * given.
+ */
 export function changesCluster(command: ShellCommand): boolean {
   const { program, words, input, isPiped } = command;
   if (program === 'pcs') return !pcsWithoutChange.test(pcsArgumentsOf(command).join(' '));

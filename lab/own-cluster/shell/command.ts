@@ -1,7 +1,11 @@
-/** Whether a script runs a command. It is `maybe` if that depends on something that the script does not show. */
+/**
+ * Whether a script runs a command. It is `maybe` if that depends on something that the script does not show.
+ */
 export type Runs = 'always' | 'maybe' | 'never';
 
-/** A word or a line of text after expansion. What cannot be expanded, such as `$1`, stays as it is written. */
+/**
+ * A word or a line of text after expansion. What cannot be expanded, such as `$1`, stays as it is written.
+ */
 export interface Text {
   text: string;
   /** Its line in the script. */

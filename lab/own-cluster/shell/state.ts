@@ -79,7 +79,9 @@ export function branchOf(state: State, runs: Runs): State {
   return { ...state, runs: leastOf(state.runs, runs), variables, jumps: new Map(state.jumps) };
 }
 
-/** Continues after branches of which exactly one was taken. A variable stays known if all agree on its value. */
+/**
+ * Continues after branches of which exactly one was taken. A variable stays known if all agree on its value.
+ */
 export function joinBranches(state: State, branches: readonly [State, ...State[]]): void {
   const agreed = [...branches[0].variables].filter(([name, value]) =>
     branches.every(({ variables }) => isSameValue(variables.get(name), value)),

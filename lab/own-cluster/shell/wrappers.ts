@@ -36,7 +36,10 @@ export interface InnerScript {
   isInput: boolean;
 }
 
-/** Returns the script that eval, trap, ssh or a shell runs; undefined for other commands, or if it is in a file. */
+/**
+ * Returns the script that eval, trap, ssh or a shell runs; undefined for other commands, or if it is in a
+ * file.
+ */
 export function innerScriptOf(command: ShellCommand): InnerScript | undefined {
   const { program, words, input } = command;
   const given = argumentsOf(command);

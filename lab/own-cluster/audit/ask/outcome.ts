@@ -25,7 +25,10 @@ export interface Outcome {
   attracted: Resource[];
 }
 
-/** Returns false for resources that never fail over: clones, fence devices, and those promoted on both servers. */
+/**
+ * Returns false for resources that never fail over: clones, fence devices, and those promoted on both
+ * servers.
+ */
 export const canFailOver = (resource: Resource): boolean =>
   !isInPlainClone(resource) &&
   kindOf(resource) !== 'fence' &&

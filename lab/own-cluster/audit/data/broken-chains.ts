@@ -53,7 +53,9 @@ function providedBy(configuration: Configuration, storage: readonly Resource[]):
   return listed(texts);
 }
 
-/** This is only a warning, because the files do not show symbolic links, or what the servers mount at boot. */
+/**
+ * This is only a warning, because the files do not show symbolic links, or what the servers mount at boot.
+ */
 function outsideMounts(
   configuration: Configuration,
   folder: string,

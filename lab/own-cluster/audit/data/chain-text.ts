@@ -2,7 +2,10 @@ import type { Configuration, Resource } from '../../cluster.ts';
 import { valueOf } from '../../source.ts';
 import { chainsOf, type Chain, type End } from './chain.ts';
 
-/** Returns the chains that are not just the lower part of another one, and of those on one device only the first. */
+/**
+ * Returns the chains that are not just the lower part of another one, and of those on one device only the
+ * first.
+ */
 export function mainChainsOf(configuration: Configuration): Chain[] {
   const chains = chainsOf(configuration);
   const bottomOf = ({ links }: Chain): string | undefined => links.at(-1);

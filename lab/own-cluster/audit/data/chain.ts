@@ -30,7 +30,9 @@ import { containerVolumesOf, isUnknownStorage } from './keeps-data.ts';
 export type End =
   /** On a DRBD device. Nothing promotes it if `promoters` is empty. */
   | { kind: 'drbd'; name: string | undefined; promoters: Resource[] }
-  /** On a volume group or a labelled device, whose disks the files do not show. Presumably they are `disks`. */
+  /**
+   * On a volume group or a labelled device, whose disks the files do not show. Presumably they are `disks`.
+   */
   | { kind: 'hidden-disks'; name: string; disks: Resource[] }
   /** On a plain disk, which must be shared. */
   | { kind: 'disk' }
@@ -67,7 +69,10 @@ export const usualFolders: Partial<Record<ResourceKind, string[]>> = {
 
 export const mountPointOf = ({ params }: Resource): string => valueOf(params, 'directory') ?? '/';
 
-/** Returns the chains of all folders that clients or services write to, followed by those of all mounts and LUNs. */
+/**
+ * Returns the chains of all folders that clients or services write to, followed by those of all mounts and
+ * LUNs.
+ */
 export function chainsOf(configuration: Configuration): Chain[] {
   return [
     ...dataFoldersOf(configuration).map(({ folder, at }) => traceFolder(configuration, folder, at, [])),
@@ -188,7 +193,8 @@ function endOfDrbdDevice(configuration: Configuration, device: string, companion
   const hasVolume = minorOf(configuration, device) !== undefined || !device.includes('/by-res/');
   const isDefined = hasVolume && configuration.drbd?.resources.some((each) => each.name === name) === true;
   if (isDefined && promoters.length > 0) return { kind: 'drbd', name, promoters };
-  // The DRBD resources that move with this user, are defined in the files, and provide no device that is used.
+  // The DRBD resources that move with this user, are defined in the files, and provide no device that is
+  // used.
   const devices = resourcesOf(configuration).flatMap((each) => deviceOf(each) ?? []);
   const usedNames = devices
     .filter((each) => each !== device)

@@ -3,7 +3,10 @@ import type { DrbdResource } from '../../formats/drbd.ts';
 import { kindOf, minorOf, resourcesOf } from '../../resources.ts';
 import { valueOf } from '../../source.ts';
 
-/** Returns true for the path of a DRBD device. The prefix /dev/drbd is not enough, because a volume group may be named e.g. drbdvg. */
+/**
+ * Returns true for the path of a DRBD device. The prefix /dev/drbd is not enough, because a volume group may
+ * be named e.g. drbdvg.
+ */
 export function isDrbdDevice(path = ''): boolean {
   return /^\/dev\/drbd(?:[\d_][^/]*$|\/by-)/.test(path);
 }
@@ -87,7 +90,9 @@ export function activatorsOf(configuration: Configuration, device: string | unde
   );
 }
 
-/** Returns the resources that promote DRBD or activate a volume group, but whose devices no parameter names. */
+/**
+ * Returns the resources that promote DRBD or activate a volume group, but whose devices no parameter names.
+ */
 export function unnamedStorageOf(configuration: Configuration): Resource[] {
   const paths = [
     ...resourcesOf(configuration).flatMap(({ params }) => params.map(({ value }) => value)),

@@ -7,11 +7,17 @@ export function isUnknownStorage({ type }: Resource): boolean {
   return /^(?:zfs|Raid1|mdraid|crypt|iscsi|rbd|.*\.mount)$/i.test(type);
 }
 
-/** Matches agents that store no data: those for networking, locks, monitoring and notifications, and iSCSI targets (but not their LUNs). */
+/**
+ * Matches agents that store no data: those for networking, locks, monitoring and notifications, and iSCSI
+ * targets (but not their LUNs).
+ */
 export const agentsWithoutData =
   /^(?:MailTo|ClusterMon|Dummy|Stateful|Delay|SendArp|Route|IPsrcaddr|IPv6addr|VIPArip|iface-.*|ethmonitor|conntrackd|Health.*|SysInfo|attribute|mon|monit|ldirectord|haproxy|sfex|killnfsd|nfsnotify|iSCSITarget|(?:aws|azure|gcp|aliyun|openstack).*)$/;
 
-/** Returns the folders of the host and the named volumes that a container may write to; undefined for another resource. */
+/**
+ * Returns the folders of the host and the named volumes that a container may write to; undefined for another
+ * resource.
+ */
 export function containerVolumesOf({ agent, params }: Resource): string[] | undefined {
   if (!/^ocf:heartbeat:(?:docker|podman|rkt)$/.test(agent)) return undefined;
   const options = valueOf(params, 'run_opts') ?? '';
@@ -22,7 +28,10 @@ export function containerVolumesOf({ agent, params }: Resource): string[] | unde
     .map((volume) => /\b(?:source|src)=([^,]+)/.exec(volume)?.[1] ?? volume.replace(/:.*/, ''));
 }
 
-/** Returns whether a resource stores data. Web servers, and containers without a volume, are assumed to store none. */
+/**
+ * Returns whether a resource stores data. Web servers, and containers without a volume, are assumed to store
+ * none.
+ */
 export function keepsData(resource: Resource): 'yes' | 'no' | 'unknown' {
   const kind = kindOf(resource);
   const isNetworkOnly = ['address', 'ping', 'portblock', 'fence', 'apache', 'nginx'].includes(kind);
@@ -37,7 +46,10 @@ export function keepsData(resource: Resource): 'yes' | 'no' | 'unknown' {
 const database = /^(?:mysqld?|mariadb|galera|pgsql|postgres|patroni|redis|mongo)/;
 const guest = /^(?:VirtualDomain|Xen|xendomains)$/;
 
-/** Returns the services that must replicate their own data: promotable ones, and databases if the cluster manages no storage. */
+/**
+ * Returns the services that must replicate their own data: promotable ones, and databases if the cluster
+ * manages no storage.
+ */
 export function selfReplicating(configuration: Configuration): Resource[] {
   const all = resourcesOf(configuration).filter(
     (each) => kindOf(each) !== 'drbd' && keepsData(each) !== 'no',

@@ -12,7 +12,10 @@ export interface Need {
   isSure: boolean;
 }
 
-/** Returns the storage resources that each resource depends on. They are derived from its parameters, not from constraints. */
+/**
+ * Returns the storage resources that each resource depends on. They are derived from its parameters, not from
+ * constraints.
+ */
 export function storageNeedsOf(configuration: Configuration): Map<Resource, Need[]> {
   const all = resourcesOf(configuration);
   const mounts = resourcesOf(configuration, 'filesystem');
