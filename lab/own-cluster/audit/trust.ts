@@ -117,7 +117,7 @@ function aboutServices(configuration: Configuration): Line[] {
 }
 
 function aboutFiles({ configurations }: OwnCluster): Line[] {
-  const [{ sources, cib }] = configurations;
+  const [{ sources, cib, keepalived }] = configurations;
   const script = sources.find(({ kind, path, lines }) => kind === 'pcs' || (path ?? lines) !== undefined);
   if (script !== undefined) {
     const text =
@@ -126,5 +126,7 @@ function aboutFiles({ configurations }: OwnCluster): Line[] {
   }
   const at = firstLineOf(cib?.source.file ?? sources[0]?.file);
   if (configurations.length > 1) return [{ text: 'The servers run with these files.', at }];
+  if (cib === undefined && keepalived !== undefined)
+    return [{ text: 'The other servers have matching files, with their own priorities.', at }];
   return [{ text: 'All servers run with these same files.', at }];
 }

@@ -295,6 +295,7 @@ describe('the audit of keepalived', function () {
       });
       expect(findings.map(({ message }) => message)).to.deep.equal([
         'lab cannot build a twin: this cluster has 3 nodes.',
+        'The other servers have matching files, with their own priorities.',
       ]);
     });
 
