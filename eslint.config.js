@@ -22,6 +22,7 @@ export const mayImport = {
   'lab/util': '',
   'lab/results': 'lab/util',
   'lab/results/state': 'lab/results lab/util',
+  'lab/explain': 'lab/results lab/results/state lab/util',
   'lab/machines': 'lab/util',
   'lab/machines/platforms': 'lab/util',
   'lab/stack/plans': 'lab/util',
@@ -48,7 +49,7 @@ export const mayImport = {
   scenarios:
     'lab/check.ts lab/checks lab/fault.ts lab/faults lab/scenario.ts lab/stack lab/results/state lab/util',
   'lab/faults': 'lab/machines/fabric lab/fault.ts lab/machines lab/provider.ts lab/stack lab/util',
-  'lab/checks': 'lab/check.ts lab/results lab/results/state lab/util',
+  'lab/checks': 'lab/check.ts lab/explain lab/results lab/results/state lab/util',
   'lab/run/writers': 'lab/machines lab/probe.ts lab/provider.ts lab/results lab/stack lab/stack.ts lab/util',
   'lab/providers':
     'lab/machines/fabric lab/machines/host lab/machines lab/machines/platforms lab/provider.ts lab/util ' +
@@ -64,20 +65,21 @@ export const mayImport = {
   'lab/providers/virtualbox': 'lab/machines/host lab/machines lab/providers/vagrant/hypervisor.ts lab/util',
 
   // running, keeping, judging and showing
-  'lab/run/analysis': 'lab/results lab/scenario.ts lab/stack lab/stack.ts lab/results/state',
+  'lab/run/analysis': 'lab/results lab/scenario.ts lab/stack',
+  'lab/run/inspection': 'lab/machines lab/own-cluster lab/provider.ts lab/results lab/util',
   'lab/run':
-    'lab/run/analysis lab/check.ts lab/checks lab/machines/fabric lab/fault.ts lab/machines lab/stack/plans lab/probe.ts lab/provider.ts ' +
+    'lab/explain lab/run/analysis lab/run/inspection lab/check.ts lab/checks lab/machines/fabric lab/fault.ts lab/machines lab/stack/plans lab/probe.ts lab/provider.ts ' +
     'lab/results lab/scenario.ts lab/stack lab/stack.ts lab/results/state lab/results/store lab/util lab/run/writers',
   'lab/campaigns/workers':
-    'lab/machines/host lab/machines lab/provider.ts lab/providers lab/results lab/run lab/scenario.ts lab/stack lab/stack.ts lab/util',
+    'lab/machines/host lab/machines lab/provider.ts lab/providers lab/results lab/run lab/run/inspection lab/scenario.ts lab/stack lab/stack.ts lab/util',
   'lab/campaigns/hunt':
-    'lab/own-cluster/audit lab/check.ts lab/checks lab/fault.ts lab/faults lab/results lab/scenario.ts lab/stack lab/results/state lab/util',
+    'lab/own-cluster/audit lab/check.ts lab/explain lab/checks lab/fault.ts lab/faults lab/results lab/scenario.ts lab/stack lab/results/state lab/util',
   'lab/results/store': 'lab/results lab/util',
   'lab/campaigns/nightly/regressions': 'lab/results lab/results/store lab/util',
   'lab/campaigns/nightly':
     'lab/machines/host lab/campaigns/nightly/regressions lab/machines lab/stack/plans lab/provider.ts lab/results lab/run lab/scenario.ts lab/stack lab/stack.ts ' +
     'lab/results/store lab/util lab/campaigns/workers',
-  reports: 'lab/own-cluster/audit lab/results lab/results/state lab/util',
+  reports: 'lab/explain lab/own-cluster/audit lab/results lab/results/state lab/util',
 };
 const importers = ['lab/cli', 'test', 'bench'];
 const places = [...Object.keys(mayImport), ...importers].sort((a, b) => b.length - a.length);

@@ -8,7 +8,7 @@ import { outcomeOf } from '../lab/campaigns/hunt/outcome.ts';
 import { search } from '../lab/campaigns/hunt/search.ts';
 import { stepInWords, type Step } from '../lab/results/hunt-steps.ts';
 import { tryName, type Outcome, type Try } from '../lab/results/hunt.ts';
-import { recordOf } from '../lab/results/record.ts';
+import { recordOf } from '../lab/results/read-record.ts';
 import { faultTargetsOf } from '../lab/stack/fault-targets.ts';
 import { resolveSettings } from '../lab/stack/settings.ts';
 import { openStore } from '../lab/results/store/open-store.ts';

@@ -7,6 +7,7 @@ import type { WriterData } from './probe.ts';
 import type { Capability, Lab } from './provider.ts';
 import type { Phase, Advice, FinalState, Window } from './results/record.ts';
 import type { TimelineEvent } from './results/timeline.ts';
+import type { ClusterFacts } from './results/cluster-facts.ts';
 import type { Topology } from './machines/topology.ts';
 import type { Script, TwinFacts } from './results/twin-facts.ts';
 
@@ -165,6 +166,7 @@ export interface Service {
 export interface MeasuredService {
   title: string;
   address: string;
+  tcpPort?: number;
   /** The names by which events refer to parts of the service: its addresses, paths, and DRBD resources and devices. */
   subjects?: readonly string[];
   clients: readonly string[];
@@ -185,14 +187,14 @@ export interface Takeover {
   emulated: boolean;
   /** The new node restarts its cluster manager first, as heartbeat does after a partition. */
   restarts?: true;
-  /** The new node could not start the service, and released its resources again. */
-  failed?: true;
 }
 
 /** A kind of cluster: its machines, how they are set up, and how to read its state. Create one with `stackOf`. */
 export interface Stack {
   readonly name: string;
   readonly title: string;
+  /** The cluster manager, if it is one whose logs and status `lab` understands. */
+  readonly manager?: ClusterFacts['manager'] | undefined;
   /** The article that the stack is based on, if any. */
   readonly article?: { title: string; author: string; date: string; language: string };
   /** Present if the stack is a twin, i.e. a copy of a user's cluster that is built from its configuration files. */

@@ -1,7 +1,8 @@
 import type { Check, Judgement } from '../check.ts';
 import type { RunRecord } from '../results/record.ts';
-import { isTrouble } from '../results/state/story/story-line.ts';
-import { storyLinesOf } from '../results/state/story/story-lines.ts';
+import { runOf } from '../explain/evidence/run.ts';
+import { happeningsOf } from '../explain/story/happenings.ts';
+import { isTrouble } from '../explain/story/story-line.ts';
 
 /** Checks that the service ends up on the server that the scenario and the settings predict, and only there. */
 export const serviceOnExpectedNode: Check = {
@@ -49,7 +50,6 @@ function untestedTakeover({ faults, tenures: holdingPeriods, events }: RunRecord
 function missedTakeover(server: string, record: RunRecord): string | undefined {
   const servingPeriods = record.tenures.filter(({ of }) => of !== 'replica'); // `tenures`: who held what, and when.
   if (servingPeriods.length === 0 || servingPeriods.some(({ node }) => node === server)) return undefined;
-  const { storyLines } = storyLinesOf(record);
-  const firstTrouble = storyLines.find(isTrouble);
+  const firstTrouble = happeningsOf(runOf(record)).find(isTrouble);
   return `${server} did not take over${firstTrouble === undefined ? '' : `: ${firstTrouble.text}`}`;
 }

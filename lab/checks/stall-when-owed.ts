@@ -4,7 +4,7 @@ import { maxStallIn } from '../results/record.ts';
 import { gapsOfRun, stallsOutside } from '../results/stalls-outside-windows.ts';
 import { blindPeriods, historyOf, periodsOf } from '../results/state/history.ts';
 import { secondsWithoutSafeServer } from '../results/state/owed-service.ts';
-import { becauseIn } from '../results/state/story/outages.ts';
+import { becauseIn } from '../explain/outages.ts';
 
 /**
  * Fails if a stall exceeds the user's limit (--max-stall), not counting the time in which no server could have served safely.

@@ -1,7 +1,7 @@
 import { combineJudgements, type Check, type Judgement } from '../check.ts';
 import type { RunRecord, Window } from '../results/record.ts';
 import { limitOutsideWindows, stallsOutside, type OutsideStall } from '../results/stalls-outside-windows.ts';
-import { becauseIn } from '../results/state/story/outages.ts';
+import { becauseIn } from '../explain/outages.ts';
 import { highest } from '../results/figures.ts';
 
 /** Fails if a stall exceeds the budget of its window, or if a client stalls noticeably outside all windows. */

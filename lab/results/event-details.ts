@@ -19,7 +19,7 @@ const logPatterns = {
   'script-failed': /Return code \d+ from \S*\/(?<resource>[^/\s]+)/,
   'resource-group': /(?:Acquiring|Releasing) resource group: \S+ (?<value>.*)/,
   barred: /(?<resource>[^\s:]+)(?::\d+)? cannot run on (?<server>\S+) due to reaching migration threshold/,
-  'fatal-failure': /Preventing (?<resource>\S+) from restarting (?:anywhere|on \S+) because/,
+  'fatal-failure': /Preventing (?<resource>\S+) from restarting (?:anywhere|on (?<server>\S+)) because/,
   decided:
     /Actions: (?:Stop|Demote|Restart|Recover|Move|Start|Promote) +(?<resource>[\w.-]+)(?:[^)]* (?<server>\S+) \))?(?:.* due to required (?<value>[\w.-]+))?/,
   // Excludes Pacemaker's internal attributes, and an attribute's first value after a boot (unless it is red, yellow or negative).
@@ -34,12 +34,18 @@ const logPatterns = {
   'to-be-fenced': /node (?<server>\S+) will be fenced/i,
   'fence-delayed': /Delaying '\w+' action targeting (?<server>\S+) using (?<resource>\S+)/,
   'fence-refused': /\bOperation '(?:reboot|off)' (?:\[\d+\] )?targeting (?!.*: OK\b)(?<server>\S+)/,
+  'fencing-given-up': /Too many failures \(\d+\) to fence (?<server>[^\s,]+), giving up/,
   'heard-of-own-fencing': /We were allegedly just fenced/,
   'waits-for-all': /Waiting for all cluster members/,
   'check-failed': /VRRP_Script\((?<resource>[^)]+)\) (?:failed|timed_out)/,
   'fault-state': /Entering FAULT STATE/,
-  outranked: /received advert from \S+ with higher priority|received lower priority .*forcing new election/i,
-  preempting: /received lower priority \(\d+\) advert from \S+ - discarding/,
+  'startup-delayed': /Delaying startup for (?<value>[\d.]+) seconds/,
+  // keepalived or heartbeat discards a message of its peer.
+  'message-rejected':
+    /advertisement interval mismatch|\) wrong version|invalid passwd|Invalid auth type|authentication failed|failed authentication/,
+  'promotion-refused':
+    /State change failed: (?:Need access to UpToDate data|Refusing to be Primary|Multiple primaries)/,
+  'fence-handler-broken': /fence-peer helper broken/,
   'request-timed-out': /Remote failed to finish a request|sock_sendmsg time expired, ko = [01]$/,
   'split-brain-solved': /Split-Brain detected, \d primaries, automatically solved\. Sync from peer/,
   'split-brain': /Split-Brain detected but unresolved/,

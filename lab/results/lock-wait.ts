@@ -94,8 +94,9 @@ function downtimesIn(windows: readonly Window[]): Downtime[] {
 function phasesOf(
   { startMs, endMs, open }: WaitPeriod,
   downtimes: readonly Downtime[],
-  { settings, events }: Pick<RunRecord, 'settings' | 'events'>,
+  record: Pick<RunRecord, 'settings' | 'events' | 'locks'>,
 ): Phase[] {
+  const { settings, events } = record;
   const phases: Phase[] = [];
   let fromMs = startMs;
   const lastEvidence = open ? 'the run ended' : 'a request for the lock was answered';
@@ -132,7 +133,7 @@ function phasesOf(
       ({ kind, atMs }) => kind === 'grace-begun' && atMs >= downMs && atMs < nextMs,
     );
     if (restarted || (sawGrace && nextMs - toMs > nextAttemptMs)) {
-      const graceEndMs = toMs + graceSeconds * 1000;
+      const graceEndMs = Math.min(toMs + graceSeconds * 1000, graceRuledOutMs(toMs, record));
       const cause = again && governedBy !== undefined ? `${governedBy}, ${grace}` : grace;
       add(
         again ? 'lock-grace-again' : nextMs < Math.min(graceEndMs, endMs) ? 'lock-grace-cut' : 'lock-grace',
@@ -146,6 +147,24 @@ function phasesOf(
   }
   if (!open && endMs - fromMs <= nextAttemptMs) add('lock-retry', endMs, lastEvidence);
   return phases;
+}
+
+/**
+ * Returns from when the grace period cannot be what a client waits for. A request that it delays does not fail with ESTALE. For
+ * NFSv4, the kernel also reports its end; that of lockd, which serves NFSv3, is not reported.
+ */
+function graceRuledOutMs(
+  fromMs: number,
+  { settings, events, locks }: Pick<RunRecord, 'settings' | 'events' | 'locks'>,
+): number {
+  const stale = locks?.tries.find(({ endMs, result }) => endMs > fromMs && result === 'ESTALE');
+  const isReported = Number(settings['nfs.version']) >= 4;
+  const last = events.findLast(({ kind, atMs }) => kind.startsWith('grace-') && atMs <= fromMs);
+  const ended =
+    last?.kind === 'grace-ended'
+      ? last
+      : events.find(({ kind, atMs }) => kind === 'grace-ended' && atMs > fromMs);
+  return Math.min(stale?.startMs ?? Infinity, isReported ? (ended?.atMs ?? Infinity) : Infinity);
 }
 
 const calculated = 'calculated from the setting';

@@ -93,6 +93,8 @@ export interface Quote {
   text: string;
   /** True if the line reports a problem, false if it reports progress. */
   isTrouble: boolean;
+  /** True if the text is the exit reason that a resource agent gave Pacemaker. */
+  isExitReason?: boolean;
   /** How often this line occurs in the period that was searched. There may be more occurrences after it. */
   times: number;
   atMs?: number;
@@ -126,34 +128,94 @@ export function reasonOf(line: LogLine): Quote {
   return { node: line.node ?? '', program, text: shortened, isTrouble: reportsTrouble(line), times: 1 };
 }
 
+/** Pacemaker adds these remarks to a result itself, where it otherwise puts the agent's exit reason. */
+const ownRemark =
+  /^(?:Resource agent did not complete|inactive$|failed$|Process interrupted|Investigate reason for timeout)/;
+
+/** Returns the exit reason of a resource agent, from a line in which Pacemaker reports the result of an operation. */
+export function exitReasonOf({ text }: Pick<LogLine, 'text'>): string | undefined {
+  const [, ofResult, ofDecision] =
+    /Result of \w+ operation for \S+ on \S+: [^(]+\((.+)\)$|because of \w+ failure \([^:]+: (.+)\)$/.exec(
+      text,
+    ) ?? [];
+  const reason = ofResult ?? ofDecision;
+  return reason === undefined || ownRemark.test(reason) ? undefined : withoutSecrets(reason);
+}
+
+/** Returns 0 for an exit reason, 1 for an error, 2 for a warning or a problem without a level, and 3 for anything else. */
+function severityOf(line: LogLine, { isTrouble, isExitReason }: Quote): number {
+  if (isExitReason === true) return 0;
+  const level = /^(?:[^\s:]+: )*?(info|debug|warn(?:ing)?|error|crit|emerg): /i
+    .exec(line.text)?.[1]
+    ?.toLowerCase();
+  if (!isTrouble || level === 'info' || level === 'debug') return 3;
+  return level?.startsWith('warn') === true || managerLine.test(line.text) ? 2 : 1;
+}
+
+/** Among lines of one severity, those of the resource's agent come first, then those of other programs, the kernel and the manager. */
+function originRankOf(line: LogLine, isOwn: boolean): number {
+  if (isOwn) return 0;
+  if (managerLine.test(line.text)) return 3;
+  return line.source === 'kernel' ? 2 : 1;
+}
+
+/** Matches the lines of a resource agent, which begin with its type and the id of its resource. */
+const agentLine = /^[\w/.]+\((?!default\))|_monitor_0@|Result of \w+ operation/;
+
 /**
- * Returns the distinct lines that best explain a failure. A cluster manager mostly passes on what an agent, a unit or the kernel has
- * reported, so its lines come last.
- * @param resource if set, the lines of its agent come first; its last lines are used if no agent or service reports trouble
+ * Returns the distinct lines that best explain a failure: an agent's exit reason, then errors, then warnings. A line that only
+ * informs is returned only if neither an agent nor a service has reported a problem.
+ * @param resource if set, the lines of other agents are left out, and lines that report progress are considered too
  */
 export function reasonsIn(lines: readonly LogLine[], maxCount: number, resource?: string): Quote[] {
-  const found = new Map<string, Quote & { rank: number }>();
+  const found = new Map<string, { quote: Quote; severity: number; origin: number }>();
   const progress = resource === undefined ? [] : lines.filter(reportsProgress).reverse();
-  for (const line of new Set([...lines.filter(reportsTrouble), ...progress])) {
-    const reason = reasonOf(line);
-    const { node, program, text, isTrouble } = reason;
-    const isOwn = resource !== undefined && isAboutResource(resource, program, text);
-    // Skip lines from the agents of other resources.
-    if (resource !== undefined && !isOwn && /^[\w/.]+\((?!default\))|_monitor_0@/.test(`${program} ${text}`))
-      continue;
-    const troubleRank = isOwn ? 0 : managerLine.test(line.text) ? 4 : line.source === 'kernel' ? 2 : 1;
-    const known = found.get(withoutNumbers(text));
+  const withExitReason = lines.filter(
+    (line) => line.text.includes(` for ${resource} on `) && exitReasonOf(line),
+  );
+  for (const line of new Set([...withExitReason, ...lines.filter(reportsTrouble), ...progress])) {
+    const quote = withExitReason.includes(line)
+      ? exitReasonQuote(line)
+      : { ...reasonOf(line), atMs: line.atMs };
+    const { node, program, text, isExitReason = false } = quote;
+    const isOwn = resource !== undefined && (isExitReason || isAboutResource(resource, program, text));
+    if (resource !== undefined && !isOwn && agentLine.test(`${program} ${text}`.trim())) continue;
+    const known = found.get(withoutNumbers(text))?.quote;
     if (known === undefined)
       found.set(withoutNumbers(text), {
-        ...reason,
-        atMs: line.atMs,
-        rank: isTrouble ? troubleRank : isOwn ? 3 : 5,
+        quote,
+        severity: severityOf(line, quote),
+        origin: originRankOf(line, isOwn),
       });
+    else if (known.isExitReason === true && known.program === '' && agentLine.test(program))
+      known.program = program;
     else if (known.node === node && known.program === program && known.text === text) known.times += 1;
   }
-  const all = [...found.values()].sort((a, b) => a.rank - b.rank);
-  // Drop the progress lines if an agent or service has reported trouble (rank 0 or 1).
-  return all.filter(({ isTrouble }) => isTrouble || (all[0]?.rank ?? 0) > 1).slice(0, maxCount);
+  const all = [...found.values()];
+  const hasProblem = all.some(({ severity, origin }) => severity < 3 && origin <= 1);
+  return all
+    .filter(({ severity }) => severity < 3 || !hasProblem)
+    .sort((a, b) => rankOf(a) - rankOf(b))
+    .slice(0, maxCount)
+    .map(({ quote }) => quote);
+}
+
+/** The manager only passes on what an agent has reported, so even the agent's information comes before the manager's warning. */
+function rankOf({ severity, origin }: { severity: number; origin: number }): number {
+  return severity === 3 && origin === 0 ? 22.5 : 10 * severity + origin;
+}
+
+function exitReasonQuote(line: LogLine): Quote {
+  const { node = '', atMs } = line;
+  return {
+    node,
+    program: '',
+    text: exitReasonOf(line) ?? '',
+    isTrouble: true,
+    isExitReason: true,
+    times: 1,
+    atMs,
+  };
 }
 
 /** Returns true if a line is from the agent of a resource, directly or through Pacemaker, or about its unit. */

@@ -11,8 +11,6 @@ export interface PhaseFacts {
   endsWhen: string;
   /** The line that marks the end of the phase in a timeline (default: `endsWhen`). `{node}` is where it happened, `{subject}` what the event is about. */
   happens?: string;
-  /** Why clients wait during the phase, as a clause that can follow "because". */
-  because?: string;
   /** Number of its colour, 1 to 8. Phases that usually follow each other have different ones. */
   colour: 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
   /**
@@ -61,7 +59,7 @@ const table = {
     ends: [['resource-starting', 'drbd']],
   },
 
-  // something fails (lab/run/analysis/verified-phases.ts)
+  // something fails
   replica: { label: 'wait for the replica', endsWhen: 'DRBD gives up on its peer', colour: 3, ends: [] },
   'failed-start': { label: 'failed start', endsWhen: 'the start has failed', colour: 6, ends: [] },
   trouble: {
@@ -106,7 +104,6 @@ const table = {
   },
   'manager-restart': {
     label: 'restart cluster manager',
-    because: 'the cluster manager restarts itself',
     endsWhen: 'the cluster manager has restarted',
     colour: 7,
     ends: [['manager-started']],
@@ -214,17 +211,15 @@ const table = {
     ends: served,
   },
 
-  // no server can take over (lab/results/state/obstacles.ts); `server-boot` and `form` belong here, too
+  // no server can take over; `server-boot` and `form` belong here, too
   'no-server': {
     label: 'no server is up',
-    because: 'no server has power',
     endsWhen: 'a server gets power',
     colour: 8,
     ends: [],
   },
   'wait-for-peer': {
     label: 'wait for the other server',
-    because: 'a server that has booted waits for its peer',
     endsWhen: 'the wait for the other server ends',
     colour: 7,
     ends: [],
@@ -232,21 +227,18 @@ const table = {
   connect: { label: 'connect replicas', endsWhen: 'the replicas are connected', colour: 2, ends: [] },
   'no-data': {
     label: 'no current data',
-    because: 'the service cannot reach current data',
     endsWhen: 'a server with current data is back',
     colour: 5,
     ends: [],
   },
   'no-quorum': {
     label: 'no quorum',
-    because: 'no server has quorum',
     endsWhen: 'a server has quorum again',
     colour: 2,
     ends: [],
   },
   'fence-failed': {
     label: 'fencing fails',
-    because: 'fencing fails',
     endsWhen: 'the lost server is fenced, or is back',
     colour: 5,
     ends: [],
@@ -261,7 +253,6 @@ const table = {
   // the service runs, but the client still waits; `arp` is not `ofClient`, because announcing the address is the cluster's job
   arp: {
     label: 'stale ARP entry',
-    because: 'the clients keep the MAC address of the old server',
     endsWhen: 'the client learns the new MAC address',
     colour: 8,
     ends: [['address-announcer'], ['address-asked']],

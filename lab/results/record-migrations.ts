@@ -1,6 +1,7 @@
 import { z } from 'zod';
+import { noClusterFacts } from './cluster-facts.ts';
 
-const OlderRecord = z.looseObject({ schema: z.int().min(1).max(11) });
+const OlderRecord = z.looseObject({ schema: z.int().min(1).max(12) });
 
 /** Before version 8, each NFS write resent its whole page, which holds 32 writes. That could hide the loss of up to 31. */
 const hiddenByCache = 31;
@@ -25,6 +26,7 @@ const migrations: Readonly<Record<number, z.ZodType<object>>> = {
       const isNfs = locks === null ? 'nfs.mountOptions' in settings : locks.outcome !== 'none';
       return isNfs ? { unseenLoss: hiddenByCache } : {};
     }),
+  13: anyObject.transform(() => ({ cluster: noClusterFacts })),
 };
 
 /**
@@ -43,6 +45,7 @@ const migrations: Readonly<Record<number, z.ZodType<object>>> = {
  * 10: `logs`, `twin.findings`, and the fields of events that older-details.ts derives.
  * 11: `twin.statements`, and `value` of events.
  * 12: `applications` and `twin.noDisk`.
+ * 13: `inspections`, `cause` of phases, and the fields that older-facts.ts guesses: `cluster`, `rerun` and `twin.definitions`.
  */
 export function withNewerFields(json: unknown): unknown {
   const old = OlderRecord.safeParse(json).data;

@@ -1,32 +1,19 @@
 import { z } from 'zod';
-import { reasonOf } from '../util/strict-schema.ts';
-import { InfrastructureError } from '../util/errors.ts';
 import { Application } from './applications.ts';
-import { withNewerDetails } from './older-details.ts';
-import { withNewerFields } from './record-migrations.ts';
+import { Advice, ClusterFacts, phaseTimerFields } from './cluster-facts.ts';
+import { Inspections } from './inspection.ts';
 import { Samples } from './stall.ts';
 import { TimelineEvent } from './timeline.ts';
 import { TwinFacts } from './twin-facts.ts';
 import { highest } from './figures.ts';
 
-export { Samples };
+export { Advice, Samples };
 
 /** Version of the record's schema. lab migrates older records and rejects newer ones. */
-export const recordSchema = 12;
+export const recordSchema = 13;
 
 export const Verdict = z.enum(['pass', 'fail', 'unknown']);
 export type Verdict = z.infer<typeof Verdict>;
-
-/** A documented way to shorten a phase. */
-export const Advice = z.strictObject({
-  /** What to change, and what that gains. */
-  change: z.string(),
-  /** What that puts at risk. */
-  risk: z.string(),
-  /** Where both are documented. */
-  source: z.string(),
-});
-export type Advice = z.infer<typeof Advice>;
 
 /** A part of a stall. The seconds of all observed phases add up to the stall, to the millisecond. */
 export const Phase = z.strictObject({
@@ -44,14 +31,9 @@ export const Phase = z.strictObject({
   evidence: z.string(),
   /** Accuracy of its length. */
   uncertaintyMs: z.number().nonnegative(),
-  /** The setting that governs its length, e.g. `deadtime=10`. */
-  governedBy: z.string().optional(),
-  /** The name of that setting. */
-  setting: z.string().optional(),
-  /** What ends the client's wait. `retry`: its next retry. `reset`: the server resets the connection. `timeo`: for NFS, either a TCP retransmission or the mount's timeout. */
-  timer: z.enum(['retry', 'timeo', 'reset']).optional(),
-  /** Ways to shorten the phase; absent if none is known. */
-  shorten: z.array(Advice).optional(),
+  /** The id of its cause, e.g. `failed-action`. It is absent if the cause is not known, and in older records. */
+  cause: z.string().optional(),
+  ...phaseTimerFields,
 });
 export type Phase = z.infer<typeof Phase>;
 
@@ -326,6 +308,9 @@ export const RunRecord = z.strictObject({
   lab: z.strictObject({ name: z.string(), createdAt: z.string() }).nullable(),
   /** Present if the stack is the twin of a user's cluster. */
   twin: TwinFacts.optional(),
+  cluster: ClusterFacts,
+  /** The arguments of `lab scenario` that repeat the run; absent for older runs of built-in stacks. */
+  rerun: z.strictObject({ scenario: z.string(), stack: z.string(), set: z.array(z.string()) }).optional(),
   scenario: z.string(),
   /** The scenario in a few words. */
   title: z.string(),
@@ -362,6 +347,8 @@ export const RunRecord = z.strictObject({
   events: z.array(TimelineEvent),
   /** Additional log lines that a report may quote. For older records, they are read from the log files in the run's folder. */
   logs: z.array(TimelineEvent).optional(),
+  /** Present if the machines were inspected during an outage. */
+  inspections: Inspections.optional(),
   /** The uncertainty of each node's clock offset. */
   clocks: z.array(z.strictObject({ node: z.string(), readings: z.int(), uncertaintyMs: z.number() })),
   /** For each node, the versions of its system, kernel, modules and packages. */
@@ -381,21 +368,6 @@ export const RunRecord = z.strictObject({
   files: z.array(z.string()),
 });
 export type RunRecord = z.infer<typeof RunRecord>;
-
-/** Reads a record from parsed JSON. @throws InfrastructureError if its schema is newer, or it is not valid */
-export function recordOf(json: unknown, origin: string): RunRecord {
-  const version = z.looseObject({ schema: z.number() }).safeParse(json);
-  if (version.success && version.data.schema > recordSchema)
-    throw new InfrastructureError(
-      `${origin}: schema ${version.data.schema} is newer than this version of lab supports (${recordSchema})`,
-      'update lab',
-    );
-  const parsed = RunRecord.safeParse(withNewerFields(json));
-  if (!parsed.success)
-    throw new InfrastructureError(`${origin}: not a valid record: ${reasonOf(parsed.error)}`);
-  const isOlder = version.success && version.data.schema < 10;
-  return isOlder ? withNewerDetails(parsed.data) : parsed.data;
-}
 
 export type Losses = Partial<Pick<ClientResult, 'lost' | 'damaged'>>;
 /** Counts the acknowledged writes that are missing or damaged. */

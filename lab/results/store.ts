@@ -58,6 +58,13 @@ export interface Store {
    * @throws HostError when it cannot be written, as on a full disk; no partial run is left behind
    */
   keep(record: RunRecord, extras?: Partial<RunExtras>): Promise<{ directory: string; note?: string }>;
+  /**
+   * Saves the facts of a run that has not been judged yet, like `keep`. `finish` must follow.
+   * @returns its folder
+   */
+  begin(facts: RunRecord, files: RunExtras['files']): Promise<string>;
+  /** Replaces the facts of a run with its judged record, and adds it to the index. @throws HostError; the facts are kept */
+  finish(record: RunRecord, night: string | null): Promise<{ note?: string }>;
   /** Adds a run to the index; its folder must already exist. @throws HostError if the index cannot be written */
   add(record: RunRecord, night?: string | null): Promise<void>;
   /** Rebuilds the index from the folders of the runs. */

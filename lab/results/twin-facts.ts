@@ -43,6 +43,8 @@ export const TwinFacts = z.strictObject({
   lines: z.record(z.string(), SettingLine),
   /** Additional lines of the files, which reports may cite: rules, scripts and timers. */
   statements: z.array(z.strictObject({ ...place, text: z.string() })).optional(),
+  /** Where each resource is defined, by the name that events use for it. */
+  definitions: z.record(z.string(), z.strictObject(place)).optional(),
   /** The audit's findings, except those that a changed setting may have fixed. Absent in older records. */
   findings: z.array(KeptFinding).optional(),
   /** The settings that differ from the files, as arguments of `--set`. */

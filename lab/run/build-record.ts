@@ -1,9 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { explainStall } from './analysis/explain-stall.ts';
-import { markersOf } from './analysis/window-markers.ts';
-import { withVerifiedPhases } from './analysis/verified-phases.ts';
+import { withPhases } from '../explain/phases.ts';
 import { isLog, runLogsOf } from '../results/run-logs.ts';
-import { historyOf, type StateChange } from '../results/state/history.ts';
 import { readBacksOf } from './writers/written-records.ts';
 import type { WriterData } from '../probe.ts';
 import type { Lab } from '../provider.ts';
@@ -13,15 +10,13 @@ import type { ReadBackResult } from '../stack.ts';
 import { failingStretches, longestStall } from '../results/stall.ts';
 import { holdingPeriodsOf, withUncertainty } from './analysis/service-holders.ts';
 import { eventsDuring, type TimelineEvent } from '../results/timeline.ts';
-import { timeoOf } from '../results/tuning.ts';
 import { idTime } from '../util/id-time.ts';
+import { noClusterFacts } from '../results/cluster-facts.ts';
+import { clusterFactsOf } from './cluster-facts.ts';
 import { round, type Journal } from './journal.ts';
-import { withStaleArp } from './analysis/stale-arp.ts';
 import { predictWindow } from './predict-window.ts';
 import type { LabSpec } from './spec.ts';
 import type { OpenedWindow, StageResult } from './stage.ts';
-import { withDecidingTimer } from './analysis/deciding-timer.ts';
-import { explainByRetries } from './analysis/client-retries.ts';
 import { budgetOf, additionalServiceBudget } from './window-budget.ts';
 import type { EventKind } from '../results/event-kinds.ts';
 import { highest, inSeconds } from '../results/figures.ts';
@@ -38,62 +33,46 @@ export interface RunMaterial extends Pick<
   readBacks: ReadBackResult | null;
   applications?: RunRecord['applications'];
   earlier: readonly RunRecord[];
+  inspections?: RunRecord['inspections'];
   hostFacts: Record<string, string>;
   stage: StageResult;
   /** The contents of the collected log files, by path. */
   logs: ReadonlyMap<string, string>;
 }
 
-/** Builds the record of a run, with the phases and the prediction of each stall, but without checks and verdict. */
-export function buildRecord(material: RunMaterial): RunRecord {
-  const { spec, lab, stage, journal, earlier } = material;
+/** Adds what only the stack knows about each stall: its prediction, and in virtual time the tighter budget that follows from its phases. */
+export function withExpectations(facts: RunRecord, { spec, lab, stage, earlier }: RunMaterial): RunRecord {
   const { stack, settings } = spec;
-  const facts = recordOfFacts(material);
-  const { events: seen, durationMs } = facts;
-  const history = historyOf(facts);
-  const timeo = timeoOf(settings);
-  const analysed = stage.windows.map((opened) => {
-    const phased = withPhases(measureWindow(opened, material, seen), opened, material, seen, history);
-    const prediction = predictWindow(opened, { stack, settings, record: facts }, earlier);
-    return explainByRetries({ ...withDecidingTimer(phased, seen, timeo), prediction }, seen);
+  const windows = withPhases(facts).windows.map((window, n) => {
+    const opened = stage.windows[n];
+    if (opened === undefined) return window;
+    return {
+      ...window,
+      budget: budgetOf(opened, spec, lab.accelerator === 'virtual' ? window.phases : undefined),
+      prediction: predictWindow(opened, { stack, settings, record: facts }, earlier),
+    };
   });
-  const windows = analysed.map(({ window }) => window);
-  const events = [...seen, ...analysed.flatMap(({ retries }) => retries)].sort((a, b) => a.atMs - b.atMs);
-  for (const fault of stage.faults) fault.proof.push(...detectionEvidence(fault, events));
-  const syslogs = [...material.logs].filter(([file]) => isLog(file));
-  return withVerifiedPhases({
-    ...facts,
-    phases: windows[0]?.phases ?? [],
-    windows,
-    tenures: holdingPeriodsOf(events, durationMs).map((period) =>
-      lab.accelerator === 'virtual' ? withUncertainty(period, events) : period,
-    ),
-    events,
-    logs: runLogsOf({ events, durationMs }, [...syslogs, ...journal.lines], ({ node, atMs }) => {
-      const hostTime = lab.machines
-        .find(({ name }) => name === node)
-        ?.wallClock.toHost(atMs, journal.runStartMs);
-      return hostTime && hostTime.hostMs - journal.runStartMs;
-    }),
-  });
+  return { ...facts, windows, phases: windows[0]?.phases ?? [] };
 }
 
-/** Returns what was seen in a run: its events, writes and stalls. Nothing is interpreted, so this works even if the analysis fails. */
+/** Returns what was seen in a run: its events, writes, stalls and inspections. Nothing is explained or judged yet. */
 export function recordOfFacts(material: RunMaterial): RunRecord {
-  const { spec, scenario, lab, journal, data, stage, hostFacts } = material;
+  const { spec, scenario, lab, journal, data, stage, hostFacts, inspections } = material;
   const { stack, settings } = spec;
   const events = [...journal.events, ...writerEvents(material), ...lockEvents(material.locks)].sort(
     (a, b) => a.atMs - b.atMs,
   );
   const windows = stage.windows.map((opened) => measureWindow(opened, material, events));
+  const durationMs = round(journal.nowMs());
   return {
     ...emptyRecord(spec, scenario, material.broken),
     accelerator: lab.accelerator,
+    cluster: clusterFactsOf(spec, lab.topology, events),
     id: runId(journal.startedAt, spec, scenario),
     // The random delay before the first fault.
     blow: material.blow,
     startedAt: journal.startedAt.toISOString(),
-    durationMs: round(journal.nowMs()),
+    durationMs,
     stallSeconds: windows[0]?.stallSeconds ?? null,
     clients: data.map((writer) => {
       const service = stack.services?.(settings).find(({ clients }) => clients.includes(writer.client));
@@ -104,10 +83,18 @@ export function recordOfFacts(material: RunMaterial): RunRecord {
       };
     }),
     ...(material.applications && { applications: material.applications }),
-    faults: stage.faults,
+    faults: stage.faults.map((fault) => ({
+      ...fault,
+      proof: [...fault.proof, ...detectionEvidence(fault, events)],
+    })),
     windows,
+    tenures: holdingPeriodsOf(events, durationMs).map((period) =>
+      lab.accelerator === 'virtual' ? withUncertainty(period, events) : period,
+    ),
     final: material.final,
     events,
+    logs: logLinesOf(material, { events, durationMs }),
+    ...(inspections !== undefined && inspections.outages.length > 0 && { inspections }),
     clocks: lab.machines.map((machine) => ({
       node: machine.name,
       readings: machine.wallClock.count,
@@ -119,6 +106,18 @@ export function recordOfFacts(material: RunMaterial): RunRecord {
     locks: material.locks,
     files: material.files,
   };
+}
+
+function logLinesOf(
+  { logs, journal, lab }: RunMaterial,
+  run: Pick<RunRecord, 'events' | 'durationMs'>,
+): TimelineEvent[] {
+  const syslogs = [...logs].filter(([file]) => isLog(file));
+  return runLogsOf(run, [...syslogs, ...journal.lines], ({ node, atMs }) => {
+    const machine = lab.machines.find(({ name }) => name === node);
+    const hostTime = machine?.wallClock.toHost(atMs, journal.runStartMs);
+    return hostTime && hostTime.hostMs - journal.runStartMs;
+  });
 }
 
 /** Returns the record of a run that never began. */
@@ -134,6 +133,12 @@ export function emptyRecord(spec: LabSpec, scenario: Scenario, broken: string | 
     accelerator: 'none',
     lab: null,
     ...(twin && { twin: { ...twin, ...(file && { scenarioFile: file.path }) } }),
+    cluster: noClusterFacts,
+    rerun: {
+      scenario: file?.path ?? scenario.name,
+      stack: twin?.path ?? spec.ownStack?.file ?? spec.stack.name,
+      set: twin?.set ?? changedSettings(spec),
+    },
     scenario: scenario.name,
     title: scenario.title,
     verdict: 'unknown',
@@ -158,6 +163,14 @@ export function emptyRecord(spec: LabSpec, scenario: Scenario, broken: string | 
     locks: null,
     files: [],
   };
+}
+
+/** Returns the settings that differ from their defaults, as arguments of `--set`. */
+function changedSettings({ stack, edition, settings }: LabSpec): string[] {
+  const defaults = new Map(stack.settings.map(({ name, defaults }) => [name, defaults[edition]]));
+  return Object.entries(settings)
+    .filter(([name, value]) => value !== defaults.get(name))
+    .map(([name, value]) => `${name}=${String(value)}`);
 }
 
 /** Returns a unique id that sorts by time. */
@@ -196,44 +209,6 @@ function measureWindow(
     phases: [],
     budget: budgetOf(window, spec, undefined),
     prediction: null,
-  };
-}
-
-/** Divides the longest stall of a window into phases. In virtual time, the phases also tighten its budget. */
-function withPhases(
-  window: Window,
-  opened: OpenedWindow,
-  { spec, lab }: RunMaterial,
-  events: readonly TimelineEvent[],
-  history: readonly StateChange[],
-): Window {
-  const { stack, settings } = spec;
-  const [firstService, ...additionalServices] = stack.services?.(settings) ?? [];
-  // The phases describe the first service, so leave out the events that only concern other services.
-  const ownSubjects = [...(firstService?.subjects ?? []), ...lab.machines.map((machine) => machine.name)];
-  const otherSubjects = additionalServices.flatMap(({ subjects = [] }) => subjects);
-  const ownEvents = eventsOfWindow(opened, events).filter(
-    ({ subject }) => !subject || ownSubjects.includes(subject) || !otherSubjects.includes(subject),
-  );
-  const worst = window.stalls.find(({ client }) => client === window.worst);
-  const phases =
-    worst === undefined
-      ? []
-      : explainStall(worst, {
-          events: ownEvents,
-          history,
-          governedBy: stack.waits?.(settings).governedBy ?? {},
-          markersOf: (episode) =>
-            withStaleArp(
-              markersOf(opened, episode, ownEvents, (seen) => stack.phases(seen, settings)),
-              episode,
-              events,
-            ),
-        });
-  return {
-    ...window,
-    phases,
-    budget: budgetOf(opened, spec, lab.accelerator === 'virtual' ? phases : undefined),
   };
 }
 

@@ -6,7 +6,7 @@ import { readOrEmpty } from '../util/files.ts';
  * Increase this number whenever `lab` changes the commands that it runs in the guests during a scenario, or changes all plans. In virtual
  * time such a change shifts the timing of every fault, and a night must not blame the cluster for the difference.
  */
-export const observerVersion = 7;
+export const observerVersion = 8;
 
 /**
  * Returns a function to call at the end of the run. It returns facts about this host, and how busy it was. `steal` is the share of

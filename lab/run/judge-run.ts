@@ -9,6 +9,7 @@ import { serviceReturns } from '../checks/service-returns.ts';
 import { serviceStays } from '../checks/service-stays.ts';
 import { stallWhenOwed } from '../checks/stall-when-owed.ts';
 import { stallWithinBudget } from '../checks/stall-within-budget.ts';
+import { withPhases } from '../explain/phases.ts';
 import { lossOf, maxStallIn, type CheckResult, type RunRecord } from '../results/record.ts';
 import { stallsOutside } from '../results/stalls-outside-windows.ts';
 import { lacksReplicas } from '../results/twin-facts.ts';
@@ -22,15 +23,16 @@ const outageChecks = [stallWithinBudget.name, 'served-when-owed'];
 const commonChecks = [noAcknowledgedWriteLost, noFailedOperation, locksKept];
 
 /**
- * Returns the record with its checks and verdict.
+ * Explains and judges a record, new or old: returns it with the phases of its stalls, its checks and its verdict.
  * @param checks the scenario's checks; if undefined, the record keeps their stored results, and only the stalls are checked again
  * @param extraResults additional results that cannot be derived from the record
  */
 export function judgeRun(
-  record: RunRecord,
+  facts: RunRecord,
   checks: Scenario['checks'] | undefined,
   extraResults: readonly CheckResult[] = [],
 ): RunRecord {
+  const record = withPhases(facts);
   const standardChecks = [
     ...commonChecks,
     ...('client.command' in record.settings ? [ownClientWorks] : []),

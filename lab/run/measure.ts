@@ -7,11 +7,12 @@ import { InterruptedError, LabError, NotRecoveredError, messageOf } from '../uti
 import { hostWork, labClock } from '../util/lab-clock.ts';
 import type { Progress } from '../util/progress.ts';
 import { takeFinalReadings, waitForClients, type FinalReadings } from './after-scenario.ts';
-import { buildRecord, recordOfFacts, type RunMaterial } from './build-record.ts';
+import { recordOfFacts, withExpectations, type RunMaterial } from './build-record.ts';
 import { watchConsoles } from './consoles.ts';
 import { delayFirstFault, drawFaultDelay, type Repeat } from './fault-delay.ts';
 import { collectLogs } from './final-state.ts';
 import { hostFacts } from './host-facts.ts';
+import type { HealthyInspection } from './inspection/inspect-lab.ts';
 import { startJournal, type Journal } from './journal.ts';
 import { judgeRun } from './judge-run.ts';
 import { newSession } from './session.ts';
@@ -25,6 +26,8 @@ export interface MeasureOptions {
   startLockWatch?: StartLockWatch;
   /** Earlier runs, to predict the stalls of this one. Runs that are not comparable are ignored. */
   earlier?: readonly RunRecord[];
+  /** The inspection of the healthy cluster, with which outages are compared. */
+  healthy?: HealthyInspection | undefined;
   /** Delays the first fault by a random time. */
   repeat?: Repeat;
   /** Stops virtual time at this moment of the run, until `pause` has finished. */
@@ -34,16 +37,23 @@ export interface MeasureOptions {
 }
 
 export interface Measurement {
-  record: RunRecord;
+  /** What was seen, with the verdict `unknown`. The caller saves this first, so that it outlives any failure of `judge`. */
+  facts: RunRecord;
+  /** Explains and judges the run. If that fails, the record has the facts alone. */
+  judge: () => Judged;
   /** The logs of the machines, by their paths below the folder of the run. */
   files: Map<string, string>;
   pcaps: string[];
+}
+
+interface Judged {
+  record: RunRecord;
   /** An interruption or a bug. The caller saves the record, and then throws the error. */
   fatal?: { error: unknown } | undefined;
 }
 
 /** Why a run did not reach its end. */
-interface Abort extends Pick<Measurement, 'fatal'> {
+interface Abort extends Pick<Judged, 'fatal'> {
   reason: string;
 }
 
@@ -55,7 +65,16 @@ export async function measure(
   options: MeasureOptions,
   captureFolder: string | undefined,
 ): Promise<Measurement> {
-  const { startWriter, startLockWatch, repeat, breakpoint, earlier = [], progress, signal } = options;
+  const {
+    startWriter,
+    startLockWatch,
+    repeat,
+    breakpoint,
+    healthy,
+    earlier = [],
+    progress,
+    signal,
+  } = options;
   const journal = startJournal();
   if (breakpoint !== undefined) labClock.after(breakpoint.atMs, () => void hostWork(breakpoint.pause()));
   const faultDelay = repeat === undefined ? null : drawFaultDelay(spec, scenario.name, repeat);
@@ -68,9 +87,10 @@ export async function measure(
   const run = async (inner: AbortSignal): Promise<void> => {
     const running = await session.start(inner);
     const parts = { spec, lab, journal, ...running, progress, signal: inner };
-    opened = openStage({ ...parts, noteCrashes });
+    opened = openStage({ ...parts, noteCrashes, healthy });
     if (faultDelay !== null) opened.stage = delayFirstFault(opened.stage, faultDelay, journal, inner);
     const hasRecovered = await runScenario(scenario, opened, journal, progress);
+    await opened.inspector.stop();
     await takeFinalReadings({ ...parts, session, opened, hasRecovered }, readings);
   };
   const abort = await unlessBroken(lab.broken, signal, run).then(
@@ -80,6 +100,7 @@ export async function measure(
   if (abort !== undefined) {
     journal.note({ source: 'lab', kind: 'broken', text: abort.reason });
     if (abort.fatal === undefined) progress.note(`the run was aborted: ${abort.reason}`);
+    await opened?.inspector.stop().catch(() => undefined);
     await opened?.healAll();
   }
 
@@ -87,7 +108,7 @@ export async function measure(
   const { pcaps, ...measured } = await session.close({ hurry });
   await noteCrashes();
   const files = await collectLogs(lab, spec.stack.logFiles, { hurry });
-  const { record, fatal } = judgedRecordOf({
+  const material: RunMaterial = {
     spec,
     scenario,
     lab,
@@ -97,12 +118,23 @@ export async function measure(
     broken: abort?.reason ?? null,
     blow: faultDelay,
     earlier,
+    inspections: { healthy: healthy?.inspection ?? null, outages: opened?.inspector.inspections ?? [] },
     hostFacts: readHostFacts(),
     stage: opened?.result ?? { windows: [], faults: [], expectedActive: '' },
     logs: files,
     files: [...files.keys(), ...pcaps],
-  });
-  return { record, files, pcaps, fatal: abort?.fatal ?? fatal };
+  };
+  const facts = recordOfFacts(material);
+  const judge = (): Judged => {
+    const { record, fatal } = judgedRecordOf(facts, material);
+    return { record, fatal: abort?.fatal ?? fatal };
+  };
+  return {
+    facts: { ...facts, broken: facts.broken ?? 'lab ended before it had judged the run' },
+    judge,
+    files,
+    pcaps,
+  };
 }
 
 function abortBy(error: unknown, signal: AbortSignal): Abort {
@@ -112,16 +144,15 @@ function abortBy(error: unknown, signal: AbortSignal): Abort {
   return { reason: `an error in lab or in the scenario ended it: ${messageOf(error)}`, fatal: { error } };
 }
 
-/** Analyses and judges a run. If the analysis fails, returns a record of the facts alone, whose verdict is `unknown`. */
-function judgedRecordOf(material: RunMaterial): Pick<Measurement, 'record' | 'fatal'> {
+function judgedRecordOf(facts: RunRecord, material: RunMaterial): Judged {
   const { dropped } = material.journal;
   const message = `${dropped} events were dropped, because there were too many`;
   const extraResults = dropped > 0 ? [{ name: 'events-kept', verdict: 'unknown', message } as const] : [];
   try {
-    return { record: judgeRun(buildRecord(material), material.scenario.checks, extraResults) };
+    return { record: judgeRun(withExpectations(facts, material), material.scenario.checks, extraResults) };
   } catch (error) {
     const broken = material.broken ?? `its analysis failed: ${messageOf(error)}`;
-    return { record: { ...recordOfFacts(material), broken }, fatal: { error } };
+    return { record: { ...facts, broken }, fatal: { error } };
   }
 }
 
@@ -132,7 +163,7 @@ function judgedRecordOf(material: RunMaterial): Pick<Measurement, 'record' | 'fa
  */
 async function runScenario(
   scenario: Scenario,
-  { stage, healAll, noteEndedFaults }: OpenStage,
+  { stage, inspector, healAll, noteEndedFaults }: OpenStage,
   journal: Journal,
   progress: Progress,
 ): Promise<boolean> {
@@ -145,6 +176,7 @@ async function runScenario(
     journal.note({ source: 'lab', kind: 'not-recovered', text: error.message });
     progress.note(`the cluster did not recover: ${error.message}`);
   }
+  await inspector.beforeRepair();
   await healAll({ waitUntilHealed: true });
   await waitForClients(stage, progress);
   return false;

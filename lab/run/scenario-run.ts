@@ -8,6 +8,7 @@ import { whyUnsupported } from '../stack/provider-support.ts';
 import { InfrastructureError } from '../util/errors.ts';
 import { shellQuote } from '../util/shell-quote.ts';
 import { emptyRecord } from './build-record.ts';
+import { readHealthyInspection } from './inspection/inspect-lab.ts';
 import { labDirectory, markDirty, readLabJson } from './lab-folder.ts';
 import { measure, type MeasureOptions } from './measure.ts';
 import type { LabSpec } from './spec.ts';
@@ -58,13 +59,25 @@ export async function runOnLab(
     await options.onRestored?.();
     const directory = labDirectory(spec.home, spec.name);
     await markDirty(directory, scenario.name);
-    const { record, files, pcaps, fatal } = await measure(spec, scenario, lab, options, captureFolder);
+    const healthy = readHealthyInspection(directory);
+    const { facts, judge, files, pcaps } = await measure(
+      spec,
+      scenario,
+      lab,
+      { ...options, healthy },
+      captureFolder,
+    );
     const known = await readLabJson(directory);
     const identity = known === undefined ? null : { name: known.name, createdAt: known.createdAt };
+    const store = openStore(outDirectory);
+    const runFolder = await store.begin({ ...facts, lab: identity }, files);
+    for (const pcap of pcaps) await rename(join(captureFolder ?? '', pcap), join(runFolder, pcap));
+
+    const { record, fatal } = judge();
+    const kept = { record: { ...record, lab: identity }, directory: runFolder };
     // An unfinished run belongs to no night. It cannot join a baseline, and a night that is resumed repeats it.
-    const destination = fatal === undefined ? options : { outDirectory, progress };
-    const kept = await saveRecord({ ...record, lab: identity }, destination, files);
-    for (const pcap of pcaps) await rename(join(captureFolder ?? '', pcap), join(kept.directory, pcap));
+    const { note } = await store.finish(kept.record, fatal === undefined ? (options.night ?? null) : null);
+    if (note !== undefined) progress.note(note);
     if (fatal === undefined) return kept;
     progress.note(`the run so far has been saved; see: lab explain ${shellQuote(kept.directory)}`);
     throw fatal.error;

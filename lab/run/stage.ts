@@ -9,6 +9,9 @@ import { round } from './journal.ts';
 import type { LabSpec } from './spec.ts';
 import type { WaitContext } from './cluster-waits.ts';
 import { watchCluster } from './cluster-watch.ts';
+import { inspectedClusterOf } from './cluster-facts.ts';
+import { inspectLab, type HealthyInspection } from './inspection/inspect-lab.ts';
+import { watchForOutages, type OutageInspector } from './outage-inspector.ts';
 import { stageCluster } from './stage-cluster.ts';
 import { stageFaults, type FaultParts, type StageFaults } from './stage-faults.ts';
 import { stageLog } from './stage-log.ts';
@@ -38,6 +41,7 @@ export interface OpenStage extends Pick<StageFaults, 'healAll' | 'noteEndedFault
   stage: Stage;
   result: StageResult;
   waiting: WaitContext;
+  inspector: OutageInspector;
   /** Waits for a takeover that is still in progress after the scenario. Returns false if the cluster never comes to rest. */
   finishMove: () => Promise<boolean>;
 }
@@ -45,6 +49,7 @@ export interface OpenStage extends Pick<StageFaults, 'healAll' | 'noteEndedFault
 export interface StageParts extends FaultParts {
   spec: LabSpec;
   progress: Progress;
+  healthy?: HealthyInspection | undefined;
 }
 
 /** Creates the stage: the API through which a scenario injects faults, runs commands and waits for the cluster. */
@@ -63,6 +68,15 @@ export function openStage(parts: StageParts): OpenStage {
   const { watch } = waiting;
   journal.listen(({ kind, text }) => {
     if (kind === 'repeats') progress.note(`the cluster repeats itself: ${text}`);
+  });
+  const inspector = watchForOutages({
+    watch,
+    writers,
+    signal,
+    inspect: (skipped, stopped) => {
+      progress.note('the outage lasts; inspecting the machines');
+      return inspectLab(inspectedClusterOf(spec, lab), { skipped, clocks: parts.healthy?.clocks }, stopped);
+    },
   });
   const { until, forget } = stageUntil(journal, waiting, log, timeouts.failbackMs);
   /** Wraps an action, so that the next `stage.until` ignores the events from before that action. */
@@ -162,12 +176,22 @@ export function openStage(parts: StageParts): OpenStage {
       await writerMethods.writerReturns(client);
       for (const each of applications?.writers ?? []) if (each.client === client) await each.restart();
     },
+    clientsWrite: (options) =>
+      writerMethods.clientsWrite(options).catch(async (error: unknown) => {
+        // The scenario may catch this error, and then repair the cluster.
+        if (error instanceof NotRecoveredError) await inspector.beforeRepair();
+        throw error;
+      }),
     until,
     state: () => structuredClone(watch.state),
     rest: () =>
       log.step(
         'wait for the cluster to come to rest',
-        () => untilRest(waiting, timeouts.takeoverMs, noteEndedFaults).then(parts.noteCrashes),
+        async () => {
+          await untilRest(waiting, timeouts.takeoverMs, noteEndedFaults);
+          await parts.noteCrashes?.();
+          await inspector.beforeRepair();
+        },
         'rest',
       ),
     window,
@@ -187,5 +211,5 @@ export function openStage(parts: StageParts): OpenStage {
       log.note(text, 'never-at-rest');
       return false;
     });
-  return { stage, result, waiting, healAll, noteEndedFaults, finishMove };
+  return { stage, result, waiting, inspector, healAll, noteEndedFaults, finishMove };
 }

@@ -25,6 +25,12 @@ import { shortHash } from '../util/short-hash.ts';
 import { waitFor } from '../util/wait.ts';
 import { withLogQuotes, watchStart, type StartWatch } from './failed-start.ts';
 import { collectLogs } from './final-state.ts';
+import { inspectedClusterOf } from './cluster-facts.ts';
+import {
+  readHealthyInspection,
+  removeHealthyInspection,
+  saveHealthyInspection,
+} from './inspection/inspect-lab.ts';
 import { tryRestore } from './restore.ts';
 import { applyPlan, secretsOf, usualWaitMs } from './apply-plan.ts';
 import { writeFiles } from '../util/files.ts';
@@ -101,17 +107,8 @@ export async function bringUp(
       signal.throwIfAborted();
     }
     if (stored.snapshot !== null) {
-      const lab = await tryRestore(provider, labRequestOf(spec), stored.snapshot, progress, signal);
-      if (lab !== undefined) {
-        await markClean(directory);
-        try {
-          return outcome(lab, 'restored', await untilHealthy(startup, lab, { thorough: false }));
-        } catch (error) {
-          const failure = await withLogs(startup, lab, error);
-          lab.close();
-          throw failure;
-        }
-      }
+      const restored = await restore(startup, stored.snapshot);
+      if (restored !== undefined) return outcome(restored.lab, 'restored', restored.health);
       progress.note('provisioning it again');
     }
   }
@@ -119,9 +116,40 @@ export async function bringUp(
   if (!pristine || lab.accelerator !== 'virtual') return outcome(lab, 'provisioned', health);
   // In virtual time, the first run must start from the snapshot, as later runs do, so that they all give the same result.
   lab.close();
-  const restored = await tryRestore(provider, labRequestOf(spec), healthySnapshot, progress, signal);
+  const restored = await restore(startup, healthySnapshot);
   if (restored === undefined) throw new InfrastructureError('the new lab cannot be restored');
-  return outcome(restored, 'provisioned', await untilHealthy(startup, restored, { thorough: false }));
+  return outcome(restored.lab, 'provisioned', restored.health);
+}
+
+/** Restores a lab and waits until it is healthy. Returns undefined if its snapshot is of no use. */
+async function restore(
+  startup: Startup,
+  snapshot: string,
+): Promise<{ lab: Lab; health: Health } | undefined> {
+  const { spec, progress, signal } = startup;
+  const directory = labDirectory(spec.home, spec.name);
+  const isInspected = readHealthyInspection(directory) !== undefined;
+  const lab = await tryRestore(spec.provider, labRequestOf(spec), snapshot, progress, signal);
+  if (lab === undefined) return undefined;
+  await markClean(directory);
+  try {
+    const health = await untilHealthy(startup, lab, { thorough: false });
+    if (!isInspected) await inspectHealthy(startup, lab);
+    if (isInspected || lab.accelerator !== 'virtual') return { lab, health };
+  } catch (error) {
+    const failure = await withLogs(startup, lab, error);
+    lab.close();
+    throw failure;
+  }
+  // An earlier version of lab froze this cluster. The run must start from the snapshot itself, and not from after the inspection.
+  lab.close();
+  return await restore(startup, snapshot);
+}
+
+async function inspectHealthy({ spec, progress, signal }: Startup, lab: Lab): Promise<void> {
+  await progress.step('inspect the healthy cluster', () =>
+    saveHealthyInspection(labDirectory(spec.home, spec.name), inspectedClusterOf(spec, lab), signal),
+  );
 }
 
 async function provision(startup: Startup, directory: string): Promise<{ lab: Lab; health: Health }> {
@@ -137,6 +165,7 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
   if ((await readLabJson(directory)) !== undefined)
     await spec.provider.prepareReplacement?.(labRequestOf(spec), progress, signal);
   await removeLabJson(directory);
+  await removeHealthyInspection(directory);
   await writeUnfinishedJson(directory, descriptionOf(spec, null));
   let opened: Lab | undefined;
   let watch: StartWatch | undefined;
@@ -166,6 +195,8 @@ async function provision(startup: Startup, directory: string): Promise<{ lab: La
     );
     const hasSnapshots = spec.provider.capabilities.has('snapshot');
     if (hasSnapshots) await lab.snapshot(healthySnapshot, progress, signal);
+    // This comes after the snapshot, so that it has no effect on runs in virtual time.
+    await inspectHealthy(startup, lab);
     await writeLabJson(directory, descriptionOf(spec, hasSnapshots ? healthySnapshot : null));
     await rm(failedLogsDirectory(spec.home, spec.name), { recursive: true, force: true });
     await markClean(directory);

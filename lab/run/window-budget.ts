@@ -1,4 +1,4 @@
-import { noTakeoverBudget } from './analysis/outage.ts';
+import { noTakeoverBudget } from './analysis/no-takeover-budget.ts';
 import { tightBudget } from './analysis/tight-budget.ts';
 import type { Window } from '../results/record.ts';
 import type { TimelineEvent } from '../results/timeline.ts';

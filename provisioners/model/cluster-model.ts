@@ -8,6 +8,7 @@ import type {
   Monitor,
   PhaseMarker,
   ReadBackResult,
+  Stack,
   Takeover,
   Waits,
   Workload,
@@ -35,6 +36,7 @@ export interface ClusterModel {
 
 /** The cluster manager: heartbeat, Pacemaker or keepalived. */
 export interface Manager {
+  name?: Stack['manager'];
   packages: readonly string[];
   /** Logs that `parse` reads. */
   logs: readonly string[];

@@ -41,6 +41,7 @@ export function stackOf({ topology, platform, plan, cluster, ...described }: Sta
   return {
     secretNames: [],
     ...described,
+    manager: manager.name,
     editions: ['current'],
     errata: [],
     topology: (_edition, settings) => topology(settings),
@@ -92,6 +93,7 @@ function measuredServices(model: ClusterModel): MeasuredService[] {
   return model.services.map((service) => ({
     title: service.title,
     address: service.addresses[0],
+    tcpPort: service.tcpPort,
     subjects: model.volumes
       .filter(({ minor }) => service.minors.includes(minor))
       .flatMap(({ resource, minor }) => [resource, `drbd${minor}`])

@@ -1,6 +1,5 @@
 import { phases } from '../../lab/results/phases.ts';
 import type { Budget, Timeouts, PhaseMarker, Takeover, Waits } from '../../lab/stack.ts';
-import { phase } from '../../lab/stack/phase-marker.ts';
 import type { Timing } from '../../lab/stack/prediction.ts';
 import { drbdSilenceMs } from '../parts/cluster/drbd.ts';
 import { budgetOf, sum, termsOf } from './budget.ts';
@@ -11,15 +10,8 @@ export function takeoverPhases(
   { manager, services: [service] }: ClusterModel,
   takeover: Takeover,
 ): PhaseMarker[] {
-  const { to, failed } = takeover;
-  const starts = service.starts(to);
-  // A failed takeover stops when DRBD refuses the promotion. An address that starts before DRBD is up by then, so include its phase.
-  const untilFailure = starts.filter(({ name }, n) => n === 0 && name === 'address');
-  return [
-    ...manager.phases(takeover),
-    ...(failed === true ? [...untilFailure, phase('give-up', { on: to })] : starts),
-    ...service.clients.phases(to),
-  ];
+  const { to } = takeover;
+  return [...manager.phases(takeover), ...service.starts(to), ...service.clients.phases(to)];
 }
 
 /** Returns the longest stall that passes for a takeover: the allowed downtime, plus the time that clients need to resume. */

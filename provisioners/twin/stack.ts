@@ -88,6 +88,7 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
       standIns: standIns(values),
       lines,
       statements: citableLines(cluster.configurations),
+      definitions: definitionsOf(design),
       ...(findings && auditFacts(findings, design, values)),
     }),
     settings: settingsOf(design),
@@ -124,6 +125,16 @@ export function twinOf(cluster: OwnCluster, { name, path, options, packages, too
     versionsCommand: versionsOf(recordedPackages),
     phases: (takeover, values) => stack.phases(takeover, values).map(withLine),
   };
+}
+
+/** Returns where each resource is defined. heartbeat's log names a resource by its script, and Pacemaker's by its id. */
+function definitionsOf({ configuration }: Design): TwinFacts['definitions'] {
+  return Object.fromEntries(
+    resourcesOf(configuration).map(({ id, agent, type, at: { file, line } }) => [
+      agent.startsWith('heartbeat:') ? type : id,
+      { file, line },
+    ]),
+  );
 }
 
 function settingsOf({ configuration, servers, testedServices, storage }: Design): Setting[] {

@@ -135,8 +135,12 @@ function wasTakeoverBlocked({ phases }: Window): boolean {
 function deservesAdvice({ name, seconds }: Phase, window: Window): boolean {
   // Give no advice on fencing if something else blocked the takeover, because a shorter delay would not have helped.
   if (name === 'fence' && wasTakeoverBlocked(window)) return false;
-  return (seconds ?? 0) >= Math.max(minGainSeconds, 0.05 * (window.stallSeconds ?? 0));
+  return (seconds ?? 0) >= notableSeconds(window);
 }
+
+/** Advice is only given for what took this much of a stall, or would save this much. */
+const notableSeconds = ({ stallSeconds }: Window): number =>
+  Math.max(minGainSeconds, 0.05 * (stallSeconds ?? 0));
 
 /** For these settings, the advice stored in `phase.shorten` is ignored, because in older records it is missing or wrong. */
 const hasCalculatedAdvice = ({ setting = '' }: Phase): boolean =>
@@ -156,7 +160,9 @@ const minGainSeconds = 0.5;
 function bestGain(phase: Phase, window: Window, record: AdviceInput): Gain | undefined {
   // Estimate no gain if the takeover did not succeed, or if the stall has not ended and its length is therefore unknown.
   if (isStallUnfinished(window) || wasTakeoverBlocked(window)) return undefined;
-  const gains = allGains(phase, window, record).filter(({ savesSeconds }) => savesSeconds >= minGainSeconds);
+  const gains = allGains(phase, window, record).filter(
+    ({ savesSeconds }) => savesSeconds >= notableSeconds(window),
+  );
   // The changes are sorted safest first. Take the first that achieves half its ideal saving, or else the one that saves most.
   const safest = gains.find(({ savesSeconds, idealSeconds }) => savesSeconds >= idealSeconds / 2);
   return safest ?? highest(gains, ({ savesSeconds }) => savesSeconds);
@@ -223,7 +229,11 @@ function lockChanges({ phases, seconds }: LockWait, { settings, windows }: Advic
   const secondsOf = (name: string): number => phases.find((phase) => phase.name === name)?.seconds ?? 0;
   const changes: Change[] = [];
   const add = (tuning: Tuning | undefined, phase: Phase | undefined, savesSeconds: number): void => {
-    if (tuning !== undefined && phase !== undefined && savesSeconds >= minGainSeconds)
+    if (
+      tuning !== undefined &&
+      phase !== undefined &&
+      savesSeconds >= Math.max(minGainSeconds, 0.05 * seconds)
+    )
       changes.push(changeFrom(tuning, savesSeconds, phase, null));
   };
   const downAgain = phases.find(({ name }) => name === 'away-again');
@@ -237,7 +247,15 @@ function lockChanges({ phases, seconds }: LockWait, { settings, windows }: Advic
   add(shorter, longest, sum(graces.map((grace) => Math.max(0, (grace.seconds ?? 0) - Number(shorter?.to)))));
   // With a newer NFS version, locking resumes as soon as writing does.
   const longestStallSeconds = Math.max(...windows.map(({ stallSeconds }) => stallSeconds ?? 0));
-  add(newerNfs(settings), longest, seconds - longestStallSeconds);
+  const graceTookSeconds = sum(graces.map((grace) => grace.seconds ?? 0));
+  add(
+    newerNfs(settings),
+    longest,
+    Math.min(
+      seconds - longestStallSeconds,
+      graceTookSeconds + secondsOf('lock-retry') + secondsOf('away-again'),
+    ),
+  );
   return changes;
 }
 

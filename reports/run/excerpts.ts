@@ -1,9 +1,9 @@
 import { basename } from 'node:path/posix';
 import type { RunRecord } from '../../lab/results/record.ts';
-import type { StoryLine } from '../../lab/results/state/story/story-line.ts';
-import { storyLinesOf } from '../../lab/results/state/story/story-lines.ts';
-import { definitionOf } from '../../lab/results/state/story/name-settings.ts';
-import type { Script } from '../../lab/results/twin-facts.ts';
+import { runOf } from '../../lab/explain/evidence/run.ts';
+import { happeningsOf } from '../../lab/explain/story/happenings.ts';
+import type { StoryLine } from '../../lab/explain/story/story-line.ts';
+import type { Script, Statement } from '../../lab/results/twin-facts.ts';
 import { withoutTokens } from '../../lab/util/secrets.ts';
 import { packed, wrap } from '../shared/terminal-text.ts';
 import { mainOutage } from './stall-sentences.ts';
@@ -13,7 +13,7 @@ import { mainOutage } from './stall-sentences.ts';
  * phase. `lab` cannot see inside a running script, so it shows the code without blaming a particular line.
  */
 export function excerptLines(record: RunRecord, scripts: Script[], height: number, width: number): string[] {
-  const { story = storyLinesOf(record).storyLines, startMs = Infinity, windows } = mainOutage(record) ?? {};
+  const { story = happeningsOf(runOf(record)), startMs = Infinity, windows } = mainOutage(record) ?? {};
   const phases = (windows ?? record.windows).flatMap((window) => window.phases);
   const resources = story.flatMap(({ resource }) => resource ?? []);
   const definitions = [...new Set(resources.flatMap((each) => definitionOf(record, each) ?? []))];
@@ -38,6 +38,11 @@ export function excerptLines(record: RunRecord, scripts: Script[], height: numbe
     const reserved = n < excerpts.length - 1 && left > 5 ? 2 : 0;
     return [...lines, ...renderExcerpt(code, story, left - reserved, width)];
   }, []);
+}
+
+function definitionOf({ twin }: RunRecord, resource: string): Statement | undefined {
+  const place = twin?.definitions?.[resource];
+  return twin?.statements?.find(({ file, line }) => file === place?.file && line === place.line);
 }
 
 /** Returns the last part of each path or agent in a text, e.g. `orders` for `systemd:orders.service`. */

@@ -5,7 +5,10 @@ import type { RunRecord, Window } from '../../lab/results/record.ts';
 import { confirmedFindings, splitBrainAdvice, type ConfirmedFinding } from './findings.ts';
 import { includesRepairSentence } from './repair-sentences.ts';
 import { rowsOf, storiesOf, type Story } from './story.ts';
-import { outagesOf } from '../../lab/results/state/story/outages.ts';
+import { outagesOf } from '../../lab/explain/outages.ts';
+import { inspectionViewsOf, type InspectionView } from './differences.ts';
+import { headingOf } from './heading.ts';
+import { remediesOf, type ShownRemedy } from './remedies.ts';
 import {
   changesOf,
   testedOnSentence,
@@ -33,6 +36,8 @@ export interface Explanation extends Pick<RunRecord, 'startedAt' | 'stack' | 'sc
   run: string;
   /** For a twin: where the user's files are. */
   path?: string;
+  /** Names the run for readers. */
+  heading: string;
   /** What happened, in a few short sentences. */
   summary: string;
   /** Caveats for the figures, the modelled hardware, and the checks that did not pass. */
@@ -41,6 +46,10 @@ export interface Explanation extends Pick<RunRecord, 'startedAt' | 'stack' | 'sc
   throughout: string[];
   /** The story (timeline of events) of each outage that was not a clean takeover. */
   outages: Story[];
+  /** What differed from the healthy cluster when an outage had come to rest. */
+  inspections: InspectionView[];
+  /** What to do about the main causes. */
+  remedies: ShownRemedy[];
   /** The audit findings that the run has confirmed. */
   findings: ConfirmedFinding[];
   windows: ExplainedWindow[];
@@ -85,6 +94,7 @@ export function explain(record: RunRecord): Explanation {
     ...(record.twin === undefined ? {} : { path: record.twin.path }),
     scenario: record.scenario,
     verdict: shownVerdict(record),
+    heading: headingOf(record),
     summary: verdictSentence(record),
     conditions: [
       ...cautionsOf(record),
@@ -96,6 +106,8 @@ export function explain(record: RunRecord): Explanation {
     ],
     throughout: throughoutSentences(record),
     outages: storiesOf(record),
+    inspections: inspectionViewsOf(record),
+    remedies: remediesOf(record),
     findings: confirmedFindings(record),
     windows: record.windows.map((window) => explainWindow(window, record)),
     locking: wait === undefined ? null : { seconds: wait.seconds, open: wait.open, parts: lockPartsOf(wait) },
@@ -143,7 +155,7 @@ function explainWindow(window: Window, record: RunRecord): ExplainedWindow {
     errors: errorSentences(window, record.clients),
     network: networkSentences(window, record),
     host: hostSentences(window, record),
-    advice: adviceSentences({ ...record, windows: [window], locks: null }),
+    advice: adviceSentences(window, record),
   };
 }
 
@@ -179,11 +191,13 @@ export function cautionsOf(record: RunRecord): string[] {
   ];
 }
 
-function adviceSentences(record: RunRecord): string[] {
-  return changesOf(record).map(({ phase, change, savesSeconds, risk, source, trial }) => {
-    const saves = savesSeconds === null ? '' : ` saves about ${aboutSeconds(savesSeconds)}`;
-    return `${capitalised(phase)}: ${change}${saves}. Risk: ${risk} (${source}). ${testedOnSentence({ trial, change })}`;
-  });
+function adviceSentences(window: Window, record: RunRecord): string[] {
+  return changesOf({ ...record, windows: [window], locks: null }).map(
+    ({ phase, change, savesSeconds, risk, source, trial }) => {
+      const saves = savesSeconds === null ? '' : ` saves about ${aboutSeconds(savesSeconds)}`;
+      return `${capitalised(phase)}: ${change}${saves}. Risk: ${risk} (${source}). ${testedOnSentence({ trial, change })}`;
+    },
+  );
 }
 
 /** Reports heartbeats that were late while nothing was broken. They suggest that a shorter timer would cause false failovers. */

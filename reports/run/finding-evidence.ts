@@ -3,9 +3,11 @@ import type { EventKind } from '../../lab/results/event-kinds.ts';
 import { movesOf, overlapsOf } from '../../lab/results/overlaps.ts';
 import type { RunRecord, HoldingPeriod } from '../../lab/results/record.ts';
 import { isPrimary, reachesData, runningServers } from '../../lab/results/state/cluster-state.ts';
-import { historyOf, periodsOf } from '../../lab/results/state/history.ts';
-import { isLostInStaleTakeover } from '../../lab/results/state/loss-causes.ts';
-import { outagesOf } from '../../lab/results/state/story/outages.ts';
+import { periodsOf } from '../../lab/results/state/history.ts';
+import { runOf } from '../../lab/explain/evidence/run.ts';
+import { lockCauseOf } from '../../lab/explain/harms/lost-lock.ts';
+import { lossCauseOf } from '../../lab/explain/harms/lost-writes.ts';
+import { outagesOf } from '../../lab/explain/outages.ts';
 
 const crashes = ['power-off', 'halt', 'reset'];
 /** A working cluster reacts to a failure within this time of detecting it. */
@@ -18,19 +20,14 @@ const reactionMs = 10_000;
  */
 export function factsOf(record: RunRecord) {
   const { events, faults, tenures: holdingPeriods, clients, windows } = record;
-  const history = historyOf(record);
+  const { history } = runOf(record);
   const all = (...kinds: EventKind[]) => events.filter(({ kind }) => kinds.includes(kind));
   const held = (what: HoldingPeriod['of']): HoldingPeriod[] => holdingPeriods.filter(({ of }) => of === what);
   const [split] = overlapsOf(held('replica'));
   const isLost = clients.some(({ lost }) => (lost ?? 0) > 0);
-  const stale = split ? undefined : history.find((change) => isLostInStaleTakeover(record, change));
-  const { node: promoted = '', atMs: promotedMs = 0 } = stale?.event ?? {};
-  const joining = history.findLast(
-    ({ event, state }) =>
-      event.atMs <= promotedMs &&
-      (state.servers[promoted]?.joining === 'alone' ||
-        (event.kind === 'replication-connected' && event.node === promoted)),
-  )?.state.servers[promoted]?.joining;
+  const loss = lossCauseOf(record);
+  const stale = split === undefined ? loss?.promotion : undefined;
+  const promoted = loss?.server ?? '';
   const addresses = held('address');
   const moves = movesOf(addresses);
   const [sole] = faults.length === 1 ? faults : [];
@@ -38,20 +35,30 @@ export function factsOf(record: RunRecord) {
   const crashed = crashes.includes(sole?.name ?? '') ? sole?.node : undefined;
   const during = (...kinds: EventKind[]) => all(...kinds).filter(({ atMs }) => atMs > fromMs && atMs < toMs);
   return {
-    ...{ record, history, all, held, split, isLost, moves, sole, during, crashed },
+    record,
+    history,
+    all,
+    held,
+    split,
+    isLost,
+    loss,
+    moves,
+    sole,
+    during,
+    crashed,
     wasFencingTried: all('fence-asked', 'fence-failed', 'fenced', 'fence-confirmed').length > 0,
     /** Set if a server took over with old data, and writes were lost. `bootedWithoutPeer` is true if it had not seen its peer since booting. */
     stale: stale && {
       node: promoted,
       server: stale.before.servers[promoted],
-      bootedWithoutPeer: joining === 'alone',
+      bootedWithoutPeer: loss?.id === 'booted-alone',
     },
     /** True if the only fault took the active server down, and no other server took over its address. */
     isStranded:
       addresses.some((each) => each.node === crashed && each.fromMs < fromMs) &&
       !moves.some(({ to }) => to.fromMs < toMs),
-    /** The events during outages that the cluster did not react to. */
-    unnoticed: outagesOf(record).flatMap(({ story }) => story.filter(({ isUnnoticed }) => isUnnoticed)),
+    /** The ids of the main causes of all outages. */
+    causes: outagesOf(record).flatMap(({ causes }) => causes.map(({ id }) => id)),
     isBlocked: all('resource-failed', 'takeover-failed', 'fence-failed', 'quorum-lost').length > 0,
     /** How long the clients waited while the only fault was in effect. */
     stalledMs: Math.min(toMs - fromMs, 1000 * (windows[0]?.stallSeconds ?? 0)),
@@ -62,21 +69,9 @@ type Facts = ReturnType<typeof factsOf>;
 /** Returns what went wrong if the run confirms the finding. `about` lists the finding's servers, resources or values. */
 type Evidence = (facts: Facts, about: readonly string[]) => string | false | undefined;
 
-const hasFinding = ({ record }: Facts, id: FindingId): boolean =>
-  record.twin?.findings?.some((each) => each.id === id) === true;
-
 /** Returns true if the run overrode a matching setting with `--set`, so that the user's files are not to blame. */
 const isOverridden = ({ record }: Facts, settings: RegExp): boolean =>
   record.twin?.set?.some((each) => settings.test(each)) === true;
-
-export const lostByCrash = (
-  { isLost, split, stale, record: { faults } }: Facts,
-  ...otherFaults: string[]
-): boolean =>
-  isLost &&
-  (split ?? stale) === undefined &&
-  faults.some(({ name }) => crashes.includes(name)) &&
-  faults.every(({ name }) => [...crashes, ...otherFaults].includes(name));
 
 const tookOverStale: Evidence = ({ stale }) =>
   stale?.bootedWithoutPeer === false && `${stale.node} took over with old data`;
@@ -94,18 +89,16 @@ const notFenced: Evidence = ({ record: { settings }, crashed = '', during }, abo
   during('fence-failed', 'fence-confirmed')[0]?.kind === 'fence-failed' &&
   `the fencing of ${crashed} failed`;
 
-const lockLost: Evidence = ({ record: { locks, faults }, moves, split }) =>
-  locks?.outcome === 'lost' &&
+const lockLost: Evidence = ({ record, split }) =>
   split === undefined &&
-  !faults.some(({ node }) => node === locks.holder) &&
-  moves.some(({ to }) => to.fromMs < (locks.lostMs ?? 0)) &&
+  lockCauseOf(record)?.id === 'not-reclaimed' &&
   'a file lock was lost at the failover';
 
 /** Confirms that nothing restarted a dead service. Skipped if there are several services: it is not recorded which one died. */
-const staysDown: Evidence = ({ record, sole, stalledMs, during, unnoticed }, about) =>
+const staysDown: Evidence = ({ record, sole, stalledMs, during, causes }, about) =>
   about.length > 0 &&
   record.clients.every(({ service }) => service === undefined) &&
-  (unnoticed.some(({ isRefusing }) => isRefusing) ||
+  (causes.includes('refused-connections') ||
     (sole?.name === 'kill-daemon' &&
       stalledMs > 6 * reactionMs &&
       during('peer-dead', 'token-lost', 'became-master', 'resource-starting', 'resource-failed').length ===
@@ -153,8 +146,9 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     during('peer-dead').length > 0 &&
     (split !== undefined || during('fenced').length > 0) &&
     'the servers lost contact when one link failed',
-  'clients-unwatched': ({ record, sole, unnoticed, stalledMs, during }) =>
-    (record.scenario === 'service-cable-cut' || (sole?.name === 'link-cut' && unnoticed.length > 0)) &&
+  'clients-unwatched': ({ record, sole, causes, stalledMs, during }) =>
+    (record.scenario === 'service-cable-cut' ||
+      (sole?.name === 'link-cut' && causes.includes('lasting-fault'))) &&
     stalledMs > reactionMs &&
     during('peer-dead', 'resource-stopping', 'address-added').length === 0 &&
     'the service stayed on a server that the clients could not reach',
@@ -162,16 +156,8 @@ export const evidence: Partial<Record<FindingId, Evidence>> = {
     split !== undefined &&
     all('replication-lost').every(({ atMs }) => atMs > split.toMs) &&
     'both replicas were primary while they were connected',
-  'async-export': (facts) =>
-    lostByCrash(facts) &&
-    typeof facts.record.locks?.holder === 'string' &&
-    'the export acknowledges writes before they are on the disk',
-  // Not confirmed if there is also an async export, because that export alone would have lost the writes.
-  'async-replication': (facts, about) =>
-    about.includes('A') && // DRBD protocol A
-    lostByCrash(facts, 'delay', 'rate', 'port-cut', 'link-cut') &&
-    !hasFinding(facts, 'async-export') &&
-    'DRBD acknowledges writes before its peer has them',
+  'async-export': ({ loss }) => loss?.id === 'async-export' && loss.because,
+  'async-replication': ({ loss }) => loss?.id === 'async-replication' && loss.because,
   'stale-takeover': tookOverStale,
   'handler-never-called': tookOverStale,
   // Only a disk marked Outdated or Inconsistent proves this finding, because DRBD promotes other old replicas without force.

@@ -1,12 +1,11 @@
 import { isFindingId } from '../../lab/own-cluster/audit/catalogue.ts';
-import { maxStallIn, type RunRecord } from '../../lab/results/record.ts';
-import { serverAt } from '../../lab/results/state/story/find-events.ts';
-import { storyLinesOf } from '../../lab/results/state/story/story-lines.ts';
-import { managerOf } from '../../lab/results/state/story/name-settings.ts';
+import { runOf } from '../../lab/explain/evidence/run.ts';
+import { serverAt } from '../../lab/explain/evidence/states.ts';
+import type { RunRecord } from '../../lab/results/record.ts';
 import type { KeptFinding } from '../../lab/results/twin-facts.ts';
 import { printable } from '../../lab/util/printable.ts';
-import { shellQuote } from '../../lab/util/shell-quote.ts';
 import { hanging } from '../shared/terminal-text.ts';
+import { commandToTry } from './command-to-try.ts';
 import { evidence, factsOf } from './finding-evidence.ts';
 
 /** An audit finding that the run has confirmed by showing the predicted harm. */
@@ -27,27 +26,19 @@ export function confirmedFindings(record: RunRecord): ConfirmedFinding[] {
     const harm = isFindingId(each.id) && evidence[each.id]?.(facts, each.about ?? []);
     return typeof harm === 'string' ? { ...each, harm } : [];
   });
-  const settings = new Set([twin, ...confirmed].flatMap(({ set = [] }) => set));
-  const limit = maxStallIn(record);
-  // `blow` is the stored name for the timing of the first fault. Its `seed` is --seed, and its `of` is the count of --repeat.
-  const { seed, of: runCount = 1 } = record.blow ?? {};
   // `split-brain` does not run on a cluster with fencing, so try that remedy with an ordinary partition.
   const preventsSplit =
     scenario === 'split-brain' && confirmed.some(({ id, set = [] }) => id === 'no-fencing' && set.length > 0);
-  const args = [
-    twin.scenarioFile ?? (preventsSplit ? 'cluster-link-cut' : scenario),
-    '--stack',
-    twin.path,
-    ...(limit === undefined ? [] : ['--max-stall', String(limit)]),
-    ...[...settings].flatMap((each) => ['--set', each]),
-    // Keep the timing of the fault, so that the two runs are comparable.
-    ...(seed === undefined ? [] : ['--seed', String(seed)]),
-    ...(runCount === 1 ? [] : ['--repeat', String(runCount)]),
-  ];
+  const settings = confirmed.flatMap(({ set = [] }) => set);
+  const tryIt = commandToTry(record, settings, preventsSplit ? 'cluster-link-cut' : undefined);
   const lastWithSetting = confirmed.findLastIndex(({ set = [] }) => set.length > 0);
   return confirmed.map(({ id, file, line, harm, message, remedy }, n) => ({
-    ...{ id, place: `${file}:${line}`, harm, message, remedy },
-    ...(n === lastWithSetting && { tryIt: `lab scenario ${args.map(shellQuote).join(' ')}` }),
+    id,
+    place: `${file}:${line}`,
+    harm,
+    message,
+    remedy,
+    ...(n === lastWithSetting && tryIt !== undefined && { tryIt }),
   }));
 }
 
@@ -74,8 +65,8 @@ export function splitBrainAdvice(record: RunRecord): string {
   if (confirmedFindings(record).some(({ id }) => idsWithSameAdvice.test(id))) return '';
   // Give no advice on pacemaker-nfs itself, because the advice would be to switch to it.
   if (twin === undefined && record.stack === 'pacemaker-nfs') return '';
-  // `managerOf` does not recognise a keepalived twin that leaves advert_int unset.
-  const advice = preventionAdvice[twin === undefined ? 'builtIn' : (managerOf(record) ?? 'keepalived')];
+  const { manager } = record.cluster;
+  const advice = preventionAdvice[twin === undefined || manager === 'other' ? 'builtIn' : manager];
   if (split !== undefined) return wasFencingTried ? '' : advice.split;
   if (stale === undefined) return '';
   const hasPolicy = (settings['drbd.fencing'] ?? 'dont-care') !== 'dont-care';
@@ -87,7 +78,7 @@ const isFrozenUnderSbd = (record: RunRecord): boolean =>
   'sbd.watchdogTimeout' in record.settings &&
   record.events.some(
     ({ kind, subject = '', atMs }) =>
-      kind === 'fence-confirmed' && serverAt(storyLinesOf(record), subject, atMs)?.power === 'frozen',
+      kind === 'fence-confirmed' && serverAt(runOf(record), subject, atMs)?.power === 'frozen',
   );
 
 const preventionAdvice = {

@@ -15,6 +15,7 @@ import {
 } from './verdict.ts';
 import { holderSection } from './html/lanes.ts';
 import { renderPage, nonBreaking, verdictBadge, wallTime } from '../shared/page.ts';
+import { headingOf, isFromSteps } from './heading.ts';
 import { cautionsOf } from './explain.ts';
 import { shortSeconds } from '../shared/figures.ts';
 
@@ -35,7 +36,7 @@ ${facts.environmentSection(record)}
 </main>
 <footer class="note"><p>Run ${record.id}, record schema ${record.schema}.</p></footer>
 <script>${raw(script)}</script>`;
-  return renderPage(`${shownVerdict(record)}: ${record.scenario} on ${record.stack}`, body, {
+  return renderPage(`${shownVerdict(record)}: ${headingOf(record)}`, body, {
     hasScript: true,
   });
 }
@@ -47,9 +48,12 @@ function header(record: RunRecord): Html {
   const more = [...rest, record.broken === null ? lockWaitSentence(record) : ''].join(' ').trim();
   const cautions = record.clients.length === 0 ? [] : cautionsOf(record);
   const notPassed = checksNotPassed(record);
+  const name = isFromSteps(record)
+    ? h`<b>${headingOf(record)}</b>`
+    : h`<b>${record.scenario}</b> on <b>${record.stack}</b>`;
   const accelerator = record.accelerator === 'virtual' ? 'in virtual time' : `with ${record.accelerator}`;
   return h`<header class="top ${verdict}">
-<p class="what">${verdictBadge(verdict)} <b>${record.scenario}</b> on <b>${record.stack}</b></p>
+<p class="what">${verdictBadge(verdict)} ${name}</p>
 <h1>${nonBreaking(first, record.faults[0]?.name)}</h1>
 ${more !== '' && h`<p class="also">${nonBreaking(more)}</p>`}
 ${detail.length > 0 && h`<pre class="more" tabindex="0">${detail.join('\n')}</pre>`}

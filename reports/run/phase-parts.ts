@@ -5,7 +5,10 @@ import type { Phase, Window } from '../../lab/results/record.ts';
 export const unattributed = 'not attributed';
 
 /** One piece of a stall as it is drawn. */
-export interface PhasePart extends Pick<Phase, 'name' | 'evidence' | 'uncertaintyMs' | 'governedBy'> {
+export interface PhasePart extends Pick<
+  Phase,
+  'name' | 'evidence' | 'uncertaintyMs' | 'governedBy' | 'setting' | 'cause'
+> {
   /** Counts from 1. The bar and the legend show the same number. */
   number: number;
   label: string;
@@ -48,6 +51,8 @@ export function phaseParts({ phases, stallSeconds }: Pick<Window, 'phases' | 'st
       evidence: phase.evidence,
       uncertaintyMs: phase.uncertaintyMs,
       governedBy: phase.governedBy,
+      setting: phase.setting,
+      cause: phase.cause,
     };
   });
   const restMs = totalMs - Math.round(elapsedMs);

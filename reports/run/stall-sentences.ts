@@ -1,11 +1,14 @@
 import { highest, sum } from '../../lab/results/figures.ts';
 import { secondsUntilRepair } from '../../lab/results/final-repair.ts';
-import { isClientPhase, phaseLabel } from '../../lab/results/phases.ts';
+import { phaseLabel } from '../../lab/results/phases.ts';
 import { maxStallIn, worstOf, type RunRecord, type Window } from '../../lab/results/record.ts';
 import { limitOutsideWindows, toleratedSeconds } from '../../lab/results/stalls-outside-windows.ts';
 import { historyOf } from '../../lab/results/state/history.ts';
 import { secondsWithoutSafeServer } from '../../lab/results/state/owed-service.ts';
-import { outagesOf, type Outage } from '../../lab/results/state/story/outages.ts';
+import { becauseOf, causeKey, outagesOf, type Outage } from '../../lab/explain/outages.ts';
+import { phaseNameOf } from '../../lab/explain/phases.ts';
+import type { StallPart } from '../../lab/explain/divide-stall.ts';
+import { groupBy } from '../../lab/util/group-by.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { listed, moment, shortSeconds } from '../shared/figures.ts';
 
@@ -65,12 +68,10 @@ export function stallSentences(record: RunRecord): string[] {
   const others = outages.filter((each) => each !== main);
   const services = [...new Set(others.flatMap(({ service }) => service ?? []))];
   const toOthers = services.length === 0 ? '' : ` to ${services.join(' or ')}`;
-  // Do not say "when the service moves back, because the service moves back".
-  const causes = main.causes.filter((each) => !clauses([main]).endsWith(` when ${each}`));
-  const sameCause =
-    main.causes.length > 0 && others.every((each) => each.causes.join() === main.causes.join());
+  const keysOf = ({ causes }: Outage): string => causes.map(causeKey).join();
+  const sameCause = main.causes.length > 0 && others.every((each) => keysOf(each) === keysOf(main));
   return [
-    `Writes${main.service === undefined ? '' : ` to ${main.service}`} stall for ${clauses([main])}${becauseClause({ ...main, causes })}.`,
+    `Writes${main.service === undefined ? '' : ` to ${main.service}`} stall for ${clauses([main])}${becauseClause(main, record)}.`,
     ...(main.open && !hasSteppedIn(main) ? ['They are still stalled at the end of the run.'] : []),
     ...(others.length === 0
       ? []
@@ -79,11 +80,9 @@ export function stallSentences(record: RunRecord): string[] {
 }
 
 /** Returns a clause such as ` when nfs01 is halted`. Uses the window's title if it names a machine, else an event or a time. */
-function whenClause(
-  { windows: [window], trigger, startMs, story, isClean }: Outage,
-  previous: Outage | undefined,
-  record: RunRecord,
-): string {
+function whenClause(outage: Outage, previous: Outage | undefined, record: RunRecord): string {
+  const { windows, trigger, startMs, isClean, causes } = outage;
+  const [window] = windows;
   const [subject = '', ...rest] = window?.title.split(' ') ?? [];
   const machines = ['both', ...Object.keys(record.versions), ...record.faults.map(({ node }) => node)];
   const titleNamesMachine =
@@ -91,32 +90,55 @@ function whenClause(
   const isSameNode = /\d$/.test(subject) && previous?.windows[0]?.title.startsWith(`${subject} `) === true;
   if (titleNamesMachine && window !== previous?.windows[0])
     return ` when ${[isSameNode ? 'it' : subject, ...rest].join(' ')}`;
-  const startEvent = trigger ?? (isClean ? story.find(({ isFailback }) => isFailback) : undefined);
-  return startEvent === undefined ? ` starting ${moment(startMs)} into the run` : ` when ${startEvent.text}`;
+  if (trigger !== undefined) return ` when ${trigger.text}`;
+  const failback = causes.find(({ id }) => id === 'failback');
+  const isOnlyCause = isClean || causes.length > 1 || outage !== mainOutage(record);
+  return failback !== undefined && isOnlyCause
+    ? ` when ${failback.because}`
+    : ` starting ${moment(startMs)} into the run`;
 }
 
 /** Returns a clause with the causes of an outage or, if none is known, with its longest phase; may be empty. */
-function becauseClause({ causes, unexplainedSeconds, windows, seconds }: Outage): string {
-  const unknown =
-    unexplainedSeconds > 0
-      ? `; lab cannot explain ${unexplainedSeconds <= seconds - 1 ? `${shortSeconds(unexplainedSeconds)} of it` : causes.length > 0 ? 'why it lasted so long' : 'it'}`
-      : '';
-  const phases = windows.at(-1)?.phases ?? [];
-  const lastNonClient = phases.findLastIndex((each) => !isClientPhase(each.name) && (each.seconds ?? 0) > 0);
-  const retrySeconds = sum(
-    phases.slice(lastNonClient + 1).map((each) => (each.name === 'reconnect' && each.seconds) || 0),
-  );
-  const retries =
-    retrySeconds > Math.max(seconds / 4, toleratedSeconds)
-      ? `; the last ${shortSeconds(retrySeconds)} are spent waiting for the clients to retry`
-      : '';
-  if (causes.length > 0) return `, because ${causes.join(', and ')}${retries}${unknown}`;
-  const longest = highest(phases, (phase) => phase.seconds ?? 0);
-  if (longest === undefined || unknown !== '' || /^(?:open|write|trouble)$/.test(longest.name))
-    return unknown;
-  const share = (longest.seconds ?? 0) > seconds / 2 ? 'most of it' : 'the longest part';
-  if (longest.name === 'outage' && longest.governedBy) return `; ${share} is ${longest.governedBy}`;
-  return `; ${share} is the phase “${phaseLabel(longest.name)}”${longest.governedBy ? `, which depends on ${longest.governedBy}` : ''}`;
+function becauseClause(outage: Outage, record: RunRecord): string {
+  // With other causes beside it, or in a clean outage, the failback is what `whenClause` names.
+  const isFailbackTold = outage.trigger === undefined && (outage.isClean || outage.causes.length > 1);
+  const causes = outage.causes.filter(({ id }) => id !== 'failback' || !isFailbackTold);
+  const seconds = secondsUntilRepair(record, outage) ?? outage.seconds;
+  const unknown = unknownClause({ ...outage, causes, seconds });
+  if (causes.length > 0)
+    return becauseOf(causes) + unknown + (seconds < outage.seconds ? '' : retriesClause(outage));
+  if (unknown !== '') return unknown;
+  // The service may have been waiting for what the scenario did meanwhile, so no step can be blamed.
+  return outage.isInterrupted || seconds < outage.seconds
+    ? '; lab does not know why it lasted so long'
+    : longestPhaseClause(outage);
+}
+
+function unknownClause({ causes, unexplainedSeconds, seconds }: Outage): string {
+  if (unexplainedSeconds === 0)
+    return causes.some(({ strength }) => strength === 'symptom') ? '; lab does not know why' : '';
+  if (unexplainedSeconds <= seconds - 1)
+    return `; lab cannot explain ${shortSeconds(unexplainedSeconds)} of it`;
+  return causes.length > 0 ? '; lab cannot explain why it lasted so long' : '; lab cannot explain it';
+}
+
+const secondsOf = (parts: readonly StallPart[]): number =>
+  sum(parts.map(({ fromMs, toMs }) => toMs - fromMs)) / 1000;
+
+function retriesClause({ divided: { parts }, seconds }: Outage): string {
+  const last = parts.slice(parts.findLastIndex(({ claim }) => claim?.id !== 'client-waits') + 1);
+  const retrySeconds = secondsOf(last.filter(({ claim }) => claim?.phase === 'reconnect'));
+  if (retrySeconds <= Math.max(seconds / 4, toleratedSeconds)) return '';
+  return `; the last ${shortSeconds(retrySeconds)} are spent waiting for the clients to retry`;
+}
+
+function longestPhaseClause({ divided, seconds }: Outage): string {
+  const byPhase = [...groupBy(divided.parts, (part) => phaseNameOf(part, divided))];
+  const [name = 'write', parts = []] = highest(byPhase, ([, each]) => secondsOf(each)) ?? [];
+  if (['write', 'trouble', 'unexplained'].includes(name)) return '';
+  const share = secondsOf(parts) > seconds / 2 ? 'most of it' : 'the longest part';
+  const setting = parts[0]?.phaseClaim?.setting;
+  return `; ${share} is the phase “${phaseLabel(name)}”${setting === undefined ? '' : `, which depends on ${setting}`}`;
 }
 
 /** States the longest stall that passes, and where that figure comes from. */
@@ -129,6 +151,7 @@ export function limitSentence(record: RunRecord): string {
   const maxStall = maxStallIn(record);
   if (maxStall !== undefined && hasStallCheck && (budget || !hasBudgetCheck || maxStall < toleratedSeconds))
     return `The limit for a stall is ${shortSeconds(maxStall)} (--max-stall)${hasBudgetCheck ? '' : ', not counting time when no server could safely run the service'}.`;
+  if (!hasBudgetCheck && record.verdict === 'fail') return '';
   if (!hasBudgetCheck)
     return `This scenario has no limit for a stall${hasStallCheck ? '; --max-stall sets one' : '; to set one, add the check stallWithinBudget'}.`;
   if (budget === undefined)

@@ -1,9 +1,13 @@
 import { secondsUntilRepair } from '../../lab/results/final-repair.ts';
 import { withoutNumbers, type Quote } from '../../lab/results/log-lines.ts';
 import { hasLoss, type RunRecord } from '../../lab/results/record.ts';
-import { isSame, isTrouble, longWaitMs, type StoryLine } from '../../lab/results/state/story/story-line.ts';
-import { storyLinesOf } from '../../lab/results/state/story/story-lines.ts';
-import { outagesOf, type Outage } from '../../lab/results/state/story/outages.ts';
+import { longWaitMs } from '../../lab/explain/evidence/events.ts';
+import { runOf } from '../../lab/explain/evidence/run.ts';
+import { outagesOf, type Outage } from '../../lab/explain/outages.ts';
+import { happeningsOf } from '../../lab/explain/story/happenings.ts';
+import { withNeededSteps } from '../../lab/explain/story/outage-story.ts';
+import { isTrouble, topicOf, type StoryLine } from '../../lab/explain/story/story-line.ts';
+import { groupBy } from '../../lab/util/group-by.ts';
 import { printable } from '../../lab/util/printable.ts';
 import { moment } from '../shared/figures.ts';
 import { hanging, type Screen } from '../shared/terminal-text.ts';
@@ -31,16 +35,18 @@ export interface StoryRow {
   quotes?: string[];
   /** Decides whether the row is kept when space is short. `trigger` is a fault or an operator's command. */
   category?: StoryLine['category'];
+  /** A later row makes no sense without this one, so it is kept too. */
+  isNeeded?: boolean;
 }
 
 /** Returns the stories of the outages that phases alone do not explain, in order of time. */
 export function storiesOf(record: RunRecord): Story[] {
   const outages = outagesOf(record);
-  const { storyLines } = storyLinesOf(record);
+  const storyLines = happeningsOf(runOf(record));
   const hasLostWrites = storyLines.length > 0 && hasLoss(record.clients);
   if (outages.length === 0 && (hasLostWrites || storyLines.some(isTrouble))) {
     const title = 'What happened (times count from the start of the run)';
-    return [{ title, seconds: 0, windows: [], isMain: true, rows: rowsOf(storyLines, 0) }];
+    return [{ title, seconds: 0, windows: [], isMain: true, rows: rowsOf(withNeededSteps(storyLines), 0) }];
   }
   const worstOutage = mainOutage(record);
   const shown = outages.filter(
@@ -91,30 +97,31 @@ export function rowsOf(story: readonly StoryLine[], zeroMs: number): StoryRow[] 
   const isNew = (text: string): boolean => seen.size < seen.add(text).size;
   const at = (ms: number): number => Math.round(ms - zeroMs) / 1000;
   const quoted = ({ node, program, text, times, atMs }: Quote, row: StoryLine): string => {
-    const source = [row.text.includes(node) ? '' : node, program].filter(Boolean).join(' ');
+    const source = row.category === 'trigger' ? '' : [node, program].filter(Boolean).join(' ');
     const needsOwnTime = atMs !== undefined && Math.abs(atMs - row.atMs) >= longWaitMs;
     const note = times > 1 ? ` (${times}+ times)` : needsOwnTime ? ` (at ${at(atMs).toFixed(1)} s)` : '';
     return (source && `${source}: `) + text + note;
   };
+  const byTopic = groupBy(story, topicOf);
   return story.flatMap((storyLine) => {
-    const { atMs, text, setting = '', quotes = [], category } = storyLine;
-    const same = story.filter((each) => isSame(each, storyLine));
+    const { atMs, text, setting = '', quotes = [], category, isNeeded } = storyLine;
+    const same = storyLine.event === undefined ? [] : (byTopic.get(topicOf(storyLine)) ?? []);
     if (same.length > 2 && same[0] !== storyLine) return [];
     const count =
       same.length > 2 ? ` (${same.length} times, until ${at(same.at(-1)?.atMs ?? 0).toFixed(1)} s)` : '';
-    const lines = withFirstTwoInTimeOrder(quotes)
+    const lines = quotes
       .filter((each) => category === 'trigger' || isNew(withoutNumbers(each.text)))
       .map((each) => quoted(each, storyLine));
     const note = isNew(setting) ? setting : '';
-    return { at: at(atMs), event: text + count, note, quotes: lines, category };
+    return {
+      at: at(atMs),
+      event: text + count,
+      note,
+      quotes: lines,
+      category,
+      ...(isNeeded && { isNeeded }),
+    };
   });
-}
-
-/** Quotes arrive ranked by importance. If the top two are equally important and from one program, shows the earlier one first. */
-function withFirstTwoInTimeOrder(quotes: readonly Quote[]): readonly Quote[] {
-  const [first, second, ...rest] = quotes;
-  const isAlike = first && second?.program === first.program && second.isTrouble === first.isTrouble;
-  return isAlike && (second.atMs ?? Infinity) < (first.atMs ?? 0) ? [second, first, ...rest] : quotes;
 }
 
 /** If less room than this is left beside an event, its note moves to the next line. */
@@ -152,7 +159,7 @@ export function timelineLines(rows: readonly StoryRow[], { width, paint }: Scree
   });
 }
 
-/** One way to shorten a story. The last row, and rows with quotes, are kept whatever their category. */
+/** One way to shorten a story. The last row, rows with quotes and needed rows are kept whatever their category. */
 interface DetailLevel {
   omits: StoryRow['category'][];
   keepsRowsWithNotes?: boolean;
@@ -177,8 +184,9 @@ function linesAt(rows: StoryRow[], level: DetailLevel, screen: Screen): string[]
   const kept = rows
     .map((row) => ({ ...row, quotes: row.quotes?.slice(0, maxQuotes) ?? [] }))
     .filter(
-      ({ quotes, category, note }, n) =>
+      ({ quotes, category, note, isNeeded }, n) =>
         n === rows.length - 1 ||
+        isNeeded === true ||
         quotes.length > 0 ||
         !omits.includes(category) ||
         (note !== '' && keepsRowsWithNotes),
@@ -190,11 +198,14 @@ function linesAt(rows: StoryRow[], level: DetailLevel, screen: Screen): string[]
 export const essentialHeight = ({ rows }: Story, screen: Screen): number =>
   1 + linesAt(rows, essentials, screen).length;
 
+/** The rest of a report may not push a story below this length, because its last rows often explain the harm. */
+const minStoryLines = 12;
+
 /** Fits a story into about `maxLines` lines by dropping minor rows. If it is still too long, refers to `lab explain`. */
 export function renderStory({ title, rows }: Story, maxLines: number, screen: Screen): string[] {
   const versions = detailLevels.map((level) => linesAt(rows, level, screen));
-  const room = Math.max(maxLines - 1, Math.min(6, linesAt(rows, essentials, screen).length));
   const shortest = versions.at(-1) ?? [];
+  const room = Math.max(maxLines - 1, Math.min(minStoryLines, shortest.length));
   // If truncating the story would drop the last command, append that command, because it may be what ended the outage.
   const command = rows.findLast(({ category, quotes = [] }) => category === 'trigger' && quotes.length > 0);
   const commandLines = timelineLines(command ? [command] : [], screen, false);

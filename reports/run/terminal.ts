@@ -19,10 +19,14 @@ import {
   type Style,
 } from '../shared/terminal-text.ts';
 import { changesOf } from './changes.ts';
+import { commandToTry } from './command-to-try.ts';
+import { differenceLines, inspectionViewsOf } from './differences.ts';
+import { headingOf, isFromSteps } from './heading.ts';
+import { remediesOf, remedyLines } from './remedies.ts';
 import { excerptLines } from './excerpts.ts';
 import { isSurprising, predictionLine } from './explain/prediction.ts';
 import { confirmedFindings, findingLines, splitBrainAdvice } from './findings.ts';
-import { failedStallCheck, stallIn } from './stall-sentences.ts';
+import { failedStallCheck, mainOutage, stallIn } from './stall-sentences.ts';
 import { essentialHeight, storiesOf, renderStory, type Story } from './story.ts';
 import { phaseParts, type PhasePart } from './phase-parts.ts';
 import {
@@ -35,19 +39,38 @@ import {
 
 /** The target height of the report. With the four lines that are printed after it, a failed run fits on a screen of 30 lines. */
 const screenLines = 26;
+const maxDifferences = 4;
 
 /** Renders a run for a terminal: what happened, the clients, and the phases of the longest stall. */
 export function renderTerminal(record: RunRecord, options: Layout, scripts: Script[] = []): string {
   const screen = screenOf(options);
   const { width } = screen;
   const story = storiesOf(record).find(({ isMain }) => isMain);
-  const head = headLines(record, screen);
   const findings =
     record.verdict === 'pass' && story === undefined ? [] : findingLines(confirmedFindings(record), width);
-  const advice = [...findings, ...adviceLines(record, width, story !== undefined)];
+  const advice = [
+    ...remedyLines(remediesOf(record), width),
+    ...findings,
+    ...adviceLines(record, width, story !== undefined),
+  ];
+  const inspection = story && inspectionViewsOf(record).find(({ isMain }) => isMain);
+  // That nothing differs is only worth saying if the cause is not known.
+  const isNeedless =
+    inspection?.rows.length === 0 &&
+    mainOutage(record)?.causes.some(({ strength }) => strength !== 'symptom') === true;
+  const differences =
+    inspection === undefined || isNeedless ? [] : differenceLines(inspection, screen, maxDifferences);
   const surprises = story === undefined ? missedPredictionLines(record, screen) : [];
   const heightWithBlankLine = ({ length }: string[]): number => (length === 0 ? 0 : length + 1);
-  const room = screenLines - sum([head, advice, surprises].map(heightWithBlankLine));
+  const roomBeside = (head: string[]): number =>
+    screenLines - sum([head, differences, advice, surprises].map(heightWithBlankLine));
+  // The story says more than the messages of checks that failed in consequence, so they give way to it.
+  const fullHead = headLines(record, screen, true);
+  const head =
+    story === undefined || roomBeside(fullHead) >= essentialHeight(story, screen)
+      ? fullHead
+      : headLines(record, screen, false);
+  const room = roomBeside(head);
   const middle =
     story === undefined
       ? [clientLines(withStallsUntilRepair(record), screen), stallLines(record, screen)]
@@ -57,7 +80,7 @@ export function renderTerminal(record: RunRecord, options: Layout, scripts: Scri
   const isCrowded = (): boolean => middle.flat().length + middle.length - 1 > Math.max(room, 0);
   while (story === undefined && record.verdict !== 'pass' && isCrowded())
     middle.splice(failedStallCheck(record) ? 0 : -1, 1);
-  return paragraphs([head, ...middle, surprises, advice]);
+  return paragraphs([head, ...middle, differences, surprises, advice]);
 }
 
 /** Renders a story. If the run has failed, minor lines are dropped to make room for excerpts of the user's files. */
@@ -78,20 +101,26 @@ function storyAndExcerpts(
 }
 
 /** The verdict, what happened, and every check that did not pass. */
-function headLines(record: RunRecord, { width, paint }: Screen): string[] {
+function headLines(record: RunRecord, { width, paint }: Screen, withMessages: boolean): string[] {
   const verdict = shownVerdict(record);
   // If the summary already explains a check, list only its name. After an infrastructure failure, leave out the name too.
-  const checks = checksNotPassed(record);
+  const checks = checksNotPassed(record).map((check) =>
+    withMessages || record.broken !== null ? check : { ...check, isInSummary: true },
+  );
   const summarised = record.broken === null ? checks.filter(({ isInSummary }) => isInSummary) : [];
   const [first = '', ...rest] = verdictSentences(record);
-  const name = printable(`${record.scenario} on ${record.stack}`);
+  const label = verdict.toUpperCase();
+  const [name = '', ...moreOfName] = wrap(headingOf(record), width - label.length - 2);
   return [
-    `${paint(verdictStyle[verdict], verdict.toUpperCase())}  ${paint('bold', name)}`,
+    `${paint(verdictStyle[verdict], label)}  ${paint('bold', name)}`,
+    ...moreOfName.map((line) => ' '.repeat(label.length + 2) + paint('bold', line)),
     ...[first, rest.join(' ')].filter(Boolean).flatMap((text) => wrap(text, width)),
     ...brokenDetail(record).flatMap((line) => hanging('  ', line, width)),
     ...(['fail', 'unknown'] as const).flatMap((each) => {
       const names = summarised.filter((check) => check.verdict === each).map(({ name }) => name);
-      return names.length === 0 ? [] : paint(verdictStyle[each], `${each}: `) + names.join(', ');
+      const lead = `${each}: `;
+      const [first = '', ...rest] = hanging(lead, names.join(', '), width);
+      return names.length === 0 ? [] : [paint(verdictStyle[each], lead) + first.slice(lead.length), ...rest];
     }),
     ...checks
       .filter(({ isInSummary }) => !isInSummary)
@@ -141,10 +170,13 @@ function adviceLines(record: RunRecord, width: number, hasStory: boolean): strin
   const advice = change?.option
     ? `${change.option} saves about ${aboutSeconds(change.savesSeconds ?? 0)}`
     : change?.change;
+  const tryIt =
+    change?.option && isFromSteps(record) ? commandToTry(record, change.change.split(' ')) : undefined;
   return [
     ...wrap(splitBrainAdvice(record), width),
     ...(advice === undefined ? [] : hanging('To shorten it: ', advice, width)),
     ...(change?.lines ?? []).flatMap((line) => hanging('  ', line, width)),
+    ...(tryIt ? [`Try it: ${printable(tryIt)}`] : []),
     ...(hasStory ? [] : wrap(lockWaitSentence(record), width)),
   ].filter((line) => line !== '');
 }

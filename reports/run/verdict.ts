@@ -1,11 +1,5 @@
 import { toleratedProblemsOf } from '../../lab/results/health.ts';
-import {
-  lostOnlyOnDisk,
-  replicaWithLostWrites,
-  unreadReplicas,
-  whyUnchecked,
-} from '../../lab/results/missing-writes.ts';
-import { splitsOf } from '../../lab/results/overlaps.ts';
+import { unreadReplicas, whyUnchecked } from '../../lab/results/missing-writes.ts';
 import { hasUntestedLocks, longestLockWait } from '../../lab/results/lock-wait.ts';
 import {
   hasLoss,
@@ -18,17 +12,17 @@ import {
 } from '../../lab/results/record.ts';
 import { historyOf } from '../../lab/results/state/history.ts';
 import { secondsWithoutSafeServer } from '../../lab/results/state/owed-service.ts';
-import { isLostInSplitBrain, isLostInStaleTakeover } from '../../lab/results/state/loss-causes.ts';
-import { isTrouble } from '../../lab/results/state/story/story-line.ts';
-import { storyLinesOf } from '../../lab/results/state/story/story-lines.ts';
-import { outagesOf } from '../../lab/results/state/story/outages.ts';
+import { runOf } from '../../lab/explain/evidence/run.ts';
+import { outagesOf } from '../../lab/explain/outages.ts';
+import { happeningsOf } from '../../lab/explain/story/happenings.ts';
+import { isTrouble, topicOf, type StoryLine } from '../../lab/explain/story/story-line.ts';
 import { sum } from '../../lab/results/figures.ts';
-import { capitalised, listed, shortSeconds } from '../shared/figures.ts';
+import { listed, shortSeconds } from '../shared/figures.ts';
 import { counted } from '../../lab/util/counted.ts';
 import { sumByName } from '../../lab/util/statistics.ts';
 import { loopSentences, steppedInSentence } from './repair-sentences.ts';
 import { storiesOf } from './story.ts';
-import { confirmedFindings } from './findings.ts';
+import { harmSentences, sentence, twoActiveSeconds } from './harm-sentences.ts';
 import {
   isOverLimit,
   failedStallCheck,
@@ -37,8 +31,6 @@ import {
   stallChecks,
   stallSentences,
 } from './stall-sentences.ts';
-import { settingOf } from '../../lab/results/state/story/name-settings.ts';
-import { lostByCrash, factsOf } from './finding-evidence.ts';
 
 type Judged = Pick<RunRecord, 'verdict' | 'broken'>;
 
@@ -59,45 +51,27 @@ export function verdictSentence(record: RunRecord): string {
 }
 
 export function verdictSentences(record: RunRecord): string[] {
-  if (record.broken !== null)
-    return [
-      ...loopSentences(record),
-      ...incidentSentences(record, ''),
-      `The run could not be judged: ${record.broken.split('\n')[0] ?? ''}`,
-    ];
-  const harms = harmSentences(record);
-  const stalls = [...stallSentences(record), steppedInSentence(record)];
-  const incidents = incidentSentences(record, [...harms, ...stalls].join(' '));
-  const check = leadingCheck(record);
-  const main = mainOutage(record);
-  // Unless data is in danger, begin with the stall if it failed the run, or if its sentence gives the cause.
-  const hasCause = main?.isClean === false && main.causes.length > 0;
-  const isDataSafe = !hasLoss(record.clients) && twoPrimariesSeconds(record) === 0;
-  const isStallFirst =
-    check === undefined
-      ? harms.length === 0 || (isDataSafe && (failedStallCheck(record) || hasCause))
-      : hasCause && ['no-failed-operation', 'served-when-owed', 'service-returns'].includes(check.name);
-  const results = [...harms, ...incidents, ...(check ? [sentence(check.message)] : [])];
+  if (record.broken !== null) {
+    const reason = `The run could not be judged: ${record.broken.split('\n')[0] ?? ''}`;
+    return [...loopSentences(record), ...incidentSentences(record), reason];
+  }
+  const applications = record.checks.filter(isApplicationCheck);
+  const hasOtherResult =
+    harmSentences(record).length > 0 || leadingCheck(record) !== undefined || failedStallCheck(record);
+  const leading = applications.filter(({ verdict }) => verdict !== 'pass' && !hasOtherResult);
   const unchecked = uncheckedSentence(record);
   const isFailed = record.verdict === 'fail';
-  const loops = loopSentences(record);
-  const isLoopFirst = isDataSafe && record.verdict !== 'pass';
-  const applications = record.checks.filter(isApplicationCheck);
-  const leading = applications.filter(
-    ({ verdict }) =>
-      verdict !== 'pass' && harms.length === 0 && check === undefined && !failedStallCheck(record),
+  const hasFailedWrites = record.checks.some(
+    ({ name, verdict }) => name === 'no-failed-operation' && verdict === 'fail',
   );
   return [
     ...leading.map(({ message }) => sentence(message)),
     isFailed ? '' : unchecked,
-    ...(isLoopFirst ? loops : []),
-    ...(isStallFirst ? [...stalls, ...results] : [...results, ...stalls]),
-    ...(isLoopFirst ? [] : loops),
+    ...resultSentences(record),
     neverWroteSentence(record.clients),
-    record.checks.some(({ name, verdict }) => name === 'no-failed-operation' && verdict === 'fail')
-      ? ''
-      : failedWritesSentence(record.clients),
-    unchecked === '' ? noLossSentence(record) : isFailed ? unchecked : '',
+    hasFailedWrites ? '' : failedWritesSentence(record.clients),
+    unchecked === '' ? noLossSentence(record) : '',
+    isFailed ? unchecked : '',
     hasUntestedLocks(record) ? 'File locks were not tested, because NFS is not the main service.' : '',
     ...toleratedProblemsOf(record.final?.health ?? []).map(sentence),
     limitSentence(record),
@@ -105,13 +79,41 @@ export function verdictSentences(record: RunRecord): string[] {
   ].filter((each) => each !== '');
 }
 
+/** Tells the stalls, the harm and any loop, with the most important first. */
+function resultSentences(record: RunRecord): string[] {
+  const check = leadingCheck(record);
+  const stalls = [...stallSentences(record), steppedInSentence(record)];
+  const others = [
+    ...harmSentences(record),
+    ...incidentSentences(record),
+    ...(check ? [sentence(check.message)] : []),
+  ];
+  const results = isStallFirst(record) ? [...stalls, ...others] : [...others, ...stalls];
+  const isLoopTold = mainOutage(record)?.causes.some(({ id }) => id === 'restart-loop') === true;
+  const loops = loopSentences(record).slice(isLoopTold ? 1 : 0);
+  return isDataSafe(record) && record.verdict !== 'pass' && !isLoopTold
+    ? [...loops, ...results]
+    : [...results, ...loops];
+}
+
+const isDataSafe = (record: RunRecord): boolean => !hasLoss(record.clients) && twoActiveSeconds(record) === 0;
+
+/** The checks that fail as a consequence of an outage. */
+const outageChecks = ['no-failed-operation', 'served-when-owed', 'service-returns'];
+
+/** Unless data is in danger, a summary begins with the stall if that has failed the run, or if its sentence gives the cause. */
+function isStallFirst(record: RunRecord): boolean {
+  const main = mainOutage(record);
+  const hasCause = main?.isClean === false && main.causes.length > 0;
+  const check = leadingCheck(record);
+  if (check !== undefined)
+    return (hasCause || (main?.unexplainedSeconds ?? 0) > 0) && outageChecks.includes(check.name);
+  return harmSentences(record).length === 0 || (isDataSafe(record) && (failedStallCheck(record) || hasCause));
+}
+
 /** Returns true for a check of the user's own client or load. The summary always includes the whole message of such a check. */
 const isApplicationCheck = ({ name }: CheckResult): boolean =>
   name === 'own-client-works' || name === 'load-works';
-
-/** Turns a clause into a sentence. Only common first words are capitalised, so that names of machines and programs keep their case. */
-const sentence = (clause: string): string =>
-  `${clause.replace(/^(?:the|an?|both|fencing|writes|no|nothing|your) /, capitalised)}.`;
 
 /** Returns the failed check that a summary begins with, if neither a stall nor a loss explains the verdict. */
 function leadingCheck(record: RunRecord): CheckResult | undefined {
@@ -128,7 +130,7 @@ export function checksNotPassed(record: RunRecord): (CheckResult & { isInSummary
       (name) => [name, outagesOf(record).some((each) => isOverLimit(each, record))] as const,
     ),
     ['no-acknowledged-write-lost', record.clients.some(({ acknowledged }) => acknowledged > 0)],
-    ['never-two-active', twoPrimariesSeconds(record) > 0],
+    ['never-two-active', twoActiveSeconds(record) > 0],
     ['locks-kept', record.locks?.outcome === 'lost'],
     [leadingCheck(record)?.name, true],
   ]);
@@ -142,105 +144,29 @@ export function checksNotPassed(record: RunRecord): (CheckResult & { isInSummary
     .sort((a, b) => a.verdict.localeCompare(b.verdict));
 }
 
+/** A summary tells no more incidents than this. The story has all of them. */
+const maxIncidents = 2;
+
 /**
- * Returns up to two sentences about serious events, and about fencing that the story does not show. If no other sentence
- * gives a cause, the first problem of the run counts as serious, too.
+ * Tells serious events that are not among the causes of the main outage, and fencing that the story does not show. If nothing
+ * else gives a cause, the first problem of the run counts as serious, too.
  */
-function incidentSentences(record: RunRecord, summarySoFar: string): string[] {
-  const needsFirstProblem =
-    (record.verdict !== 'pass' && summarySoFar === '') ||
-    leadingCheck(record) !== undefined ||
-    mainOutage(record) === undefined;
-  const { storyLines } = storyLinesOf(record);
-  const first = needsFirstProblem ? storyLines.find(isTrouble) : undefined;
-  const shown = storiesOf(record).find(({ isMain }) => isMain)?.rows ?? [];
-  const texts = [
-    ...storyLines.filter((each) => each.category === 'serious' || each === first),
-    ...storyLines.filter(
-      ({ endsRunningServer, text }) =>
-        endsRunningServer && !shown.some(({ event }) => event.startsWith(text)),
-    ),
-  ].map(({ text }) => text);
-  return [...new Set(texts)]
-    .filter((text) => !summarySoFar.includes(text))
-    .slice(0, 2)
-    .map(sentence);
-}
-
-/** Returns sentences about lost data, two active servers and a lost lock, with their causes if these are known. */
-function harmSentences(record: RunRecord): string[] {
-  const were = (n: number, what: string): string[] =>
-    n === 0 ? [] : [`${counted(n, 'acknowledged write')} ${n === 1 ? 'was' : 'were'} ${what}`];
-  const missingOnDisk = sum(record.clients.map(lostOnlyOnDisk));
-  const loss = [
-    ...were(sum(record.clients.map(({ lost }) => lost ?? 0)) - missingOnDisk, 'lost'),
-    ...were(missingOnDisk, 'still readable but missing on the disk of a server'),
-    ...were(sum(record.clients.map(({ damaged }) => damaged ?? 0)), 'damaged'),
-  ].join(', and ');
-  const seconds = twoPrimariesSeconds(record);
-  const wasFencingTried = record.events.some(({ kind }) => kind.startsWith('fence'));
-  const split = `both servers were active for ${shortSeconds(seconds)}${wasFencingTried ? '' : ', and neither was fenced'}`;
-  const holder = replicaWithLostWrites(record.clients);
-  const staleNodes = historyOf(record)
-    .filter((each) => isLostInStaleTakeover(record, each) && each.event.node !== holder)
-    .map(({ event }) => event.node);
-  const stale =
-    staleNodes.length === 0
-      ? undefined
-      : `${[...new Set(staleNodes)].join(' and then ')} took over with old data`;
-  const findings =
-    record.verdict === 'fail'
-      ? confirmedFindings(record).filter(({ id }) => id !== 'fails-back' || wasFailbackHarmful(record))
-      : [];
-  const asyncCause = findings.find(({ id }) => id === 'async-export' || id === 'async-replication')?.harm;
-  const isSplitToBlame = loss === '' ? seconds > 0 : isLostInSplitBrain(record);
-  const cause =
-    isSplitToBlame && (stale === undefined || wroteDuringSplit(record)) ? split : (stale ?? asyncCause);
-  const why =
-    cause === undefined ? (findings.length > 0 ? '' : `; ${lossHint(record)}`) : `, because ${cause}`;
-  // `harm` is the consequence of an audit finding that this run showed. Skip a failed fencing, which has its own sentence.
-  const predicted = findings.flatMap(({ id, harm }) => (/^(?:no-fencing|fence-delay)/.test(id) ? [] : harm));
-  return [
-    ...(loss === '' ? [] : [loss + why]),
-    ...(holder === undefined ? [] : [`the disk of ${holder} still has these writes`]),
-    ...record.clients
-      .filter(({ lost, acknowledged }) => lost === acknowledged && lost > 0)
-      .map(({ name }) => `the loss includes every write of ${name}`),
-    ...(seconds > 0 && (loss === '' || cause !== split) ? [split] : []),
-    ...(record.locks?.outcome === 'lost' &&
-    !findings.some(({ id }) => id === 'server-scope' || id === 'state-stays-behind')
-      ? ['a file lock was lost']
-      : []),
-    ...(cause === undefined && predicted.length > 0
-      ? [[...new Set(predicted)].slice(0, 2).join(', and ')]
-      : []),
-  ].map(sentence);
-}
-
-const unsafeSetting = /protocol=A|(?:fsync|synchronous.commit|flush[\w-]*)=(?:off|no|[02])\b|nobarrier/;
-
-/** Says where to look for a loss that no event explains. */
-function lossHint(record: RunRecord): string {
-  const protocol = record.settings['drbd.protocol'];
-  if (protocol === 'A' && lostByCrash(factsOf(record)))
-    return `${settingOf(record, ['drbd.protocol']) ?? ''} acknowledges writes before the peer has them`;
-  const [unsafe] = Object.entries(record.settings).find((each) => unsafeSetting.test(each.join('='))) ?? [];
-  if (unsafe !== undefined) return `the events do not show why. See ${settingOf(record, [unsafe]) ?? ''}`;
-  const isNfs = 'nfs.mountOptions' in record.settings;
-  const suspect = isNfs ? 'a cache, such as an async export' : 'a cache, or a script that replaces data';
-  const hint =
-    protocol === 'C' && lostByCrash(factsOf(record))
-      ? `. No takeover with old data explains it, so look for ${suspect}`
-      : '';
-  return `the events do not show why${hint}`;
-}
-
-/** Returns true if the service ended up on the wrong server, or if the stall of a failback exceeded its limit. */
-const wasFailbackHarmful = (record: RunRecord): boolean =>
-  record.checks.some(({ name, verdict }) => name === 'service-on-expected-node' && verdict === 'fail') ||
-  outagesOf(record).some(
-    (each) => isOverLimit(each, record) && each.story.some(({ isFailback }) => isFailback),
+function incidentSentences(record: RunRecord): string[] {
+  const main = record.broken === null ? mainOutage(record) : undefined;
+  const lines = happeningsOf(runOf(record));
+  const needsFirstProblem = main === undefined || (main.isClean && leadingCheck(record) !== undefined);
+  const first = needsFirstProblem && twoActiveSeconds(record) === 0 ? lines.find(isTrouble) : undefined;
+  const hasStory = storiesOf(record).some(({ isMain }) => isMain);
+  const incidents = lines.filter(
+    (line) => line.category === 'serious' || line === first || (line.endsRunningServer === true && !hasStory),
   );
+  const isCause = ({ event }: StoryLine): boolean =>
+    main?.causes.some(
+      (cause) => cause.event?.kind === event?.kind && cause.event?.subject === event?.subject,
+    ) === true;
+  const distinct = new Map(incidents.filter((line) => !isCause(line)).map((line) => [topicOf(line), line]));
+  return [...distinct.values()].slice(0, maxIncidents).map(({ text }) => sentence(text));
+}
 
 /** Says for how long during a stall no server could have served safely, which is not the cluster's fault; empty if under a second. */
 export function unavoidableStallSentence(window: Window, record: Pick<RunRecord, 'events'>): string {
@@ -280,18 +206,6 @@ function failedWritesSentence(clients: readonly ClientResult[]): string {
   const errors = sumByName(clients.map((client) => client.errors));
   const failed = sum(Object.values(errors));
   return failed === 0 ? '' : `${counted(failed, 'write')} failed with ${Object.keys(errors).join(', ')}.`;
-}
-
-function twoPrimariesSeconds(record: RunRecord): number {
-  return Math.max(0, ...splitsOf(record).map(({ fromMs, toMs }) => toMs - fromMs)) / 1000;
-}
-
-function wroteDuringSplit(record: RunRecord): boolean {
-  return splitsOf(record).some(({ fromMs, toMs }) =>
-    record.clients.some(({ samples }) =>
-      samples.endMs.some((ms, n) => ms > fromMs && ms < toMs && samples.error[n] === null),
-    ),
-  );
 }
 
 /** Says why lost writes may have gone undetected; empty if all acknowledged writes were read back. */

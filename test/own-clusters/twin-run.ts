@@ -1,5 +1,6 @@
 import { expect } from 'chai';
-import { recordOf, type RunRecord } from '../../lab/results/record.ts';
+import { recordOf } from '../../lab/results/read-record.ts';
+import type { RunRecord } from '../../lab/results/record.ts';
 import { lab } from '../e2e/rig.ts';
 
 export async function runOnTwin(scenario: string, path: string, ...set: string[]): Promise<RunRecord> {

@@ -35,7 +35,6 @@ const knownInTypeCycles = [
   'lab/probe.ts',
   'lab/results/applications.ts',
   'lab/results/event-details.ts',
-  'lab/results/older-details.ts',
   'lab/results/record.ts',
   'lab/results/stall.ts',
   'lab/results/timeline.ts',

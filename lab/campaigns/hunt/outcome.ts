@@ -2,18 +2,15 @@ import { faultsProven } from '../../checks/faults-proven.ts';
 import { serviceReturns } from '../../checks/service-returns.ts';
 import { digestOf } from '../../results/digest.ts';
 import { faultsWindow, stepsEndedMs } from '../../results/final-repair.ts';
-import { Situation, causes, type CauseId } from '../../results/hunt-ids.ts';
+import { Situation, causes } from '../../results/hunt-ids.ts';
 import { roles, type Role, type Step } from '../../results/hunt-steps.ts';
 import { violationKinds, type Violation, type Moment, type Outcome } from '../../results/hunt.ts';
 import { lossOf, type RunRecord } from '../../results/record.ts';
 import {
   defectOf,
-  hasPrimary,
-  isActive,
   isBehind,
   isCurrent,
   isPrimary,
-  isRedundant,
   lacksDisk,
   roleOf,
   serversInWords,
@@ -23,10 +20,10 @@ import {
   type ServerState,
 } from '../../results/state/cluster-state.ts';
 import { historyOf, type StateChange } from '../../results/state/history.ts';
-import { isLostInSplitBrain, isLostInStaleTakeover } from '../../results/state/loss-causes.ts';
 import { servedWhenOwed, skippedStep, stepsTaken } from './checks.ts';
 import { wasUnavoidable } from './unavoidable.ts';
-import { becauseIn } from '../../results/state/story/outages.ts';
+import { becauseIn } from '../../explain/outages.ts';
+import { causeIdOf } from './cause.ts';
 import { cameToRest } from '../../checks/came-to-rest.ts';
 
 const checkByViolation: Record<Violation['kind'], string> = {
@@ -127,12 +124,7 @@ function violationOf(
   );
   if (kind === undefined) return undefined;
   const repairMs = record.windows.find(({ name }) => name === faultsWindow)?.endMs ?? 0;
-  // If nothing took over, look for the cause only between the cluster's last recovery and the repair.
-  const untilRepair = history.filter(({ event }) => event.atMs <= repairMs);
-  const lastRecovery = untilRepair.findLastIndex(({ before, state }) => !isServed(before) && isServed(state));
-  const relevant = kind === 'no-service' ? untilRepair.slice(lastRecovery + 1) : history;
-  const isSplitBrain = kind === 'two-active' || (kind === 'lost-writes' && isLostInSplitBrain(record));
-  const causeId = isSplitBrain ? 'both-active' : causeOf(record, relevant, kind);
+  const causeId = causeIdOf(kind, record, repairMs);
   const reasonSuffix = kind === 'no-service' ? becauseIn(record, repairMs - 1, repairMs) : '';
   // If the cause is unknown, list the actions instead, so that only runs with the same actions are merged into one finding.
   return {
@@ -144,56 +136,10 @@ function violationOf(
   };
 }
 
-const isServed = (state: ClusterState): boolean => runningServers(state, isActive).length > 0;
-
 function lossInWords({ clients }: RunRecord): string | undefined {
   const losses = clients.filter(lossOf).map((client) => `${lossOf(client)} from ${client.name}`);
   return losses.length === 0 ? undefined : `missing or damaged writes: ${losses.join(', ')}`;
 }
-
-function causeOf(
-  record: RunRecord,
-  history: readonly StateChange[],
-  kind: Violation['kind'],
-): CauseId | undefined {
-  const causesFromStates = history.flatMap((change): CauseId | CauseId[] => {
-    const { event, state } = change;
-    const { kind: what, node = '' } = event;
-    if (kind === 'lost-writes' && isLostInStaleTakeover(record, change)) {
-      const earlier = history
-        .slice(0, history.indexOf(change))
-        .flatMap((each) => each.state.servers[node] ?? []);
-      const lastBoot = earlier.findLastIndex(({ power }) => power === 'booting');
-      const lastContact = earlier.findLastIndex(({ replicas }) =>
-        Object.values(replicas).some(({ connection }) => connection === 'Connected'),
-      );
-      return lastBoot > lastContact ? 'booted-alone' : 'stale-takeover';
-    }
-    if (kind !== 'no-service' && kind !== 'needs-operator') return [];
-    // An operator is needed only for a failure that is still in effect at the end.
-    const lasts = (test: (server: ServerState) => boolean): boolean =>
-      kind === 'no-service' || Object.values(history.at(-1)?.state.servers ?? {}).some(test);
-    if (what === 'fence-failed' && lasts(({ fencing }) => fencing !== null)) return 'fencing-failed';
-    if (what === 'resource-failed' && lasts(({ failed }) => failed)) return 'resource-failed';
-    if (what === 'quorum-lost' && !hasPrimary(state) && lasts((each) => each.lostQuorum)) return 'no-quorum';
-    return [];
-  });
-  // Ignore what was logged before the cluster last lost its redundancy, because it had recovered from that.
-  const degradedMs = history.findLast(({ before, state }) => isRedundant(before) && !isRedundant(state))
-    ?.event.atMs;
-  const logged = loggedCauses.find(([label]) =>
-    record.events.some(({ shows, kind, atMs }) => (shows ?? kind) === label && atMs >= (degradedMs ?? 0)),
-  );
-  return (kind === 'needs-operator' ? logged?.[1] : undefined) ?? causesFromStates[0];
-}
-
-/** Pairs of [event label or kind, cause]. For `needs-operator`, these take priority over causes derived from server states. */
-const loggedCauses = [
-  ['split-brain', 'split-brain'],
-  ['heard-of-own-fencing', 'back-too-soon'],
-  ['handler-hung', 'handler-hung'],
-  ['takeover-failed', 'takeover-given-up'],
-] as const;
 
 /** Returns the moments for a next step: just before and after each state change that followed the last step, and after the last change. */
 function momentsOf(record: RunRecord, history: readonly StateChange[]): Moment[] {

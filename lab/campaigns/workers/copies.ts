@@ -1,7 +1,9 @@
 import { randomBytes } from 'node:crypto';
+import { existsSync } from 'node:fs';
 import { constants, copyFile, link, readdir, rm } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import { qemuProvider } from '../../providers/qemu.ts';
+import { healthyFile } from '../../run/inspection/inspect-lab.ts';
 import { labDirectory } from '../../run/lab-folder.ts';
 import { hostFailure } from '../../util/errors.ts';
 import { holdLock, lockPurpose } from '../../util/file-lock.ts';
@@ -56,7 +58,8 @@ export async function copyFrozen(name: string, fromHome: string, toHome: string)
     const files = saved
       .filter((each) => each.isFile())
       .map((each) => relative(from, join(each.parentPath, each.name)));
-    for (const file of [...files, 'machines.json', 'lab.json']) {
+    const inspection = existsSync(join(from, healthyFile)) ? [healthyFile] : [];
+    for (const file of [...files, ...inspection, 'machines.json', 'lab.json']) {
       const [source, target] = [join(from, file), join(to, file)];
       await makeFolder(dirname(target), { mode: 0o700 });
       await link(source, target).catch(() => copyFile(source, target, constants.COPYFILE_FICLONE));

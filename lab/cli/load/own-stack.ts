@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { z } from 'zod';
+import { ClusterFacts } from '../../results/cluster-facts.ts';
 import { serversOf, Topology } from '../../machines/topology.ts';
 import type { Edition, Plan } from '../../stack/plans/plan.ts';
 import type { OwnStack } from '../../run/lab-folder.ts';
@@ -51,6 +52,7 @@ const StackShape = strictShape({
       ),
     }),
   ),
+  manager: ClusterFacts.shape.manager.optional(),
   recommended: z.record(z.string(), value).optional(),
   validate: method,
   needs: method.optional(),

@@ -12,7 +12,6 @@ import { readRecordFile } from '../../results/store/record-files.ts';
 import type { CliContext } from '../program.ts';
 import { printNote } from '../output.ts';
 import { judgeRun } from '../../run/judge-run.ts';
-import { withVerifiedPhases } from '../../run/analysis/verified-phases.ts';
 import { scenarios } from '../registry.ts';
 import type { FinishedRun } from '../../run/run-once.ts';
 
@@ -111,5 +110,5 @@ export function judgedAgain(record: RunRecord): RunRecord {
   const checks = scenarios.find(({ name }) => name === record.scenario)?.checks;
   // `events-kept` says that the run exceeded the event limit. It cannot be recomputed from the record, so copy it.
   const storedResults = checks && record.checks.filter(({ name }) => name === 'events-kept');
-  return judgeRun(withVerifiedPhases(record), checks, storedResults);
+  return judgeRun(record, checks, storedResults);
 }

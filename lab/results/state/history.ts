@@ -66,10 +66,3 @@ export function promotesOldData({ event: { kind, node = '', atMs }, before }: St
   );
   return connected.every((name) => name === node);
 }
-
-/** Returns how many milliseconds of a time range the cluster manager spent running actions, on any server. */
-export function busyMs(history: readonly StateChange[], startMs: number, endMs: number): number {
-  return periodsOf(history, startMs, endMs)
-    .filter(({ state }) => Object.values(state.servers).some(({ busy }) => busy.length > 0))
-    .reduce((ms, { fromMs, toMs }) => ms + toMs - fromMs, 0);
-}

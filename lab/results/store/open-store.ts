@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { access, constants, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { HostError, messageOf, explainSystemError, hostFailure } from '../../util/errors.ts';
 import { holdLock } from '../../util/file-lock.ts';
 import type { RunRecord } from '../record.ts';
@@ -9,7 +10,7 @@ import { summaryOf } from '../summarise.ts';
 import { appendToIndex, readIndex, summaryFrom, writeIndex } from './index-file.ts';
 import { linkLatest } from './latest-link.ts';
 import { pruneRuns } from './prune.ts';
-import { readRecordFile, recordFile } from './record-files.ts';
+import { readRecordFile, recordFile, replaceRecordJson } from './record-files.ts';
 import { reconcile, type ReconcileOptions, type Reconciled } from './reconcile.ts';
 import { writeSummaryFile, writeRun } from './run-folder.ts';
 import { makeFolder } from '../../util/make-folder.ts';
@@ -35,13 +36,15 @@ export function openStore(folder: string): Store {
     makeReady: () => makeReady(folder),
     keep: async (record, { night = null, files = new Map<string, string>() } = {}) => {
       const directory = await writeRun(folder, record, files);
-      await linkLatest(folder, record.id);
-      try {
-        await add(folder, record, night);
-        return { directory };
-      } catch (error) {
-        return { directory, note: `the run is saved, but not yet in the index: ${messageOf(error)}` };
-      }
+      return { directory, ...(await publish(folder, record, night)) };
+    },
+    begin: (facts, files) => writeRun(folder, facts, files),
+    finish: async (record, night) => {
+      await explainSystemError(
+        `cannot save the verdict of ${record.id}`,
+        replaceRecordJson(join(folder, record.id), record),
+      );
+      return await publish(folder, record, night);
     },
     add: (record, night = null) => explainSystemError(failure, add(folder, record, night)),
     rebuild: async () => {
@@ -94,6 +97,17 @@ function contentsOf({ entries, unreadable }: Reconciled, notes: string[] = []): 
   return { runs: entries.map(summaryFrom), unreadable, notes };
 }
 
+/** Makes a run whose folder is complete the latest one, and adds it to the index. */
+async function publish(folder: string, record: RunRecord, night: string | null): Promise<{ note?: string }> {
+  await linkLatest(folder, record.id);
+  try {
+    await add(folder, record, night);
+    return {};
+  } catch (error) {
+    return { note: `the run is saved, but not yet in the index: ${messageOf(error)}` };
+  }
+}
+
 async function add(folder: string, record: RunRecord, night: string | null): Promise<void> {
   await withIndexLock(folder, `adding ${record.id}`, async () => {
     const index = await readIndex(folder);
@@ -109,7 +123,8 @@ async function add(folder: string, record: RunRecord, night: string | null): Pro
     const found = entries.find(({ id }) => id === record.id);
     const entry = { sequence: found?.sequence ?? last + 1, ...summaryOf(record, night) };
     await writeSummaryFile(folder, entry);
-    if (found?.night !== night) await appendToIndex(folder, [entry]);
+    // That process may have seen the run before it was judged.
+    if (!isDeepStrictEqual(found, JSON.parse(JSON.stringify(entry)))) await appendToIndex(folder, [entry]);
   });
 }
 

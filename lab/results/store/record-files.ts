@@ -5,7 +5,8 @@ import { gunzip, gzip } from 'node:zlib';
 import { z } from 'zod';
 import { InfrastructureError, messageOf } from '../../util/errors.ts';
 import { reasonOf } from '../../util/strict-schema.ts';
-import { recordOf, type RunRecord } from '../record.ts';
+import { recordOf } from '../read-record.ts';
+import type { RunRecord } from '../record.ts';
 import { replaceFile } from '../../util/files.ts';
 
 export const recordFile = 'record.json';
@@ -35,6 +36,15 @@ export async function writeRecord(
   const clients = record.clients.map(({ name, samples }) => ({ name, samples }));
   const packed = await promisify(gzip)(JSON.stringify({ run: record.id, clients }));
   if (clients.length > 0) await writeFile(join(directory, samplesFile), packed, { flush });
+  await replaceRecordJson(directory, record, { flush });
+}
+
+/** Replaces record.json atomically, and leaves the samples alone. If it fails, the folder still has the previous record. */
+export async function replaceRecordJson(
+  directory: string,
+  record: RunRecord,
+  { flush = true }: { flush?: boolean } = {},
+): Promise<void> {
   const bare = { ...record, clients: record.clients.map((client) => ({ ...client, samples: samplesFile })) };
   await replaceFile(join(directory, recordFile), `${JSON.stringify(bare)}\n`, { flush });
 }

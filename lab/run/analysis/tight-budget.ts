@@ -17,7 +17,12 @@ export function tightBudget(
   // end of a takeover phase was not seen, that phase is included in the next one, which then counts as well.
   const isDowntime = ({ name, includes: mergedPhases }: Phase): boolean =>
     !isClientPhase(name) || name === 'write' || !mergedPhases.every(isClientPhase);
-  const measured = sum(phases.filter(isDowntime).map(({ seconds }) => seconds ?? 0));
+  // Once the cluster has done its part, time that nothing explains must not raise the limit.
+  const lastKnown = phases.findLastIndex(
+    (each) => isDowntime(each) && !['unexplained', 'open'].includes(each.name),
+  );
+  const untilServiceBack = lastKnown < 0 ? phases : phases.slice(0, lastKnown + 1);
+  const measured = sum(untilServiceBack.filter(isDowntime).map(({ seconds }) => seconds ?? 0));
   // The timers may have expired as early as possible in this run, so add the difference to their worst case.
   const slack = sum(
     timings[0]?.timers.map(({ leastSeconds, mostSeconds }) => mostSeconds - leastSeconds) ?? [],

@@ -35,6 +35,7 @@ export function heartbeat(settings: Settings, options: HeartbeatOptions): Manage
   };
   const detectionMs = 1000 * numberSetting(settings, 'deadtime');
   return {
+    name: 'heartbeat',
     packages: ['heartbeat'],
     logs: [log],
     parse: parseHeartbeatLine,

@@ -48,6 +48,7 @@ export function pacemaker(settings: Settings, options: PacemakerOptions): Manage
   const { log, promotable, memberOf = (server: string) => server, joinDelaySeconds = 0 } = options;
   const hasSpareLink = options.networks.length > 1;
   return {
+    name: 'pacemaker',
     packages: ['corosync', 'pacemaker', 'resource-agents'],
     logs: [log],
     parse: parsePacemakerLine,

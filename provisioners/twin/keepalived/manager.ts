@@ -98,6 +98,7 @@ function modelOf(layout: Layout, settings: Settings): Manager {
   const revive = (node: string): OperatorCommand =>
     commandOn(node, `${node} is a part of the cluster again`, start);
   return {
+    name: 'keepalived',
     packages: ['keepalived'],
     logs: [clusterLog],
     parse: parseKeepalivedLine,

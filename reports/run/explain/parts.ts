@@ -1,3 +1,4 @@
+import { dividedStallOf } from '../../../lab/explain/phases.ts';
 import { isClientTimer } from '../../../lab/results/client-timers.ts';
 import { phaseFacts } from '../../../lab/results/phases.ts';
 import type { LockWait } from '../../../lab/results/lock-wait.ts';
@@ -81,11 +82,11 @@ function explainPart(part: PhasePart, event: string): ExplainedPart {
   };
 }
 
-function noteOf({ name, governedBy }: PhasePart): string {
+function noteOf({ name, governedBy, setting }: PhasePart): string {
   if (name === 'unexplained') return 'no event explains this time';
   if (governedBy === undefined) return '';
-  if (name !== 'detect' || governedBy.includes('consensus')) return governedBy;
-  return `${governedBy}, ${governedBy.startsWith('token') ? 'then consensus' : 'counted from the last heartbeat'}`;
+  if (name !== 'detect') return governedBy;
+  return `${governedBy}, ${setting === 'token' ? 'then consensus' : 'counted from the last heartbeat'}`;
 }
 
 /** True if the service was not expected to move. The whole stall is then a single phase: `write`, or `reconnect` in older records. */
@@ -96,27 +97,19 @@ export function expectsNoTakeover({ phases }: Pick<Window, 'phases'>): boolean {
 /** A stall shorter than this is treated as normal write latency, and is not explained. */
 export const ordinaryWriteSeconds = 0.1;
 
-/** Returns a clause that names the faults that were in effect during the whole stall. */
-function causeOf({ stalls, worst }: Window, { faults, events }: RunRecord): string {
+/** Returns a clause with the cause of a stall in which the service did not move. */
+function causeOf({ stalls, worst }: Window, record: RunRecord): string {
   const stall = stalls.find(({ client }) => client === worst);
-  const unknown = '; the cause of the stall is not known';
-  if (stall === undefined) return unknown;
-  const lasting = faults.filter(
-    ({ injectedMs, healedMs }) =>
-      injectedMs !== null && injectedMs <= stall.startMs && (healedMs ?? Infinity) >= stall.endMs,
-  );
-  const titles = lasting.map(
-    ({ name, node, injectedMs }) =>
-      events.find(
-        (each) => each.kind === 'fault-injected' && each.subject === name && each.atMs === injectedMs,
-      )?.text ?? `${name} on ${node}`,
-  );
-  if (lasting.length > 0) return `; ${listed(titles)} lasted for the whole stall`;
-  return stall.seconds < ordinaryWriteSeconds ? '' : unknown;
+  const because =
+    stall && dividedStallOf(stall, record).parts.find(({ claim }) => claim?.because)?.claim?.because;
+  if (because !== undefined) return `; ${because}`;
+  return stall !== undefined && stall.seconds < ordinaryWriteSeconds
+    ? ''
+    : '; the cause of the stall is not known';
 }
 
 function eventOf(
-  { name, label, governedBy }: PhasePart,
+  { name, label, cause }: PhasePart,
   isLast: boolean,
   client: string,
   endEvent?: RunRecord['events'][number],
@@ -129,7 +122,7 @@ function eventOf(
     return endEvent.kind === 'window-closed' ? 'the window ends' : endEvent.text;
   if (['outage', 'trouble'].includes(name) && endEvent?.kind === 'replication-lost')
     return `DRBD on ${endEvent.node ?? ''} is disconnected`;
-  if (governedBy === 'the fault itself') return 'the fault ends';
+  if (cause === 'lasting-fault') return 'the fault ends';
   if (name === 'server-boot' && endEvent?.kind === 'peer-active')
     return 'the servers are up and see each other';
   const lacksSubject = template?.includes('{subject}') === true && endEvent?.subject === undefined;

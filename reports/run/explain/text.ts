@@ -13,6 +13,8 @@ import {
   type Layout,
   type Screen,
 } from '../../shared/terminal-text.ts';
+import { differenceLines } from '../differences.ts';
+import { remedyLines } from '../remedies.ts';
 import { findingLines } from '../findings.ts';
 import { timelineLines, type StoryRow } from '../story.ts';
 import { ordinaryWriteSeconds, type ExplainedPart } from './parts.ts';
@@ -34,9 +36,9 @@ export function renderExplanation(
 ): string {
   const screen = { ...screenOf(options), evidence: options.evidence === true };
   const { paint, width, evidence } = screen;
-  const { verdict, scenario, stack, startedAt, summary, conditions, windows, throughout, outages, findings } =
+  const { verdict, heading, startedAt, summary, conditions, windows, throughout, outages, findings } =
     explanation;
-  const name = printable(`${scenario} on ${stack}`);
+  const name = printable(heading);
   const inStories = outages.flatMap((each) => each.windows);
   const hint = `Evidence for each line: ${options.command ?? 'lab explain'} --evidence, or report.html of the run`;
   const sections = [
@@ -45,6 +47,7 @@ export function renderExplanation(
       ...wrap(summary, width),
     ],
     ...outages.map(({ title, rows }) => titled(printable(title), timelineLines(rows, screen), paint)),
+    ...explanation.inspections.map((inspection) => differenceLines(inspection, screen)),
     ...windows.map((window) => windowLines(window, inStories.includes(window.name), screen)),
     titled('What the audit predicted', findingLines(findings, width), paint),
     titled('What you can change', changeLines(explanation, width), paint),
@@ -134,6 +137,7 @@ function changeLines(explanation: Explanation, width: number): string[] {
   const tryIt =
     option === undefined ? [] : [`Try it: repeat the run with ${option} added, then run lab compare`];
   return [
+    ...remedyLines(explanation.remedies, width - 2).map((line) => `  ${line}`),
     ...(prevention === '' ? [] : indented([prevention], width)),
     ...rows.flatMap(({ name, value, effect }) => hanging(lead(name, value), effect, width)),
     ...indented([...edits, ...tryIt], width),

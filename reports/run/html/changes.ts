@@ -3,6 +3,7 @@ import { aboutSeconds, capitalised } from '../../shared/figures.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
 import { changesOf, testedOnSentence, type Change } from '../changes.ts';
 import { confirmedFindings, splitBrainAdvice } from '../findings.ts';
+import { remediesOf } from '../remedies.ts';
 import { nonBreaking } from '../../shared/page.ts';
 
 /** Renders the confirmed audit findings and the suggested changes, each with its saving, reason and risk. */
@@ -13,10 +14,14 @@ export function changeSection(record: RunRecord): Html {
     ({ id, place, message, remedy, tryIt }) =>
       h`<p><code>${place}</code> <b>${id}</b>: ${message} ${remedy}</p>${tryIt !== undefined && h`<p>Try it: <code>${tryIt}</code></p>`}`,
   );
-  if (changes.length === 0 && prevention === '' && findings.length === 0) return h``;
+  const remedies = remediesOf(record).map(
+    ({ text, command, tryIt }) =>
+      h`<p>${text} ${command !== undefined && h`<code>${command}</code>`}</p>${tryIt !== undefined && h`<p>Try it: <code>${tryIt}</code></p>`}`,
+  );
+  if (changes.length + findings.length + remedies.length === 0 && prevention === '') return h``;
   const option = changes.find((change) => change.option !== null)?.option ?? null;
   return h`<section aria-labelledby="changes"><h2 id="changes">What to change</h2>
-${findings}${prevention !== '' && h`<p>${prevention}</p>`}
+${remedies}${findings}${prevention !== '' && h`<p>${prevention}</p>`}
 ${changes.length > 0 && changeTable(changes.map(rowOf))}
 ${option !== null && h`<p class="note">Try it: repeat the run with <code>${option}</code> added, then run <code>lab compare</code>.</p>`}</section>`;
 }

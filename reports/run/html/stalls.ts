@@ -9,6 +9,7 @@ import { includesRepairSentence } from '../repair-sentences.ts';
 import { unavoidableStallSentence, isStallUnfinished } from '../verdict.ts';
 import { timeTicks } from '../../shared/chart-axis.ts';
 import { h, type Html } from '../../shared/html.ts';
+import { inspectionViewsOf } from '../differences.ts';
 import { storiesOf } from '../story.ts';
 import { table, nonBreaking } from '../../shared/page.ts';
 
@@ -136,5 +137,12 @@ export function storySection(record: RunRecord): Html {
     ]);
     return h`<h3>${title}</h3>${table(title, ['Time', 'Event', 'Setting'], cells, { numeric: [0] })}`;
   });
-  return h`${stories.length > 0 && h`<section aria-labelledby="story"><h2 id="story">What happened</h2>${stories}</section>`}`;
+  const inspections = inspectionViewsOf(record).map(({ title, rows }) => {
+    if (rows.length === 0)
+      return h`<h3>${title}</h3><p>Nothing that lab inspects, apart from what a takeover changes.</p>`;
+    const cells = rows.map(({ machine, what, text }) => [machine, what, h`<code>${text}</code>`]);
+    return h`<h3>${title}</h3>${table(title, ['Machine', 'Difference', 'Found'], cells)}`;
+  });
+  if (stories.length + inspections.length === 0) return h``;
+  return h`<section aria-labelledby="story"><h2 id="story">What happened</h2>${stories}${inspections}</section>`;
 }

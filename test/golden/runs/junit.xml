@@ -15,7 +15,7 @@ run-2/report.html</system-out>
     </testcase>
     <testcase name="power-cut" classname="heartbeat-sarge" time="152.000">
       <failure type="no-acknowledged-write-lost" message="no-acknowledged-write-lost: fail, of the 1515 acknowledged writes of sv01, replica nfs01 misses 3 and finds 1 damaged (61, 62, 63, 64 ...)">no-acknowledged-write-lost: fail, of the 1515 acknowledged writes of sv01, replica nfs01 misses 3 and finds 1 damaged (61, 62, 63, 64 ...)</failure>
-      <system-out>3 acknowledged writes were lost, and 1 acknowledged write was damaged; the events do not show why. Writes stall for 28.4 s when nfs01 is halted; the longest part is the phase “start service”, which depends on nfs.graceTime=10. Writes also stall for 12.0 s when nfs01 comes back. The limit for the 28.4 s stall is 45.0 s, calculated from the settings and the scenario.
+      <system-out>3 acknowledged writes were lost, and 1 acknowledged write was damaged; lab does not know why. Writes stall for 28.4 s when nfs01 is halted; the longest part is the phase “start service”, which depends on nfs.graceTime=10. Writes also stall for 12.0 s when nfs01 comes back. The limit for the 28.4 s stall is 45.0 s, calculated from the settings and the scenario.
 longest stall: 28.4 s in failover
 run: run-3
 run-3/report.html</system-out>

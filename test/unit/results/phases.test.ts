@@ -5,7 +5,7 @@ import { resolveSettings } from '../../../lab/stack/settings.ts';
 
 describe('the table of phases', () => {
   const takeovers = (['node-lost', 'planned'] as const).flatMap((cause) =>
-    [{}, { restarts: true as const }, { failed: true as const }].map((more) => ({
+    [{}, { restarts: true as const }].map((more) => ({
       cause,
       from: 'nfs01',
       to: 'nfs02',

@@ -17,6 +17,8 @@ const declarations = new Map(
     'record',
     'timeline',
     'twin-facts',
+    'cluster-facts',
+    'inspection',
     'run-summary',
     'baseline',
     'night',
@@ -48,9 +50,22 @@ const commentOf = (node: ts.Node | undefined): string =>
 
 /** Returns the first object in the source of a schema, or the name of the schema that it uses. */
 const shapeOf = (node: ts.Node): ts.ObjectLiteralExpression | ts.Identifier | undefined =>
-  ts.isObjectLiteralExpression(node) || (ts.isIdentifier(node) && declarations.has(node.text))
+  ts.isObjectLiteralExpression(node) ||
+  (ts.isIdentifier(node) && declarations.has(node.text) && /^[A-Z]/.test(node.text))
     ? node
     : ts.forEachChild(node, shapeOf);
+
+/** Returns the fields in the source of a schema, with those that it spreads into itself or extends. */
+function fieldsIn(node: ts.Node | undefined): ts.ObjectLiteralElementLike[] {
+  if (node === undefined) return [];
+  if (ts.isIdentifier(node)) return fieldsIn(declarations.get(node.text)?.initializer);
+  if (ts.isObjectLiteralExpression(node))
+    return node.properties.flatMap((each) =>
+      ts.isSpreadAssignment(each) ? fieldsIn(each.expression) : each,
+    );
+  if (ts.isPropertyAccessExpression(node)) return fieldsIn(node.expression);
+  return ts.isCallExpression(node) ? [node.expression, ...node.arguments].flatMap(fieldsIn) : [];
+}
 
 function objectIn(schema: Schema): Schema | undefined {
   if (schema.properties) return schema;
@@ -73,7 +88,7 @@ function fieldLines(
   shape: ts.Node | undefined,
   named: Map<string, Schema>,
 ): string[] {
-  const written = shape && ts.isObjectLiteralExpression(shape) ? shape.properties : [];
+  const written = fieldsIn(shape);
   return Object.entries(properties).flatMap(([name, schema]) => {
     const field = written.find((each) => each.name?.getText() === name);
     const [object, inner, comment] = [objectIn(schema), field && shapeOf(field), commentOf(field)];
@@ -94,7 +109,7 @@ function sectionsOf(root: string, schema: z.ZodType, describedElsewhere?: string
   for (const [name, object] of named) {
     if (name === describedElsewhere) continue;
     const declaration = declarations.get(name);
-    const fields = fieldLines(object, declaration?.initializer && shapeOf(declaration.initializer), named);
+    const fields = fieldLines(object, declaration?.initializer, named);
     parts.push(`${name === root ? '##' : '###'} ${name}`, commentOf(declaration), fields.join('\n'));
   }
   return parts;

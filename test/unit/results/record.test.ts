@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 import { migratePhase } from '../../../lab/results/older-details.ts';
+import { withGuessedFacts } from '../../../lab/results/older-facts.ts';
 import { recordSchema } from '../../../lab/results/record.ts';
 import { parseRecord } from '../../fixtures/kept-records.ts';
 import { recordOfSchema1, recordOfSchema2 } from '../../fixtures/old-record.ts';
@@ -11,7 +12,12 @@ describe('a record that is read', () => {
     each.kind.match(/^fault-(?:injected|healed)/) ? { ...each, subject: example.faults[0]?.name } : each,
   );
   const windows = example.windows.map((window) => ({ ...window, phases: window.phases.map(migratePhase) }));
-  const migrated = { ...example, events, windows, phases: windows[0]?.phases };
+  const migrated = withGuessedFacts({
+    ...example,
+    events,
+    windows,
+    phases: windows[0]?.phases ?? [],
+  });
 
   it('comes back as it was written', () => {
     const record = exampleRecord();

@@ -4,12 +4,20 @@ import { noNfsLock } from '../../../lab/run/writers/nfs-lock.ts';
 import { crcOf, formatRecord, payloadOf } from '../../../lab/run/writers/written-records.ts';
 import type { WriterData } from '../../../lab/probe.ts';
 import { parseRecord } from '../../fixtures/kept-records.ts';
-import { buildRecord, emptyRecord, type RunMaterial } from '../../../lab/run/build-record.ts';
+import {
+  emptyRecord,
+  recordOfFacts,
+  withExpectations,
+  type RunMaterial,
+} from '../../../lab/run/build-record.ts';
+import { withPhases } from '../../../lab/explain/phases.ts';
 import { startJournal } from '../../../lab/run/journal.ts';
-import type { Scenario } from '../../../lab/scenario.ts';
-import type { ReadBackResult } from '../../../lab/stack.ts';
+import type { Scenario, WindowRequest } from '../../../lab/scenario.ts';
+import type { ReadBackResult, Stack } from '../../../lab/stack.ts';
+import { phase } from '../../../lab/stack/phase-marker.ts';
 import type { Sample } from '../../../lab/results/stall.ts';
 import type { TimelineEvent } from '../../../lab/results/timeline.ts';
+import { eventAt, servingOnFirst } from '../../fixtures/one-stall.ts';
 import { fakeLab } from '../../fakes/lab.ts';
 import { fakeSpec, fakeStack } from '../../fakes/stack.ts';
 
@@ -50,8 +58,11 @@ const event = (atMs: number, kind: string, node = 'nfs02'): TimelineEvent => ({
 
 function material(changes: Partial<RunMaterial> = {}): { material: RunMaterial; remove: () => void } {
   const stack = fakeStack({
-    phases: () =>
-      ['peer-dead', 'mounted', 'promoted'].map((name) => ({ name, matches: (each) => each.kind === name })),
+    phases: ({ to }) =>
+      ['peer-dead', 'mounted', 'promoted'].map((name) => ({
+        name,
+        matches: (each) => each.kind === name && each.node === to,
+      })),
     budget: () => ({ seconds: 45, terms: [{ name: 'detect', seconds: 12, from: 'deadtime=10' }] }),
   });
   const { lab } = fakeLab();
@@ -125,6 +136,8 @@ function material(changes: Partial<RunMaterial> = {}): { material: RunMaterial; 
   };
 }
 
+const explained = (made: RunMaterial) => withPhases(withExpectations(recordOfFacts(made), made));
+
 describe('the record of a run', () => {
   const cleanups: (() => void)[] = [];
   afterEach(() => {
@@ -133,7 +146,7 @@ describe('the record of a run', () => {
   function built(changes: Partial<RunMaterial> = {}) {
     const { material: made, remove } = material(changes);
     cleanups.push(remove);
-    return buildRecord(made);
+    return explained(made);
   }
 
   it('can be written and read again as it is', () => {
@@ -164,7 +177,7 @@ describe('the record of a run', () => {
     cleanups.push(remove);
     const tried = ['sv01', 'sv02'].map((client) => event(29_000, 'retransmission', client));
     const { events } = made.journal;
-    const record = buildRecord({ ...made, journal: { ...made.journal, events: [...events, ...tried] } });
+    const record = explained({ ...made, journal: { ...made.journal, events: [...events, ...tried] } });
     const text =
       'sv02 retried 18.9 s into its stall; the service was back after 11.9 s, and the next retry came 7.0 s later, 18.9 s after the stall began';
     expect(record.phases.at(-1)?.evidence).to.equal(`first acknowledgement (writer); ${text} (cluster)`);
@@ -204,178 +217,220 @@ describe('the record of a run', () => {
     expect(rejoin?.stallSeconds).to.equal(0);
   });
 
-  /** One window in which nothing moves, and a fault that is lifted while clients wait. */
-  function outage(
-    changes: {
-      outageMs?: number;
-      cause?: 'none' | 'node-lost';
-      outageEnds?: 'replication-lost' | 'service-started' | 'service-restarted';
-      waitsFor?: string;
-    },
-    kind = 'fault-lifted',
-    moved = false,
-    earlier: ReturnType<typeof event>[] = [],
-  ): ReturnType<typeof built> {
+  it('has only facts before it is explained: the stalls and the steps of the stack, but no phases', () => {
     const { material: made, remove } = material();
     cleanups.push(remove);
-    const [window] = made.stage.windows;
-    if (window === undefined) throw new Error('no window');
-    const lifted = { ...event(20_000, kind, 'nfs01'), source: 'lab' as const };
-    const others = made.journal.events.filter((each) => moved || each.kind !== 'promoted');
-    return buildRecord({
-      ...made,
-      journal: { ...made.journal, events: [...others, ...earlier, lifted] },
-      stage: { ...made.stage, windows: [{ ...window, cause: 'none', from: 'nfs01', ...changes }] },
+    const facts = recordOfFacts(made);
+    expect(parseRecord(JSON.stringify(facts), 'it')).to.deep.equal(facts);
+    expect(facts).to.deep.include({ verdict: 'unknown', checks: [], phases: [] });
+    expect(facts.windows.map(({ worst, phases }) => [worst, phases])[0]).to.deep.equal(['sv02', []]);
+    expect(facts.cluster.takeovers[0]).to.deep.equal({
+      cause: 'node-lost',
+      from: 'nfs01',
+      to: 'nfs02',
+      steps: [
+        { name: 'peer-dead', ends: [{ kind: 'peer-dead', node: 'nfs02' }] },
+        { name: 'mounted', ends: [] },
+        { name: 'promoted', ends: [{ kind: 'promoted', node: 'nfs02' }] },
+      ],
     });
+    const stored = parseRecord(JSON.stringify(facts), 'it');
+    expect(withPhases(stored).phases).to.deep.equal(built().phases);
+  });
+
+  /** Returns the only window of a run in which nfs01 has the service. Its clients wait from 10.1 s to 33.3 s. */
+  function windowWith(
+    events: readonly TimelineEvent[],
+    expected: Partial<WindowRequest> = {},
+    stack: Partial<Stack> = {},
+  ) {
+    const { material: made, remove } = material();
+    cleanups.push(remove);
+    const windows = made.stage.windows
+      .slice(0, 1)
+      .map((window) => ({ ...window, cause: 'none', from: 'nfs01', ...expected }));
+    const record = explained({
+      ...made,
+      spec: { ...made.spec, stack: { ...made.spec.stack, ...stack } },
+      journal: { ...made.journal, events: [...servingOnFirst(0), ...events] },
+      stage: { ...made.stage, windows: windows as RunMaterial['stage']['windows'] },
+    });
+    return record.windows[0] ?? expect.fail('there is no window');
   }
 
+  const namesIn = ({ phases }: ReturnType<typeof windowWith>): string[] => phases.map(({ name }) => name);
+  const byLab = (atMs: number, kind: TimelineEvent['kind'], subject: string, node = 'nfs01') =>
+    eventAt(atMs, kind, node, { source: 'lab', subject });
+  const cut = [byLab(10_000, 'fault-injected', 'link-cut'), byLab(20_000, 'fault-lifted', 'link-cut')];
+  const peerDead = eventAt(19_250, 'peer-dead', 'nfs02', { subject: 'nfs01' });
+  const byDrbd = (atMs: number, kind: TimelineEvent['kind'], node: string, subject = 'r0') =>
+    eventAt(atMs, kind, node, { source: 'drbd', subject });
+  const dropsPeer = (atMs: number, node = 'nfs01', subject = 'r0') => [
+    eventAt(atMs, 'replication-silent', node, { source: 'kernel', subject }),
+    {
+      ...byDrbd(atMs, 'replication-lost', node, subject),
+      drbd: { object: 'connection', connection: 'NetworkFailure' },
+    },
+  ];
+
   it('cuts the stall of a service that was to stay, and moved, as that of a takeover; the budget stays', () => {
-    const names = (moved: boolean): string[] | undefined =>
-      outage({ outageMs: 5500 }, 'fault-lifted', moved).windows[0]?.phases.map(({ name }) => name);
-    expect(names(true)).to.deep.equal(['peer-dead', 'mounted', 'promoted', 'reconnect']);
-    expect(names(false)).to.deep.equal(['outage', 'reconnect']);
-    expect(outage({ outageMs: 5500 }, 'fault-lifted', true).windows[0]?.budget.seconds).to.equal(16);
+    const lifted = byLab(30_000, 'fault-lifted', 'link-cut');
+    const takeover = [peerDead, byDrbd(22_000, 'promoted', 'nfs02')];
+    const moved = windowWith([...cut.slice(0, 1), ...takeover, lifted], { outageMs: 5500 });
+    expect(namesIn(moved)).to.deep.equal(['peer-dead', 'mounted', 'promoted', 'reconnect']);
+    expect(namesIn(windowWith(cut, { outageMs: 5500 }))).to.deep.equal(['outage', 'reconnect']);
+    expect(moved.budget.seconds).to.equal(16);
   });
 
   it('does not give the first service the phases of a takeover if only another service moved', () => {
-    const { material: made, remove } = material();
-    cleanups.push(remove);
-    const services = ['web', 'orders'].map((title) => ({ title, subjects: [title], clients: [] }));
-    const events = [
-      { ...event(18_000, 'replication-lost', 'nfs01'), subject: 'orders' },
-      { ...event(19_000, 'promoted', 'nfs01'), subject: 'orders' },
-      { ...event(20_000, 'replication-lost', 'nfs01'), subject: 'web' },
-    ];
-    const { phases } = buildRecord({
-      ...made,
-      spec: { ...made.spec, stack: { ...made.spec.stack, services: () => services as never } },
-      journal: { ...made.journal, events },
-      stage: {
-        ...made.stage,
-        windows: made.stage.windows.map((each) => ({ ...each, cause: 'none', from: 'nfs01' })),
-      },
+    const service = (title: string, subject: string, clients: string[]) => ({
+      title,
+      address: title,
+      subjects: [subject],
+      clients,
+      workload: fakeStack().workload({}),
+      budget: () => ({ seconds: 45, terms: [] }),
     });
-    expect(phases.map(({ name }) => name)).to.deep.equal(['outage', 'reconnect']);
-    expect(phases[0]?.endMs).to.equal(20_000);
+    const services = [service('web', 'r0', ['sv01', 'sv02']), service('orders', 'r1', [])];
+    const events = [
+      ...dropsPeer(18_000, 'nfs01', 'r1'),
+      byDrbd(19_000, 'promoted', 'nfs02', 'r1'),
+      ...dropsPeer(20_000),
+    ];
+    const window = windowWith(events, {}, { services: () => services });
+    expect(namesIn(window)).to.deep.equal(['outage', 'reconnect']);
+    expect(window.phases[0]?.endMs).to.equal(20_000);
   });
 
   it('cuts the stall of a service that was to go, and stayed, where DRBD gave its peer up', () => {
-    const stayed = (kind: string): string[] | undefined =>
-      outage({ cause: 'node-lost' }, kind).windows[0]?.phases.map(({ name }) => name);
-    expect(stayed('replication-lost')).to.deep.equal(['outage', 'reconnect']);
-    expect(stayed('peer-active')).to.deep.equal(['write']);
-    expect(outage({ cause: 'node-lost' }, 'peer-active').windows[0]?.budget.seconds).to.equal(45);
+    const stayed = windowWith([peerDead, ...dropsPeer(20_000)], { cause: 'node-lost' });
+    expect(namesIn(stayed)).to.deep.equal(['outage', 'reconnect']);
+    expect(stayed.budget.seconds).to.equal(45);
   });
 
   it('calls a stall in which a replica was given what it had missed a resync, and not a reconnection', () => {
-    const phasesWith = (kind: string): unknown => outage({}, kind).windows[0]?.phases;
-    expect(phasesWith('resync-started')).to.containSubset([{ name: 'resync', observed: true }]);
-    expect(phasesWith('peer-active')).to.containSubset([{ name: 'write', observed: true }]);
+    const connected = byDrbd(10_000, 'replication-connected', 'nfs01');
+    expect(namesIn(windowWith([connected, byDrbd(20_000, 'resync-started', 'nfs01')]))).to.deep.equal([
+      'resync',
+    ]);
+    expect(namesIn(windowWith([connected]))).to.deep.equal(['unexplained']);
   });
 
   it('cuts the stall of a repair where the service was there again, and allows its restart', () => {
-    const repair = { outageMs: 10_000, outageEnds: 'service-restarted' } as const;
-    const [window] = outage(repair, 'connection-accepted').windows;
-    expect(window?.phases.map(({ name, endMs }) => [name, endMs])).to.deep.equal([
-      ['restart', 20_000],
-      ['reconnect', window?.phases.at(-1)?.endMs],
-    ]);
-    expect(window?.budget.terms.map(({ name, seconds, phases }) => [name, seconds, phases])).to.deep.equal([
+    const action = (atMs: number, kind: TimelineEvent['kind'], action: string) =>
+      eventAt(atMs, kind, 'nfs01', { subject: 'nfs', action });
+    const restart = [
+      action(10_000, 'resource-stopping', 'stop'),
+      action(12_000, 'resource-stopped', 'stop'),
+      action(12_100, 'resource-starting', 'start'),
+      action(15_000, 'resource-started', 'start'),
+      eventAt(15_000, 'serving', 'nfs01'),
+    ];
+    const window = windowWith(
+      restart,
+      { outageMs: 10_000, outageEnds: 'service-restarted' },
+      { manager: 'pacemaker' },
+    );
+    expect(namesIn(window)).to.deep.equal(['restart', 'reconnect']);
+    expect(window.phases[0]?.endMs).to.equal(15_000);
+    expect(window.budget.terms.map(({ name, seconds, phases }) => [name, seconds, phases])).to.deep.equal([
       ['outage', 10, ['restart']],
       ['retransmission', 10, ['reconnect']],
       ['no takeover', 5, ['reconnect', 'resync', 'write']],
     ]);
-    const unseen = outage(repair, 'fault-lifted').windows[0];
-    expect(unseen?.phases[0]?.observed).to.equal(false);
   });
 
   it('allows clients an outage that a fault makes, as much again for TCP, and what nothing may exceed', () => {
-    const [window] = outage({ outageMs: 5500 }).windows;
-    expect(window?.budget.terms.map(({ name, seconds }) => [name, seconds])).to.deep.equal([
+    const { budget } = windowWith(cut, { outageMs: 5500 });
+    expect(budget.terms.map(({ name, seconds }) => [name, seconds])).to.deep.equal([
       ['outage', 5.5],
       ['retransmission', 5.5],
       ['no takeover', 5],
     ]);
-    expect(window?.budget.seconds).to.equal(16);
-    expect(window?.budget.terms[1]?.from).to.include('RFC 6298');
+    expect(budget.seconds).to.equal(16);
+    expect(budget.terms[1]?.from).to.include('RFC 6298');
   });
 
   it('cuts the stall of an outage where the fault was lifted', () => {
-    const [window] = outage({ outageMs: 5500 }).windows;
-    expect(window?.phases.map(({ name, observed }) => [name, observed])).to.deep.equal([
+    const { phases, stallSeconds } = windowWith(cut, { outageMs: 5500 });
+    expect(phases.map(({ name, observed }) => [name, observed])).to.deep.equal([
       ['outage', true],
       ['reconnect', true],
     ]);
-    const [first] = window?.phases ?? [];
-    expect(first?.seconds).to.be.closeTo(20 - 10.102, 0.01);
-    const sum = (window?.phases ?? []).reduce((total, { seconds }) => total + (seconds ?? 0), 0);
-    expect(sum).to.be.closeTo(window?.stallSeconds ?? -1, 0.002);
+    expect(phases[0]?.seconds).to.be.closeTo(20 - 10.102, 0.01);
+    const sum = phases.reduce((total, { seconds }) => total + (seconds ?? 0), 0);
+    expect(sum).to.be.closeTo(stallSeconds ?? -1, 0.002);
   });
 
+  const untilDropped = { outageMs: 10_500, outageEnds: 'replication-lost' } as const;
+
   it('ends an outage of the replication where DRBD gives its peer up: clients are answered at once then', () => {
-    const made = outage({ outageMs: 10_500, outageEnds: 'replication-lost' }, 'replication-lost');
-    const [window] = made.windows;
-    expect(window?.phases.map(({ name, observed }) => [name, observed])).to.deep.equal([
+    const { phases, budget } = windowWith(dropsPeer(20_000), untilDropped);
+    expect(phases.map(({ name, observed }) => [name, observed])).to.deep.equal([
       ['outage', true],
       ['reconnect', true],
     ]);
-    expect(window?.budget.terms.map(({ name, seconds }) => [name, seconds])).to.deep.equal([
+    expect(budget.terms.map(({ name, seconds }) => [name, seconds])).to.deep.equal([
       ['outage', 10.5],
       ['no takeover', 5],
     ]);
-    const lifted = outage({ outageMs: 10_500, outageEnds: 'replication-lost' }).windows[0];
-    expect(lifted?.phases[0]?.observed).to.equal(false);
+    expect(namesIn(windowWith([], untilDropped))).to.deep.equal(['unexplained']);
   });
 
   it('does not end that outage when only the standby has given up', () => {
-    const standby = event(18_000, 'replication-lost', 'nfs02');
-    const made = outage({ outageMs: 10_500, outageEnds: 'replication-lost' }, 'replication-lost', false, [
-      standby,
-    ]);
-    expect(made.windows[0]?.phases[0]).to.include({ name: 'outage', endMs: 20_000 });
+    const { phases } = windowWith([...dropsPeer(18_000, 'nfs02'), ...dropsPeer(20_000)], untilDropped);
+    expect(phases[0]).to.include({ name: 'outage', endMs: 20_000 });
   });
 
   it('cuts the stall of servers without power into boot, waiting and start', () => {
-    const { material: made, remove } = material();
-    cleanups.push(remove);
-    const [window] = made.stage.windows;
-    if (window === undefined) throw new Error('no window');
     const events = [
-      event(11_000, 'fault-lifted', 'nfs01'),
-      event(14_000, 'fault-healed', 'nfs01'),
-      event(19_000, 'resource-starting', 'nfs01'),
-      event(22_000, 'serving', 'nfs01'),
+      byLab(9950, 'fault-injected', 'power-off', 'nfs02'),
+      byLab(10_000, 'fault-injected', 'power-off'),
+      byLab(11_000, 'fault-lifted', 'power-off'),
+      byLab(14_000, 'fault-healed', 'power-off'),
+      byDrbd(14_000, 'demoted', 'nfs01'),
+      byDrbd(20_000, 'promoted', 'nfs01'),
+      eventAt(22_000, 'serving', 'nfs01'),
     ];
-    const waitsFor = 'wfc-timeout=60 of DRBD';
-    const booting = { cause: 'none', outageMs: 60_000, outageEnds: 'service-started', waitsFor } as const;
-    const [found] = buildRecord({
-      ...made,
-      journal: { ...made.journal, events },
-      stage: { ...made.stage, windows: [{ ...window, ...booting }] },
-    }).windows;
-    expect(found?.phases.map(({ name, endMs }) => [name, endMs])).to.deep.equal([
+    const timer = 'wfc-timeout=6 of DRBD';
+    const { phases, budget } = windowWith(
+      events,
+      { outageMs: 60_000, outageEnds: 'service-started' },
+      {
+        phases: ({ to }) => [phase('serve', { on: to })],
+        waits: () => ({
+          quietMs: 0,
+          faultyMs: 0,
+          startMs: 6000,
+          retryMs: { resource: [], fencing: [] },
+          governedBy: { 'wait-for-peer': timer },
+        }),
+      },
+    );
+    expect(phases.map(({ name, endMs }) => [name, endMs])).to.deep.equal([
+      ['no-server', 11_000],
       ['server-boot', 14_000],
-      ['form', 19_000],
-      ['start', 22_000],
-      ['reconnect', found?.phases.at(-1)?.endMs],
+      ['wait-for-peer', 20_000],
+      ['serve', 22_000],
+      ['reconnect', 33_335.125],
     ]);
-    expect(found?.phases[1]?.governedBy).to.equal(waitsFor);
-    expect(found?.budget.terms[0]?.phases).to.include.members(['server-boot', 'form', 'start', 'no-server']);
+    expect(phases[2]?.governedBy).to.equal(timer);
+    expect(budget.terms[0]?.phases).to.include.members(phases.slice(0, -1).map(({ name }) => name));
   });
 
   it('allows no outage where none was announced, nor in a takeover, but names it', () => {
-    const undisturbed = outage({}).windows[0];
-    expect(undisturbed?.budget.terms.map(({ name }) => name)).to.deep.equal(['no takeover']);
-    expect(undisturbed?.budget.seconds).to.equal(5);
-    expect(undisturbed?.phases.map(({ name }) => name)).to.deep.equal(['outage', 'reconnect']);
-    const takeover = outage({ outageMs: 5500, cause: 'node-lost' }).windows[0];
-    expect(takeover?.budget.seconds).to.equal(45);
+    const undisturbed = windowWith(cut);
+    expect(undisturbed.budget.terms.map(({ name }) => name)).to.deep.equal(['no takeover']);
+    expect(undisturbed.budget.seconds).to.equal(5);
+    expect(namesIn(undisturbed)).to.deep.equal(['outage', 'reconnect']);
+    const takeover = { outageMs: 5500, cause: 'node-lost' } as const;
+    expect(windowWith(cut, takeover).budget.seconds).to.equal(45);
   });
 
   it('has an outage of nothing when it was announced so', () => {
-    const [window] = outage({ outageMs: 0 }).windows;
-    expect(window?.budget.seconds).to.equal(5);
-    expect(window?.budget.terms).to.have.length(3);
+    const { budget } = windowWith(cut, { outageMs: 0 });
+    expect(budget.seconds).to.equal(5);
+    expect(budget.terms).to.have.length(3);
   });
 
   it('counts errors by name and tells when operations failed instead of blocking', () => {

@@ -294,9 +294,10 @@ describe('a wait for a cluster that repeats itself', () => {
   it('ends as soon as the loop is recognised, and says once what repeats', async () => {
     const { seconds, notes } = await run([...healthy, ...restarts(500)], rest, { stack });
     expect(seconds).to.be.closeTo(11.8, 0.01);
-    expect(notes).to.deep.equal([
+    expect(notes.slice(0, -1)).to.deep.equal([
       'the cluster repeats itself: nfs02 has started share 18 times, once every 0.6 s; each time, nfs02 logged “exportfs(share): /srv not exported to sv02”',
     ]);
+    expect(notes.at(-1)).to.include('inspecting the machines');
   });
 
   it('gives up on blocked clients if each round takes the address away', async () => {

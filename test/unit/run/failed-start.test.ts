@@ -167,6 +167,7 @@ describe('a cluster that does not start', () => {
     const { commands } = await start(step, (_, command) =>
       command === 'sh -s' && ++looks < 2 ? status : {},
     );
-    expect(commands).to.deep.equal(['sh -s', 'sh -s', 'sync']);
+    // The inspection of the healthy cluster follows the snapshot, which begins with sync.
+    expect(commands.slice(0, 3)).to.deep.equal(['sh -s', 'sh -s', 'sync']);
   });
 });

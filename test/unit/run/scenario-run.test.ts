@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { seededRandom } from '../../../lab/util/seeded-random.ts';
 import { HostError, InterruptedError, InfrastructureError } from '../../../lab/util/errors.ts';
+import type { Check } from '../../../lab/check.ts';
 import type { Fault } from '../../../lab/fault.ts';
 import { isDirty, labDirectory, readLabJson, withLock } from '../../../lab/run/lab-folder.ts';
 import { noNfsLock } from '../../../lab/run/writers/nfs-lock.ts';
@@ -318,6 +319,35 @@ describe('a run of a scenario', () => {
     expect(explained.stdout)
       .to.include('could not be judged: it was interrupted')
       .and.include('nfs01: halt -f on nfs01');
+  });
+
+  it('has saved the facts and the logs of a run before it judges it', async () => {
+    const { run } = rig({ shell: () => ({ stdout: 'a log' }) });
+    let saved: { record: unknown; hasLog: boolean } | undefined;
+    const looks: Check = {
+      name: 'looks',
+      judge: ({ id }) => {
+        saved = {
+          record: JSON.parse(readFileSync(join(folder, id, 'record.json'), 'utf8')),
+          hasLog: existsSync(join(folder, id, 'nodes/nfs01/ha-log')),
+        };
+        return { verdict: 'pass', message: 'it has looked' };
+      },
+    };
+    const injects = scenario(
+      async ({ inject }) => {
+        await inject(fault, 'nfs01');
+      },
+      { checks: [looks] },
+    );
+    await run(injects);
+    expect(saved?.hasLog).to.equal(true);
+    expect(saved?.record).to.containSubset({
+      verdict: 'unknown',
+      broken: 'lab ended before it had judged the run',
+      faults: [{ name: 'halt' }],
+    });
+    expect((await savedRun()).record).to.include({ verdict: 'pass', broken: null });
   });
 
   it('saves the facts of a run whose analysis fails, and then reports the bug', async () => {

@@ -162,9 +162,30 @@ describe('the outcome of a try', () => {
   });
 
   it('does not blame a missing takeover on what failed during the repair', () => {
-    const causeWith = (seconds: number) =>
-      outcome([...crash, event(seconds, 'nfs02', 'resource-failed', 'fs')], [9]).harm?.causeId;
+    const causeWith = (seconds: number) => {
+      const start = [
+        event(seconds - 1, 'nfs02', 'resource-starting', 'fs'),
+        event(seconds, 'nfs02', 'resource-failed', 'fs'),
+      ];
+      return outcome([...crash, ...start], [9]).harm?.causeId;
+    };
     expect([30, 63].map(causeWith)).to.deep.equal(['resource-failed', undefined]);
+  });
+
+  it('blames a failed resource if the scheduler has proven that, but not for another proof', () => {
+    const causeWith = (kind: 'failure' | 'location') => {
+      const without = [{ kind, name: 'start', resource: 'fs', server: 'nfs02' }];
+      const proof = {
+        address: '192.168.33.20',
+        service: 'nfs',
+        resources: ['fs'],
+        without,
+        startsOn: 'nfs02',
+      };
+      const inspections = { healthy: null, outages: [{ atMs: 40_000, machines: {}, proofs: [proof] }] };
+      return outcomeOf({ ...recordOf(crash, [9]), inspections }, []).harm?.causeId;
+    };
+    expect([causeWith('failure'), causeWith('location')]).to.deep.equal(['resource-failed', undefined]);
   });
 
   it('is not excused by a broken fence device that was healed, but by one that was not', () => {

@@ -50,9 +50,9 @@ describe('what could be changed', () => {
       const record = withRetries();
       const windows = record.windows.map((window) => ({
         ...window,
-        stallSeconds: (window.stallSeconds ?? 0) + 180,
+        stallSeconds: (window.stallSeconds ?? 0) + 40,
         phases: window.phases.map((phase) =>
-          phase.name === 'detect' ? { ...phase, seconds: (phase.seconds ?? 0) + 180 } : phase,
+          phase.name === 'detect' ? { ...phase, seconds: (phase.seconds ?? 0) + 40 } : phase,
         ),
       }));
       expect(listed({ ...record, settings, windows })).to.deep.equal([expected]);

@@ -38,12 +38,12 @@ describe("excerpts of the user's files", () => {
     ]);
   });
 
-  it('shows a long script only around a line that the story cites', () => {
+  it('leaves out a long script if nothing points to a part of it', () => {
     const files = { 'usr/local/sbin/nightly': `${filler(3)}dmsetup suspend\nsleep 25\n${filler(5000)}` };
-    expect(excerpts('standby-volume-suspended', files, 1)).to.deep.equal([
-      '  usr/local/sbin/nightly (part)  4│ dmsetup suspend  5│ sleep 25',
-    ]);
-    expect(excerpts('left-disconnected', files)).to.deep.equal([]);
+    expect(excerpts('standby-volume-suspended', { 'usr/local/sbin/nightly': 'sleep 25' }, 1)).to.have.length(
+      1,
+    );
+    expect(excerpts('standby-volume-suspended', files, 1)).to.deep.equal([]);
   });
 
   it('finds the line that has logged a quoted message', () => {
@@ -73,7 +73,9 @@ describe("excerpts of the user's files", () => {
 
   it('fits on the screen beside the story', () => {
     const scripts = scriptsOf({ 'start.sh': filler(9), nightly: filler(10), orders: filler(11) });
-    for (const name of Object.keys(causes).slice(-39))
+    for (const name of Object.keys(causes)
+      .filter((each) => !each.startsWith('inspected-'))
+      .slice(-39))
       expect(
         renderTerminal(galleryRun(name), layout, scripts).trimEnd().split('\n'),
         name,

@@ -5,6 +5,7 @@ import { budgetSentences } from '../../../../reports/run/explain/budget.ts';
 import { isSurprising, standingOf } from '../../../../reports/run/explain/prediction.ts';
 import { renderExplanation } from '../../../../reports/run/explain/text.ts';
 import { recordWithOpenStall } from '../../../fixtures/bad-records.ts';
+import { event } from '../../../fakes/cluster-events.ts';
 import { keptRecord, parseRecord } from '../../../fixtures/kept-records.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
 import { reportRecords } from '../../../fixtures/report-records.ts';
@@ -116,12 +117,16 @@ describe('the parts of an explained stall', () => {
   });
 
   it('blame a fault only if it lasted for the whole stall', () => {
-    const cause = (healedMs: number | null) =>
+    const { endMs = 0 } = exampleRecord().windows[0]?.stalls.find(({ client }) => client === 'sv02') ?? {};
+    const cause = (liftedMs: number) =>
       failover(({ phases }) => ({ phases: phases.slice(-1) }), {
-        faults: exampleRecord().faults.map((fault) => ({ ...fault, name: 'delay', injectedMs: 0, healedMs })),
+        events: [
+          event(5, 'nfs01', 'fault-injected', 'delay'),
+          event(liftedMs / 1000, 'nfs01', 'fault-lifted', 'delay'),
+        ],
       }).parts[0]?.sentence;
-    expect(cause(null)).to.contain('delay on nfs01');
-    expect(cause(1)).not.to.contain('delay on nfs01');
+    expect(cause(endMs - 100)).to.contain('while the fault lasts');
+    expect(cause(6000)).to.contain('the cause of the stall is not known');
   });
 });
 

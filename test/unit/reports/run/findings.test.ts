@@ -4,6 +4,7 @@ import { expect } from 'chai';
 import { withDetails } from '../../../../lab/results/event-details.ts';
 import type { EventKind } from '../../../../lab/results/event-kinds.ts';
 import { type RunRecord, type HoldingPeriod } from '../../../../lab/results/record.ts';
+import { galleryRun } from '../../../fixtures/gallery.ts';
 import { parseRecord } from '../../../fixtures/kept-records.ts';
 import type { KeptFinding } from '../../../../lab/results/twin-facts.ts';
 import { evidence } from '../../../../reports/run/finding-evidence.ts';
@@ -127,7 +128,7 @@ const twoActive: Outline = {
 const outdated: RunRecord = {
   ...stale,
   events: stale.events.flatMap((event) =>
-    event.kind === 'promoted' && event.node === 'nfs02'
+    event.kind === 'promoted' && event.node === 'nfs01' && event.atMs > 1000
       ? [withDetails({ ...event, kind: 'log' as const, text: 'change device volume:0 disk:Outdated' }), event]
       : event,
   ),
@@ -212,8 +213,8 @@ const cases: Record<string, Case> = {
     }),
   ],
   'two-primaries': [[], run(twoActive), split, real('records/schema-4-split-brain')],
-  'async-export': [[], run({ ...takeover, lost: 9 }), run(takeover), stale, split, alone],
-  'async-replication': [['A'], run({ ...takeover, lost: 9 }), run(takeover), stale, split],
+  'async-export': [[], galleryRun('async-export'), run(takeover), stale, split, alone],
+  'async-replication': [['A'], galleryRun('protocol-a'), run(takeover), stale, split],
   'stale-takeover': [[], stale, split, alone],
   'handler-never-called': [[], stale, split, alone],
   'forced-promotion': [[], outdated, stale],
@@ -366,20 +367,24 @@ describe('a finding of the audit', () => {
 
   it('tries fencing with a scenario that runs on a fenced cluster', () => {
     const record = audited(
-      { ...split, scenario: 'split-brain' },
+      {
+        ...split,
+        scenario: 'split-brain',
+        rerun: { scenario: 'split-brain', stack: './my-cluster', set: [] },
+      },
       { id: 'no-fencing', set: ['property.stonith-enabled=true'] },
     );
     expect(confirmedFindings(record)[0]?.tryIt).to.match(/^lab scenario cluster-link-cut /);
   });
 
   it('has one command with the file of the scenario, the settings of the run and the remedy', () => {
+    const rerun = { scenario: '/a/scenario.yaml', stack: '/my cluster', set: ['deadtime=5'] };
     const record = audited(
-      failback,
+      { ...failback, rerun },
       { id: 'fails-back', set: ['autoFailback=off'] },
       { id: 'no-fencing', set: ['a=b'] },
     );
-    const own = { ...twin, ...record.twin, set: ['deadtime=5'], scenarioFile: '/a/scenario.yaml' };
-    expect(findingLines(confirmedFindings({ ...record, twin: own }), 60)).to.deep.equal([
+    expect(findingLines(confirmedFindings(record), 60)).to.deep.equal([
       'crm.txt:7  fails-back: It is so.',
       '           Change it.',
       "           Try it: lab scenario /a/scenario.yaml --stack '/my cluster' --set deadtime=5 --set autoFailback=off --seed 7",
@@ -393,8 +398,12 @@ describe('the advice against lost writes', () => {
   it('names another stack only for a built-in one', () => {
     expect(splitBrainAdvice(split)).to.contain('--stack pacemaker-nfs');
     expect(splitBrainAdvice({ ...split, twin })).to.contain('stonith_host');
-    expect(splitBrainAdvice({ ...split, twin, settings: {} })).to.contain('keepalived cannot fence');
-    expect(splitBrainAdvice({ ...stale, twin, settings: { token: 3000 } })).to.contain('--set drbd.fencing');
+    expect(
+      splitBrainAdvice({ ...split, twin, cluster: { ...split.cluster, manager: 'keepalived' } }),
+    ).to.contain('keepalived cannot fence');
+    expect(
+      splitBrainAdvice({ ...stale, twin, cluster: { ...stale.cluster, manager: 'pacemaker' } }),
+    ).to.contain('--set drbd.fencing');
   });
 
   it('names no fencing policy that would not have helped', () => {

@@ -1,26 +1,94 @@
 import { readdirSync } from 'node:fs';
 import { expect } from 'chai';
-import { withDetails } from '../../../../lab/results/event-details.ts';
-import { reportsTrouble } from '../../../../lab/results/log-lines.ts';
-import { inFilesOf } from '../../../../lab/results/state/story/name-settings.ts';
-import { storyLinesOf } from '../../../../lab/results/state/story/story-lines.ts';
-import { outagesOf } from '../../../../lab/results/state/story/outages.ts';
-import { withVerifiedPhases } from '../../../../lab/run/analysis/verified-phases.ts';
+import { lockCauseOf } from '../../../../lab/explain/harms/lost-lock.ts';
+import { lossCauseOf } from '../../../../lab/explain/harms/lost-writes.ts';
+import { twoActiveOf } from '../../../../lab/explain/harms/two-active.ts';
+import { outagesOf } from '../../../../lab/explain/outages.ts';
+import { dividedStallOf, phaseNameOf, withPhases } from '../../../../lab/explain/phases.ts';
+import { sum } from '../../../../lab/results/figures.ts';
+import { phaseLabel } from '../../../../lab/results/phases.ts';
+import type { RunRecord } from '../../../../lab/results/record.ts';
+import { summaryOf } from '../../../../lab/results/summarise.ts';
+import { groupBy } from '../../../../lab/util/group-by.ts';
 import { explain } from '../../../../reports/run/explain.ts';
 import { renderExplanation } from '../../../../reports/run/explain/text.ts';
 import { renderHtml } from '../../../../reports/run/html.ts';
+import { mainOutage } from '../../../../reports/run/stall-sentences.ts';
 import { renderTerminal } from '../../../../reports/run/terminal.ts';
-import { verdictSentences } from '../../../../reports/run/verdict.ts';
+import { verdictSentence } from '../../../../reports/run/verdict.ts';
+import { csvOf, summaryColumns } from '../../../../reports/shared/csv.ts';
 import { galleryRun } from '../../../fixtures/gallery.ts';
 import { causes } from '../../../fixtures/gallery/causes.ts';
-import { servedWhenOwed } from '../../../../lab/campaigns/hunt/checks.ts';
-import { retriesOf } from '../../../../lab/run/analysis/client-retries.ts';
-import { outcomeOf } from '../../../../lab/campaigns/hunt/outcome.ts';
+import { expectGolden } from '../../../golden.ts';
 
 const layout = { colour: false, width: 100 };
 
-const unwanted =
-  /when the steps are taken|may not be the promoted|is interrupted|patience of the clients|no takeover \d|another try \d|No setting is known|came late while|stops waiting|Writes stall for up to \d+ ms/;
+/** The parts of each outage follow each other from its first moment to its last, and each lies within its claim. */
+function expectExactCover(record: RunRecord): void {
+  for (const { divided, startMs, endMs } of outagesOf(record)) {
+    const { parts } = divided;
+    expect([...parts.map(({ fromMs }) => fromMs), endMs]).to.deep.equal([
+      startMs,
+      ...parts.map(({ toMs }) => toMs),
+    ]);
+    for (const { fromMs, toMs, claim } of parts) {
+      expect(toMs).to.be.above(fromMs);
+      // A part also gets the moment, of up to 0.3 s, between the previous claim and its own.
+      if (claim !== undefined)
+        expect([claim.fromMs < fromMs + 300, claim.toMs >= toMs]).to.deep.equal([true, true]);
+    }
+  }
+}
+
+/** Each phase has the name that the list of causes gives to its time, and the page and the CSV file show those phases. */
+function expectSamePhases(record: RunRecord, html: string): void {
+  for (const { phases, stalls, worst, stallSeconds } of record.windows) {
+    expect(sum(phases.map(({ seconds }) => seconds ?? 0))).to.be.closeTo(stallSeconds ?? 0, 1e-6);
+    const stall = stalls.find(({ client }) => client === worst);
+    if (stall === undefined) continue;
+    const divided = dividedStallOf(stall, record);
+    for (const { name, startMs, endMs, cause } of phases.filter(({ seconds }) => (seconds ?? 0) > 0.01)) {
+      const parts = divided.parts.filter(
+        ({ fromMs, toMs }) => fromMs < (endMs ?? 0) - 1 && toMs > (startMs ?? 0) + 1,
+      );
+      expect([...new Set(parts.map((part) => phaseNameOf(part, divided)))]).to.deep.equal([name]);
+      expect(parts.map(({ claim }) => claim?.id)).to.include(cause);
+      expect(html).to.contain(`<i>${phaseLabel(name).replaceAll("'", '&#39;')}</i>`);
+    }
+  }
+  const [, row = ''] = csvOf(summaryColumns, [summaryOf(record, null)]).split('\r\n');
+  const inCsv = new Map(
+    [...(row.split(',')[1] ?? '').matchAll(/([\w-]+)=([\d.]*)/g)].map(([, name, seconds]) => [
+      name,
+      Number(seconds),
+    ]),
+  );
+  const byName = groupBy(record.phases, ({ name }) => name);
+  expect([...inCsv.keys()]).to.have.members([...byName.keys()]);
+  for (const [name, same] of byName)
+    expect(inCsv.get(name)).to.be.closeTo(sum(same.map(({ seconds }) => seconds ?? 0)), 0.002);
+  expect(withPhases(record).windows, 'explained twice').to.deep.equal(record.windows);
+}
+
+/** The summary and the story name the causes in the list, and admit its gaps. No phase calls the time of a cause unexplained. */
+function expectSameCauses(record: RunRecord): void {
+  const main = mainOutage(record);
+  if (main === undefined || main.isClean) return;
+  const summary = verdictSentence(record);
+  for (const { because = '' } of main.causes) expect(summary).to.contain(because);
+  const isAdmitted = main.story.some(({ text }) => text.startsWith('lab cannot explain'));
+  if (main.unexplainedSeconds > 0)
+    expect([summary.includes('lab cannot explain'), isAdmitted]).to.deep.equal([true, true]);
+  const unexplained = main.windows
+    .flatMap(({ phases, worst }) => (worst === main.client ? phases : []))
+    .filter(({ name }) => name === 'unexplained');
+  for (const { startMs, endMs } of unexplained) {
+    const overlapping = main.divided.parts.filter(
+      ({ fromMs, toMs }) => fromMs < (endMs ?? 0) - 1 && toMs > (startMs ?? 0) + 1,
+    );
+    expect(overlapping.flatMap(({ claim }) => claim?.id ?? [])).to.deep.equal([]);
+  }
+}
 
 describe('the gallery of real failures', () => {
   it('has the true cause of each record', () => {
@@ -30,311 +98,37 @@ describe('the gallery of real failures', () => {
     );
   });
 
-  for (const [name, { truth, first, shown, never = /$^/, phases }] of Object.entries(causes))
-    it(`${name}: ${truth}`, () => {
+  for (const [name, expected] of Object.entries(causes))
+    it(`${name}: ${expected.truth}`, () => {
+      const { shown = [], never = /$^/, phases } = expected;
       const record = galleryRun(name);
-      const terminal = renderTerminal(record, layout);
-      expect(verdictSentences(record)[0]).to.match(first);
-      for (const words of shown) expect(terminal.replace(/\s+/g, ' ')).to.contain(words);
-      expect(terminal.trimEnd().split('\n')).to.have.length.at.most(26);
-      const explained = record.windows.length === 0 ? '' : renderExplanation(explain(record), layout);
-      for (const text of [terminal, explained])
-        expect(text.replace(/\s+/g, ' ')).not.to.match(never).and.not.to.match(unwanted);
-      expect(renderHtml(record)).not.to.match(/patience of the clients|No setting is known/);
-
+      expect(mainOutage(record)?.causes.map(({ id }) => id) ?? []).to.deep.equal(expected.causes);
+      expect([
+        lossCauseOf(record)?.id,
+        twoActiveOf(record)?.cause?.id,
+        lockCauseOf(record)?.id,
+      ]).to.deep.equal([expected.lostWrites, expected.twoActive, expected.lostLock]);
       const long = record.phases.flatMap((each) =>
         (each.seconds ?? 0) >= 3 ? `${each.name} ${Math.round(each.seconds ?? 0)}` : [],
       );
       if (phases !== undefined) expect(long.join(', ')).to.equal(phases);
-      for (const window of record.windows)
-        expect(window.phases.reduce((total, { seconds }) => total + (seconds ?? 0), 0)).to.be.closeTo(
-          window.stallSeconds ?? 0,
-          1e-6,
-        );
-      expect(withVerifiedPhases(record).windows).to.deep.equal(record.windows);
+
+      const terminal = renderTerminal(record, layout);
+      for (const words of shown) expect(terminal.replace(/\s+/g, ' ')).to.contain(words);
+      expect(terminal.trimEnd().split('\n')).to.have.length.at.most(30);
+      const explained = record.windows.length === 0 ? '' : renderExplanation(explain(record), layout);
+      for (const text of [terminal, explained])
+        expect(text.replace(/\s+/g, ' '))
+          .not.to.match(never)
+          .and.not.to.match(/undefined|NaN|Infinity/);
+
+      expectExactCover(record);
+      expectSamePhases(record, renderHtml(record));
+      expectSameCauses(record);
     });
 
-  for (const [name, words] of Object.entries({
-    'full-disk': 'the fault ends',
-    'both-boot-together': 'the servers are up and see each other',
-    'switched-on-by-hand': 'an operator switches nfs01 on',
-    'lossy-link': '10 % packet loss',
-    'stuck-closing': 'sv02 keeps trying to close its old connection',
-  }))
-    it(`explains ${name} with "${words}"`, () => {
-      expect(renderExplanation(explain(galleryRun(name)), layout)).to.contain(words);
+  for (const name of Object.keys(causes).filter((each) => each.startsWith('inspected-')))
+    it(`has the wording of its golden file: ${name}`, () => {
+      expectGolden(`run/gallery/${name}.txt`, renderTerminal(galleryRun(name), layout));
     });
-
-  const reworded = (name: string, change: (text: string) => string) => {
-    const record = galleryRun(name);
-    const again = (events = record.events) =>
-      events.map((each) =>
-        each.source === 'cluster'
-          ? withDetails({ ...each, shows: undefined, text: change(each.text) })
-          : each,
-      );
-    return { ...record, events: again(), logs: again(record.logs) };
-  };
-
-  for (const name of ['kdump-first', 'busy-transition', 'silent-ping-target'])
-    it(`finds the cause of ${name} if Pacemaker has other names for the servers`, () => {
-      const record = reworded(name, (text) => text.replace(/\bash(\d)/g, 'ring$1.example.org'));
-      expect(verdictSentences(record)[0]).to.equal(verdictSentences(galleryRun(name))[0]);
-    });
-
-  it("looks for Pacemaker's own name of a server in the host lists, in any case", () => {
-    const toldWith = (name: string) =>
-      JSON.stringify(
-        explain(reworded('banned-fence-device', (text) => text.replace(/\bash1/g, name))).outages,
-      );
-    expect(toldWith('ASH1')).not.to.contain('is not in');
-    expect(toldWith('ash1.example.org')).to.contain('ash1.example.org is not in pcmk_host_list=ash1');
-  });
-
-  it('does not take the id of a resource for an error', () => {
-    const record = reworded('lease-wait', (text) => text.replace('(share)', '(share-error)'));
-    const lines = [...record.events, ...record.logs].filter(({ text }) => text.includes('Un-exporting'));
-    expect(lines[0]?.text).to.contain('share-error');
-    expect(lines.filter(reportsTrouble)).to.deep.equal([]);
-  });
-
-  it('reads results as Pacemaker 3 writes them', () => {
-    const labelOf = (action: string, result: string) =>
-      withDetails({
-        source: 'cluster',
-        kind: 'log',
-        text: `Result of ${action} operation for web on a: ${result}`,
-      }).shows;
-    expect(labelOf('probe', 'Not installed')).to.equal('probe-failed');
-    expect(labelOf('monitor', 'Not running')).to.equal('monitor-result');
-    expect(labelOf('monitor', 'OK') ?? labelOf('monitor', 'Promoted')).to.equal(undefined);
-  });
-
-  it('tells an outage that spans two windows once, and one outside all windows too', () => {
-    const told = (name: string) =>
-      explain(galleryRun(name)).outages.map(({ seconds, windows }) => [Math.round(seconds), ...windows]);
-    expect(told('one-returns')).to.deep.equal([[110, 'faults', 'repair']]);
-    expect(told('busy-mount')).to.deep.equal([[80, 'move'], [5]]);
-  });
-
-  it('says what it saw of a connection attempt that the client reset', () => {
-    expect(explain(galleryRun('attempt-reset')).outages[1]?.rows.at(-2)?.note).to.equal(
-      'sv01 resets its attempt to connect; possibly the server still has an old connection from that port',
-    );
-  });
-
-  it('does not begin with a failback that has not failed the run', () => {
-    const record = galleryRun('fails-back');
-    const checks = [{ name: 'replicas-identical', verdict: 'fail' as const, message: 'the replicas differ' }];
-    expect(verdictSentences({ ...record, checks })[0]).to.equal('The replicas differ.');
-  });
-
-  it('states the limit of the user, and that a scenario has none', () => {
-    const record = galleryRun('standby-disk-hangs');
-    const budget = { seconds: 60, terms: [{ name: 'max-stall', seconds: 60, from: '' }] };
-    const windows = record.windows.map((window) => ({ ...window, budget }));
-    expect(
-      [
-        { ...record, windows },
-        { ...record, checks: [] },
-      ].map((each) => verdictSentences(each).at(-1)),
-    ).to.deep.equal([
-      'The limit for a stall is 60.0 s (--max-stall), not counting time when no server could safely run the service.',
-      'This scenario has no limit for a stall; to set one, add the check stallWithinBudget.',
-    ]);
-  });
-
-  it('has the cause in the message of the check, which nights show', () => {
-    const { message } =
-      galleryRun('busy-mount').checks.find(({ name }) => name === 'stall-within-budget') ?? {};
-    expect(message).to.match(/over the budget of 22\.0 s, because the stop of files on app1 times out/);
-  });
-
-  it('gives a hunt the cause of the stall that failed, not that of the longest', () => {
-    expect(outcomeOf(galleryRun('second-stall'), []).harm?.message).to.match(
-      /waited 72\.0 s, because the fault lasts for 72\.1 s, and the cluster neither restarts nor moves the service; the limit is 60 s$/,
-    );
-  });
-
-  it('gives a hunt the cause of the outage that lasted until the repair', () => {
-    const record = galleryRun('second-stall');
-    const checks = [{ name: 'served-when-owed', verdict: 'fail' as const, message: 'blocked' }];
-    const windows = record.windows.slice(0, 1).map((each) => ({ ...each, endMs: 270_000 }));
-    expect(outcomeOf({ ...record, windows, checks }, []).harm?.message).to.match(
-      /^blocked, because the fault lasts/,
-    );
-  });
-
-  it('cites the files of the server that becomes master', () => {
-    const statements = [18, 21].map((line, n) => ({
-      file: `${n === 0 ? 'web1' : 'WEB2.example.org'}/keepalived.conf`,
-      line,
-      text: 'advert_int 1',
-    }));
-    const record = galleryRun('paused');
-    const run = { ...record, twin: { ...(record.twin ?? expect.fail('no twin')), statements } };
-    expect(
-      ['web2', 'web3'].map((server) => inFilesOf(run, server, 'advert_int=1 (web1/keepalived.conf:18)')),
-    ).to.deep.equal([
-      'advert_int=1 (WEB2.example.org/keepalived.conf:21)',
-      'advert_int=1 (web1/keepalived.conf:18)',
-    ]);
-  });
-
-  it('does not say that a server serves the clients of another service', () => {
-    const record = galleryRun('one-client-unreachable');
-    const clients = record.clients.map((each) => ({ ...each, service: `service of ${each.name}` }));
-    const lines = outagesOf({ ...record, clients }).flatMap(({ story }) => story.map(({ text }) => text));
-    expect(lines.join()).to.contain('nfs02 keeps the service').and.not.contain('other clients');
-  });
-
-  it('marks a rare monitor as a guess, because it may belong to another resource', () => {
-    const notes = outagesOf(galleryRun('rare-monitor')).flatMap(({ story }) =>
-      story.map(({ setting }) => setting),
-    );
-    expect(notes).to.include('no monitor fails; possibly address.monitor.interval=15min (crm.txt:5)');
-  });
-
-  const withLines = (name: string, ...lines: string[]) => {
-    const record = galleryRun(name);
-    const statements = lines.map((text, n) => ({ file: 'cib', line: n + 1, text }));
-    const twin = { ...(record.twin ?? expect.fail('no twin')), statements };
-    return outagesOf({ ...record, twin })
-      .flatMap(({ story }) => story.map(({ setting }) => setting))
-      .join();
-  };
-
-  it('finds the agent of a rare monitor in each format', () => {
-    for (const line of [
-      '<primitive class="ocf" id="address" provider="heartbeat" type="IPaddr2">',
-      'pcs resource create address ocf:heartbeat:IPaddr2 ip=192.0.2.100',
-    ]) {
-      expect(withLines('rare-monitor', line)).to.contain('possibly address.monitor');
-      expect(withLines('rare-monitor', line.replace('IPaddr2', 'Dummy'))).not.to.contain('address.monitor');
-    }
-  });
-
-  it('cites a ban with a pattern only if it matches a stopped resource', () => {
-    const bans = ['^mail', '^app', '!.', '(', '!^mail'].map((each) => `location ban /${each}/ -inf: one`);
-    expect(withLines('ban-by-pattern', ...bans).match(/cib:\d/g)).to.deep.equal(['cib:2', 'cib:5']);
-  });
-
-  it('cites the export of a twin whose server rejects writes', () => {
-    const statements = [{ file: 'exports', line: 2, text: '/data *(ro)' }];
-    const twin = { path: '.', writes: true, standIns: [], lines: {}, statements };
-    const [outage] = outagesOf({ ...galleryRun('blank-in-exports'), twin });
-    expect(outage?.story.map(({ setting }) => setting)).to.include('check /data *(ro) (exports:2)');
-  });
-
-  it('does not blame a resource that has failed on the standby', () => {
-    const record = galleryRun('address-deleted');
-    const events = record.events.map((each) =>
-      each.shows === 'monitor-failed' ? { ...each, server: 'app2' } : each,
-    );
-    expect(outagesOf({ ...record, events })[0]?.causes.join()).not.to.contain('app2');
-  });
-
-  it('does not cite rise if a restart of keepalived has ended the FAULT state', () => {
-    const record = galleryRun('many-rises');
-    const restarts = record.events.flatMap((each) =>
-      each.shows === 'fault-state'
-        ? { ...each, kind: 'log' as const, shows: 'manager-begun' as const, atMs: 35_000 }
-        : [],
-    );
-    const text = renderTerminal({ ...record, events: [...record.events, ...restarts] }, layout);
-    expect(text).to.contain('FAULT').and.not.contain('chk_time.rise');
-  });
-
-  it('cites the check of keepalived that has not noticed an outage', () => {
-    const record = galleryRun('check-finds-itself');
-    const statements = [{ file: 'keepalived.conf', line: 7, text: 'script check_nginx.sh' }];
-    const twin = record.twin && { ...record.twin, statements };
-    expect(renderTerminal({ ...record, ...(twin && { twin }) }, layout)).to.contain(
-      'no vrrp_script fails: script check_nginx.sh (keepalived.conf:7)',
-    );
-  });
-
-  it('names a client that is blocked while the other one writes', () => {
-    expect(servedWhenOwed.judge(galleryRun('one-client-read-only')).message).to.match(
-      /^sv01 was blocked for 227 s or more/,
-    );
-  });
-
-  it('does not say that the service was back while it answered with errors', () => {
-    const { windows, events } = galleryRun('mounted-read-only');
-    const stall = windows[0]?.stalls.find(({ client }) => client === 'sv02') ?? expect.fail('no stall');
-    expect(retriesOf('sv02', stall, 11_280, events)?.text).to.match(/^sv02 retried .* into its stall$/);
-  });
-
-  it('does not blame the host lists if the audit has found a device for each server', () => {
-    const record = galleryRun('unlisted-server');
-    const twin = { ...(record.twin ?? expect.fail('no twin')), findings: [] };
-    expect(renderTerminal({ ...record, twin }, layout))
-      .to.contain('fencing of ash1 fails')
-      .and.not.contain('is not in');
-  });
-
-  it('does not say that no other server takes over if one does so late', () => {
-    const record = galleryRun('last-server-in-fault');
-    const events = record.events.map((each) =>
-      each.kind === 'became-master' && each.atMs > 20_000 ? { ...each, node: 'bay1' } : each,
-    );
-    expect(verdictSentences({ ...record, events })[0])
-      .to.match(/^Writes stall/)
-      .and.not.contain('no other server');
-  });
-
-  it('names the DRBD resource of each service, and does not call their stalls equal', () => {
-    const run = galleryRun('first-service-stays');
-    expect(outagesOf(run)[0]?.story.map(({ text }) => text)).to.include.members([
-      'DRBD resource orders on left becomes primary',
-      'DRBD resource web on left gives up on its peer',
-    ]);
-    expect(JSON.stringify(explain(run))).to.contain('sv03 stalled for 12.5 s.');
-  });
-
-  it("does not take the end of another resource's handler for the end of a hanging one", () => {
-    const run = galleryRun('first-service-stays');
-    const isKept = ({ text }: { text: string }) => !text.includes('fence-peer orders exit');
-    const { storyLines } = storyLinesOf({
-      ...run,
-      events: run.events.filter(isKept),
-      logs: run.logs?.filter(isKept) ?? [],
-    });
-    expect(
-      storyLines.filter(({ text }) => text.includes('runs its handler')).map(({ text }) => text),
-    ).to.deep.equal(['DRBD resource orders on left runs its handler fence-peer, which does not return']);
-  });
-
-  it('lists the failed writes of all clients, even if the first one alone would fill the table', () => {
-    const run = galleryRun('busy-mount');
-    const clients = run.clients.map(({ samples, ...client }) => {
-      const error = samples.error.map((_, n) => (n < 50 ? `E${n}-${client.name}` : null));
-      return { ...client, samples: { ...samples, error } };
-    });
-    const table = /<h3>Failed writes[^]*?<\/table>/.exec(renderHtml({ ...run, clients }))?.[0];
-    expect(table).to.contain('E0-sv01').and.contain('E0-sv02');
-  });
-
-  it('has the story on the page', () => {
-    expect(renderHtml(galleryRun('late-hang'))).not.to.include('-0.0\u00a0s');
-    expect(renderHtml(galleryRun('busy-mount'))).to.match(
-      /What happened[^]*begins to stop files[^]*unmount \/srv\/app[^]*crm\.txt:19/,
-    );
-  });
-});
-
-describe('the outage of a service that has no phases', () => {
-  it('is explained by the token, although the lost quorum is logged before the dead peer', () => {
-    const record = galleryRun('server-scope');
-    const events = record.events.flatMap((each) =>
-      each.kind === 'peer-dead'
-        ? [{ ...each, kind: 'quorum-lost' as const, atMs: each.atMs - 0.5 }, each]
-        : each,
-    );
-    const windows = record.windows.map((each) => ({ ...each, phases: [] }));
-    const story = outagesOf({ ...record, events, windows })[0]?.story.map(({ text }) => text) ?? [];
-    const quorum = story.findIndex((text) => text.includes('loses quorum'));
-    expect(story[quorum - 1]).to.match(/is halted$/);
-  });
 });

@@ -3,6 +3,7 @@ import { type RunRecord } from '../../../../lab/results/record.ts';
 import { noNfsLock } from '../../../../lab/run/writers/nfs-lock.ts';
 import { shownVerdict, verdictSentence } from '../../../../reports/run/verdict.ts';
 import { keptRecord, parseRecord } from '../../../fixtures/kept-records.ts';
+import { galleryRun } from '../../../fixtures/gallery.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
 import { columns, openLoopSamples } from '../../../fixtures/samples.ts';
 import { withClients, withFinal } from '../../checks/check-cases.ts';
@@ -36,18 +37,13 @@ describe('the summary of a run', () => {
     expect(verdictSentence(withFinal({ health }))).to.contain(' fs is banned for 60 s.');
   });
 
-  it('names asynchronous replication beside a loss, and otherwise says that it does not know', () => {
-    const lossy = withClients(() => ({ lost: 2 }));
-    const record = { ...lossy, faults: lossy.faults.map((fault) => ({ ...fault, name: 'halt' })) };
-    const withProtocol = (protocol: string) =>
-      verdictSentence({ ...record, settings: { 'drbd.protocol': protocol } });
-    expect(withProtocol('A')).to.contain(
-      'lost; drbd.protocol=A acknowledges writes before the peer has them.',
+  it('names asynchronous replication for writes that a crash has lost, and otherwise says that it does not know', () => {
+    const record = galleryRun('protocol-a');
+    expect(verdictSentence(record)).to.contain(
+      'lost, because DRBD acknowledges writes before its peer has them, with drbd.protocol=A',
     );
-    expect(withProtocol('C')).to.contain('lost; the events do not show why. No takeover with old data');
-    expect(verdictSentence({ ...record, faults: [], settings: { 'drbd.protocol': 'A' } })).to.contain(
-      'lost; the events do not show why. See drbd.protocol=A.',
-    );
+    for (const other of [{ settings: { 'drbd.protocol': 'C' } }, { faults: [] }])
+      expect(verdictSentence({ ...record, ...other })).to.contain('lost; lab does not know why.');
   });
 
   const unread = {

@@ -72,6 +72,13 @@ const known: Record<
     stalls: [21.046, 15.92],
     loss: 0,
   },
+  'schema-12-twin-no-fence-handler': {
+    schema: 12,
+    verdict: 'fail',
+    judgedNow: 'fail',
+    stalls: [37.365],
+    loss: null,
+  },
 };
 
 describe('records of older releases', () => {

@@ -1,0 +1,97 @@
+import { isAboutResource, type Quote } from '../../results/log-lines.ts';
+import { isPrimary } from '../../results/state/cluster-state.ts';
+import type { TimelineEvent } from '../../results/timeline.ts';
+import { after, between, type Pattern } from './events.ts';
+import { quotesOf } from './quotes.ts';
+import type { Run } from './run.ts';
+import { nextDownMs, serverAt, type Span } from './states.ts';
+
+/** A start, stop, promotion or demotion of a resource. */
+export interface Action extends Span {
+  operation: string;
+  isStop: boolean;
+  resource: string;
+  server: string;
+  begun: TimelineEvent;
+  /** Undefined if the action was still running when its server went down, or when the run ended. */
+  end: TimelineEvent | undefined;
+  hasFailed: boolean;
+}
+
+const cache = new WeakMap<object, Action[]>();
+
+/** Returns the actions of the cluster manager in the order in which they began. */
+export function actionsOf(run: Run): Action[] {
+  const begun = (): TimelineEvent[] =>
+    between(run, 0, Infinity, { kind: ['resource-starting', 'resource-stopping'] });
+  const actions = cache.get(run.events) ?? begun().flatMap((event) => actionBegunBy(event, run) ?? []);
+  cache.set(run.events, actions);
+  return actions;
+}
+
+function actionBegunBy(begun: TimelineEvent, run: Run): Action | undefined {
+  const { node: server = '', subject: resource = '', atMs, kind } = begun;
+  const isStop = kind === 'resource-stopping';
+  const downMs = nextDownMs(run, server, atMs);
+  const next = after(run, atMs, ...endsOf(begun, run));
+  const end = next !== undefined && next.atMs <= downMs ? next : undefined;
+  const hasFailed = end?.kind === 'resource-failed' || end?.shows === 'script-failed';
+  const toMs = end?.atMs ?? Math.min(downMs, run.events.at(-1)?.atMs ?? atMs);
+  const operation = begun.action ?? (isStop ? 'stop' : 'start');
+  const action = { fromMs: atMs, toMs, operation, isStop, resource, server, begun, end, hasFailed };
+  return isLastScript(action, run) ? { ...action, toMs: atMs, end: begun } : action;
+}
+
+/** heartbeat reports only failures, so its next step is taken as the end of a script. */
+function endsOf({ node, subject }: TimelineEvent, { cluster }: Run): Pattern[] {
+  if (cluster.manager !== 'heartbeat')
+    return [{ node, subject, kind: ['resource-started', 'resource-stopped', 'resource-failed'] }];
+  return [
+    { node, resource: subject, shows: 'script-failed' },
+    { kind: 'takeover-begun' },
+    (each) => each.node === node && /^(?:resource-|takeover-|release-|serving)/.test(each.kind),
+  ];
+}
+
+/** heartbeat does not log the end of its last script. If that script has had its effect, its length is not known. */
+function isLastScript({ server, toMs, isStop, begun, end, hasFailed }: Action, run: Run): boolean {
+  const state = serverAt(run, server, toMs);
+  if (run.cluster.manager !== 'heartbeat' || hasFailed || end?.kind === begun.kind || state === undefined)
+    return false;
+  return isStop ? !isPrimary(state) : state.serves;
+}
+
+/** Returns when the next successful start of a resource began, on any server; Infinity if there was none. */
+export function restartedMs(run: Run, resource: string, sinceMs: number, operation?: string): number {
+  const restart = actionsOf(run).find(
+    (each) =>
+      each.fromMs > sinceMs &&
+      each.resource === resource &&
+      !each.isStop &&
+      !each.hasFailed &&
+      each.operation === (operation ?? each.operation),
+  );
+  return restart?.fromMs ?? Infinity;
+}
+
+/** Returns e.g. `the promotion of disk on nfs01`. */
+export function actionInWords({ operation, resource, server }: Action): string {
+  return `the ${operation.replace(/ote$/, 'otion')} of ${resource} on ${server}`;
+}
+
+/** Returns what was logged during an action. For a success, the last second is left out, because the final message explains nothing. */
+export function quotesOfAction(action: Action, run: Run): Quote[] {
+  const { fromMs, toMs, server, resource, hasFailed } = action;
+  const all = quotesOf(run, { fromMs, toMs: toMs + 100 }, { server, resource });
+  if (hasFailed || all.some(({ isTrouble }) => isTrouble)) return all;
+  const early = quotesOf(run, { fromMs, toMs: toMs - 1000 }, { server, resource });
+  return early.length === 0 ? all : early;
+}
+
+/** Returns what the agent of a resource gave as the reason. A line that it repeats usually says what it is waiting for. */
+export function reasonAmong(quotes: readonly Quote[], resource: string): string | undefined {
+  const own = quotes.filter(
+    ({ program, text, isExitReason }) => isExitReason === true || isAboutResource(resource, program, text),
+  );
+  return (own.find(({ times }) => times > 2) ?? own[0])?.text;
+}

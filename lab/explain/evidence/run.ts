@@ -1,0 +1,43 @@
+import type { ServiceFacts } from '../../results/cluster-facts.ts';
+import { withDetails, withMachineNames } from '../../results/event-details.ts';
+import type { RunRecord } from '../../results/record.ts';
+import { historyOf, type StateChange } from '../../results/state/history.ts';
+import type { TimelineEvent } from '../../results/timeline.ts';
+
+/** The facts of a run that an explanation may use. */
+export interface Run extends Pick<RunRecord, 'settings' | 'twin' | 'clients' | 'cluster' | 'inspections'> {
+  /** The events and the additional log lines, in order of time. */
+  events: readonly TimelineEvent[];
+  history: readonly StateChange[];
+}
+
+/** A report asks many times. */
+const cache = new WeakMap<RunRecord, Map<ServiceFacts | undefined, Run>>();
+
+/** @param service if set, the events that only concern other services are left out */
+export function runOf(record: RunRecord, service?: ServiceFacts): Run {
+  const others = service === undefined ? [] : record.cluster.services.filter((each) => each !== service);
+  const key = others.length === 0 ? undefined : service;
+  const known = cache.get(record) ?? new Map<ServiceFacts | undefined, Run>();
+  cache.set(record, known);
+  const run = known.get(key) ?? buildRun(record, foreignSubjects(service, others));
+  known.set(key, run);
+  return run;
+}
+
+function foreignSubjects(service: ServiceFacts | undefined, others: readonly ServiceFacts[]): string[] {
+  const subjects = others.flatMap((each) => [...each.subjects, ...each.clients]);
+  return subjects.filter((subject) => service?.subjects.includes(subject) !== true);
+}
+
+function buildRun(record: RunRecord, foreign: readonly string[]): Run {
+  const { settings, twin, clients, cluster, inspections } = record;
+  const isOwn = ({ subject = '' }: TimelineEvent): boolean => !foreign.includes(subject);
+  // This version of lab may know more log lines than the one that recorded the run.
+  const lines = [...record.events, ...(record.logs ?? [])]
+    .filter(isOwn)
+    .map((event) => (event.kind === 'log' && event.shows === undefined ? withDetails(event) : event));
+  const events = withMachineNames(lines).sort((a, b) => a.atMs - b.atMs);
+  const history = historyOf({ events: record.events.filter(isOwn) });
+  return { settings, twin, clients, cluster, inspections, events, history };
+}

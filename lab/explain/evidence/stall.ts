@@ -1,0 +1,56 @@
+import type { ServiceFacts } from '../../results/cluster-facts.ts';
+import type { RunRecord, Samples } from '../../results/record.ts';
+import type { Period } from '../../results/timeline.ts';
+import { before, between, type Pattern } from './events.ts';
+import { runOf, type Run } from './run.ts';
+import { servingAt } from './states.ts';
+import type { TimelineEvent } from '../../results/timeline.ts';
+
+/** A time in which a client got no write acknowledged. It is `open` if no write ended it. */
+export interface ClientStall extends Period {
+  client: string;
+  open: boolean;
+}
+
+/** What a rule gets: one stall, and the whole run as far as it concerns the service of that client. */
+export interface Stall extends ClientStall, Run {
+  service: ServiceFacts | undefined;
+  samples: Samples;
+  /** The server that acknowledged the last write before the stall. */
+  holder: string | undefined;
+}
+
+const noSamples: Samples = { intervalMs: 0, dueMs: [], startMs: [], endMs: [], error: [] };
+
+/** The clocks of a server and a client may differ by this much. */
+export const clockErrorMs = 100;
+
+export function stallOf(record: RunRecord, { client, startMs, endMs, open }: ClientStall): Stall {
+  const service = record.cluster.services.find(({ clients }) => clients.includes(client));
+  const run = runOf(record, service);
+  const samples = record.clients.find(({ name }) => name === client)?.samples ?? noSamples;
+  const lastWriteMs = startMs - samples.intervalMs - clockErrorMs;
+  const candidates = servingAt(run, lastWriteMs);
+  const lastSender = before(run, startMs, { kind: 'service-holder' })?.node;
+  const holder = candidates.length === 1 ? candidates[0] : lastSender;
+  return { ...run, client, startMs, endMs, open, service, samples, holder };
+}
+
+/** Returns the events during a stall that match one of the patterns. */
+export function during(stall: Stall, ...patterns: Pattern[]): TimelineEvent[] {
+  return between(stall, stall.startMs, stall.endMs, ...patterns);
+}
+
+/** The action that stops the service comes up to this long before the first write that stalls. */
+const stopsWithinMs = 2000;
+
+/** Returns the events at the very beginning of a stall. */
+export function atStart(stall: Stall, ...patterns: Pattern[]): TimelineEvent[] {
+  const lastWriteMs = stall.startMs - stall.samples.intervalMs;
+  return between(
+    stall,
+    lastWriteMs - stopsWithinMs,
+    Math.min(stall.endMs, stall.startMs + 1000),
+    ...patterns,
+  );
+}

@@ -1,0 +1,187 @@
+import { highest } from '../../results/figures.ts';
+import { reasonOf } from '../../results/log-lines.ts';
+import { overlapsOf, splitsOf, type Overlap } from '../../results/overlaps.ts';
+import type { RunRecord } from '../../results/record.ts';
+import type { TimelineEvent } from '../../results/timeline.ts';
+import { before, between, longWaitMs, nextMs } from '../evidence/events.ts';
+import { blocks, type Packet } from '../evidence/firewall.ts';
+import { addressesOf, differencesAt, inspectionsDuring } from '../evidence/inspections.ts';
+import { runOf, type Run } from '../evidence/run.ts';
+import { firstCause, type HarmCause } from './harm.ts';
+
+export type TwoActiveCause = HarmCause<
+  'firewall' | 'messages-rejected' | 'manager-killed' | 'booted-without-contact' | 'lost-contact'
+>;
+
+/** The longest time in which two servers were primary, or else in which both had the service address. */
+export interface TwoActive extends Overlap {
+  /** Why the second server took over; undefined if that is not known. */
+  cause: TwoActiveCause | undefined;
+}
+
+interface Takeover {
+  run: Run;
+  overlap: Overlap;
+  first: string;
+  second: string;
+  /** When the second server concluded that the first was gone. */
+  decidedMs: number;
+}
+
+export function twoActiveOf(record: RunRecord): TwoActive | undefined {
+  const longest = (overlaps: Overlap[]): Overlap | undefined =>
+    highest(overlaps, ({ fromMs, toMs }) => toMs - fromMs);
+  const overlap =
+    longest(splitsOf(record)) ?? longest(overlapsOf(record.tenures).filter(({ of }) => of === 'address'));
+  if (overlap === undefined) return undefined;
+  const run = runOf(record);
+  const [first, second] = overlap.holders;
+  const decision = before(
+    run,
+    overlap.fromMs + longWaitMs,
+    { kind: 'peer-dead', node: second, subject: first },
+    { kind: 'became-master', node: second },
+  );
+  const cause =
+    decision &&
+    firstCause([blockedByFirewall, messagesRejected, managerKilled, lostContact], {
+      run,
+      overlap,
+      first,
+      second,
+      decidedMs: decision.atMs,
+    });
+  return { ...overlap, cause };
+}
+
+/** How each cluster manager reaches its peer, by default. */
+const clusterTraffic = {
+  keepalived: { name: 'VRRP', protocols: ['vrrp', '112'], ports: [] },
+  heartbeat: { name: 'the heartbeats', protocols: ['udp', '17'], ports: [694] },
+  pacemaker: { name: 'the messages of Corosync', protocols: ['udp', '17'], ports: [5405] },
+  other: undefined,
+};
+
+function blockedByFirewall({ run, overlap, first, second }: Takeover): TwoActiveCause | undefined {
+  const traffic = clusterTraffic[run.cluster.manager];
+  const [inspection] = inspectionsDuring({ ...run, startMs: overlap.fromMs, endMs: overlap.toMs });
+  if (traffic === undefined || inspection === undefined) return undefined;
+  const [sources = [], own = []] = [first, second].map((server) => addressesOf(inspection.machines[server]));
+  const packet = {
+    protocols: traffic.protocols,
+    destinationPorts: traffic.ports,
+    sources,
+    destinations: [...own, '224.0.0.18'],
+  };
+  const ways: [string, Packet][] = [
+    [second, { ...packet, direction: 'input' }],
+    [first, { ...packet, direction: 'output' }],
+  ];
+  const added = differencesAt(inspection, run).filter(
+    ({ topic, change }) => topic === 'firewall' && change === 'added',
+  );
+  for (const [server, each] of ways) {
+    const rule = added.find(
+      ({ machine, line }) => machine === server && blocks(line, each, inspection.machines[server]?.firewall),
+    );
+    if (rule !== undefined)
+      return {
+        id: 'firewall',
+        server,
+        because: `a new firewall rule on ${server} blocks ${traffic.name} from ${first} (${rule.line})`,
+      };
+  }
+  return undefined;
+}
+
+/** The second server logs that it discards what its peer sends. */
+function messagesRejected({ run, first, second, decidedMs }: Takeover): TwoActiveCause | undefined {
+  const [line] = between(run, decidedMs - (run.cluster.detectionMs ?? longWaitMs), decidedMs, {
+    shows: 'message-rejected',
+    node: second,
+  });
+  // heartbeat appends the whole message that it rejects.
+  return (
+    line && {
+      id: 'messages-rejected',
+      server: second,
+      because: `${second} rejects the messages of ${first}`,
+      reason: reasonOf(line).text.replace(/, s=.*/s, ''),
+    }
+  );
+}
+
+/** Returns the faults of the scenario that were in effect on some servers when the second one took over. */
+function activeFaults(
+  { run, decidedMs }: Takeover,
+  names: readonly string[],
+  servers: readonly string[],
+): TimelineEvent[] {
+  const isActive = ({ node, subject, atMs }: TimelineEvent): boolean =>
+    nextMs(run, atMs, { kind: 'fault-healed', node, subject }) > decidedMs;
+  return between(run, 0, decidedMs, { kind: 'fault-injected', subject: names, node: servers }).filter(
+    isActive,
+  );
+}
+
+/** The programs that tell the peer that a server is alive. */
+const senders = ['heartbeat', 'corosync', 'keepalived'];
+
+/** A cluster manager that is killed or stopped by a signal falls silent, and leaves its resources running. */
+function managerKilled(takeover: Takeover): TwoActiveCause | undefined {
+  const { first, second } = takeover;
+  const faults = activeFaults(takeover, ['kill-daemon'], [first]);
+  const program = senders.find((name) => faults.some(({ text }) => text.split(' ').includes(name)));
+  return program === undefined
+    ? undefined
+    : {
+        id: 'manager-killed',
+        server: second,
+        because: `${program} on ${first} fell silent, but its resources kept running`,
+      };
+}
+
+/** The faults that can keep one server from hearing another. */
+const silencingFaults = [
+  'partition',
+  'link-cut',
+  'port-cut',
+  'interface-down',
+  'flap',
+  'loss',
+  'freeze',
+  'cpu-limit',
+];
+
+/** A server that takes over within this time after its boot has never heard its peer. */
+const afterBootMs = 15_000;
+
+/** The second server missed its peer while a fault of the scenario kept them apart. */
+function lostContact(takeover: Takeover): TwoActiveCause | undefined {
+  const { run, first, second, decidedMs } = takeover;
+  const faults = activeFaults(takeover, silencingFaults, [first, second]);
+  const fault = faults.at(-1);
+  if (fault === undefined) return undefined;
+  const during = faults.length === 1 ? `the fault “${fault.text}”` : 'the faults of the scenario';
+  const hasJustBooted = run.history.some(
+    ({ event, before: was }) =>
+      event.atMs > Math.max(fault.atMs, decidedMs - afterBootMs) &&
+      event.atMs <= decidedMs &&
+      was.servers[second]?.power === 'booting',
+  );
+  if (!hasJustBooted)
+    return {
+      id: 'lost-contact',
+      server: second,
+      because: `${second} did not hear ${first} during ${during}`,
+    };
+  const text =
+    'With vrrp_startup_delay, keepalived waits after a boot. That helps if the network is ready by then.';
+  const remedy = run.cluster.manager === 'keepalived' ? { text } : undefined;
+  return {
+    id: 'booted-without-contact',
+    server: second,
+    because: `${second} booted during ${during}, and did not hear ${first}`,
+    remedy,
+  };
+}

@@ -1,0 +1,173 @@
+import {
+  couldServe,
+  hasPrimary,
+  hasUsableDisk,
+  isPrimary,
+  isResyncing,
+  reachesData,
+  runningServers,
+  type ClusterState,
+  type ServerState,
+} from '../../results/state/cluster-state.ts';
+import type { Claim } from '../claim.ts';
+import { before, between, longWaitMs, nextMs, promotion } from '../evidence/events.ts';
+import { wasAwaited } from '../evidence/progress.ts';
+import { around, quotesOf } from '../evidence/quotes.ts';
+import { settingOf, settingsOf } from '../evidence/settings.ts';
+import type { Stall } from '../evidence/stall.ts';
+import { lengthOf, nextDownMs, serverAt, spansWhere, stateAt, type StateSpan } from '../evidence/states.ts';
+
+const volumesOf = ({ replicas }: ServerState) =>
+  Object.values(replicas).flatMap(({ volumes }) => Object.values(volumes));
+
+/** The primary can reach no usable disk, or no running server has all acknowledged writes. */
+export function noCurrentData(stall: Stall): Claim[] {
+  const lacksData = (state: ClusterState): boolean => {
+    const running = Object.values(state.servers).filter(({ power }) => power === 'up');
+    const primaries = running.filter(isPrimary);
+    if (primaries.length > 0)
+      return !primaries.some(({ replicas }) => Object.values(replicas).every(reachesData));
+    // Until the lost server is declared dead and fenced, the cluster is waiting for that.
+    const isNoticed = Object.values(state.servers).every(
+      ({ power, declaredDead }) => power === 'up' || declaredDead,
+    );
+    return (
+      isNoticed &&
+      running.some(({ joining }) => joining === null) &&
+      !running.some((server) => couldServe(server, stall.startMs))
+    );
+  };
+  // If a server is promoted in spite of its old data, or a write succeeds, the cluster was not waiting for current data.
+  const isAwaited = ({ until, state }: StateSpan): boolean =>
+    until === undefined ? stall.open : until.kind !== 'promoted' || hasPrimary(state);
+  const afterFencing = (span: StateSpan): StateSpan => {
+    const fenced = between(stall, span.fromMs, span.toMs, { kind: 'fenced' }).find(
+      ({ atMs }) => !hasPrimary(stateAt(stall, atMs)),
+    );
+    return { ...span, fromMs: fenced?.atMs ?? span.fromMs };
+  };
+  return spansWhere(stall, lacksData)
+    .map(afterFencing)
+    .filter((span) => lengthOf(span) >= 1000 && isAwaited(span))
+    .map((span) => ({
+      fromMs: span.fromMs,
+      toMs: span.toMs,
+      strength: 'seen',
+      phase: 'no-data',
+      ...whyNoData(span, stall),
+    }));
+}
+
+function whyNoData({ fromMs, state }: StateSpan, stall: Stall): Pick<Claim, 'because' | 'server' | 'event'> {
+  const diskless = runningServers(state, ({ replicas }) => !Object.values(replicas).every(hasUsableDisk));
+  const event = before(
+    stall,
+    fromMs + 1000,
+    ({ node = '', drbd }) => diskless.includes(node) && drbd?.['disk'] === 'Failed',
+  );
+  if (event === undefined) return { because: 'no running server has current data' };
+  return {
+    because: `DRBD on ${event.node} has lost its disk, and no other server can provide current data`,
+    server: event.node,
+    event,
+  };
+}
+
+/** Returns the times in which no server is primary, and the other servers pass a test. */
+function whileStandbys(
+  stall: Stall,
+  test: (server: ServerState) => boolean,
+): (StateSpan & { server: string })[] {
+  const standbysIn = (state: ClusterState): string[] =>
+    runningServers(state).filter((name) => name !== stall.holder);
+  const areBlocked = (state: ClusterState): boolean =>
+    !hasPrimary(state) &&
+    standbysIn(state).length > 0 &&
+    standbysIn(state).every((name) => runningServers(state, test).includes(name));
+  return spansWhere(stall, areBlocked)
+    .filter((span) => lengthOf(span) >= longWaitMs)
+    .map((span) => ({ ...span, server: standbysIn(span.state)[0] ?? '' }));
+}
+
+/** DRBD does not promote an outdated disk (drbdsetup(8), outdate). */
+export function outdatedStandby(stall: Stall): Claim[] {
+  return whileStandbys(stall, (server) => volumesOf(server).some(({ disk }) => disk === 'Outdated'))
+    .filter(({ until, server }) => until?.kind !== 'promoted' || until.node !== server)
+    .map(({ fromMs, toMs, server }) => ({
+      fromMs,
+      toMs,
+      strength: 'seen',
+      phase: 'no-data',
+      because: `the disk of ${server} is outdated, so DRBD cannot be promoted there`,
+      server,
+    }));
+}
+
+/** A server is promoted as soon as its resync has ended. */
+export function waitsForResync(stall: Stall): Claim[] {
+  return whileStandbys(stall, isResyncing)
+    .filter(
+      ({ toMs, server }) => nextMs(stall, toMs, { kind: 'promoted', node: server }) < toMs + 2 * longWaitMs,
+    )
+    .map(({ fromMs, toMs, server }) => ({
+      fromMs,
+      toMs,
+      strength: 'seen',
+      because: `${server} only takes over when its resync has ended`,
+      server,
+      setting: settingsOf(stall, ['drbd.resync-rate', 'drbd.c-max-rate', 'drbd.c-min-rate']),
+    }));
+}
+
+/** The constraint of crm-fence-peer.sh allows a promotion only on the server that placed it, until an unfence handler removes it. */
+export function fenceConstraint(stall: Stall): Claim[] {
+  return between(stall, 0, stall.endMs, { shows: 'constraint-placed', node: stall.holder }).flatMap(
+    ({ node: server, atMs }) => {
+      const fromMs = nextMs(stall, atMs, { kind: 'demoted', node: server });
+      const removedMs = nextMs(stall, atMs, { shows: 'constraint-removed' });
+      const isLeftBehind = nextMs(stall, atMs, { kind: 'resync-finished' }) < fromMs - longWaitMs;
+      // While a resync is under way, the constraint only does its job, and the resync is what takes the time.
+      const resyncMs = isLeftBehind ? Infinity : nextMs(stall, atMs, { kind: 'resync-started' });
+      const toMs = Math.min(removedMs, resyncMs, nextMs(stall, fromMs, promotion));
+      if (!(toMs - fromMs > longWaitMs)) return [];
+      const remedy = isLeftBehind
+        ? {
+            text: 'The constraint has stayed after the resync. The handler unfence-peer must run crm-unfence-peer.sh.',
+          }
+        : undefined;
+      const because = `the fence-peer handler of DRBD allows a promotion only on ${server}`;
+      return {
+        fromMs,
+        toMs,
+        strength: 'stated',
+        because,
+        server,
+        setting: settingOf(stall, ['drbd.fencing']),
+        remedy,
+      };
+    },
+  );
+}
+
+/** The kernel logs that the file system takes no more writes. That lasts until it is mounted again. */
+export function stoppedFileSystem(stall: Stall): Claim[] {
+  return between(stall, stall.startMs - longWaitMs, stall.endMs, { shows: 'fs-stopped' }).flatMap((event) => {
+    const { node: server = '', resource = '', atMs: fromMs } = event;
+    const toMs = Math.min(
+      nextMs(stall, fromMs, { kind: ['unmounted', 'mounted'] }),
+      nextDownMs(stall, server, fromMs),
+    );
+    // If DRBD has no disk left, the error is only a consequence of that.
+    const hasDisk = Object.values(serverAt(stall, server, fromMs)?.replicas ?? {}).every(reachesData);
+    const holdsData = resource.startsWith('drbd') || (toMs <= stall.endMs && wasAwaited(stall, toMs));
+    if (!holdsData || !hasDisk) return [];
+    const isUnnoticed =
+      stall.cluster.manager === 'pacemaker' && nextMs(stall, fromMs, { shows: 'monitor-failed' }) > toMs;
+    const remedy = isUnnoticed
+      ? { text: 'The monitor of Filesystem only tests a write with OCF_CHECK_LEVEL=20.' }
+      : undefined;
+    const because = `the file system on ${resource} of ${server} refuses writes after an error`;
+    const quotes = quotesOf(stall, around(fromMs, 1000, 1000), { server, text: /^(?:EXT4|XFS)/ });
+    return { fromMs, toMs, strength: 'stated', because, server, resource, event, quotes, remedy };
+  });
+}

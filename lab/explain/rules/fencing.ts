@@ -1,0 +1,121 @@
+import { inSeconds } from '../../results/figures.ts';
+import { reasonOf } from '../../results/log-lines.ts';
+import type { TimelineEvent } from '../../results/timeline.ts';
+import type { Claim, Remedy } from '../claim.ts';
+import { after, before, between, lastMs, longWaitMs, nextMs, promotion } from '../evidence/events.ts';
+import { quotesOf } from '../evidence/quotes.ts';
+import { joinNotes, settingNames, settingOf, settingsOf } from '../evidence/settings.ts';
+import { during, type Stall } from '../evidence/stall.ts';
+import { servingAt } from '../evidence/states.ts';
+
+/** Returns when Pacemaker decided on the fencing that ends with this event. */
+function decidedMs({ subject, atMs }: TimelineEvent, stall: Stall): number {
+  // A server that returns is only spared if its fencing has failed.
+  const hasFailed = before(stall, atMs - 1000, { kind: 'fence-failed', subject }) !== undefined;
+  const previousMs = lastMs(stall, atMs - 1000, {
+    kind: hasFailed ? ['fence-confirmed', 'peer-active'] : 'fence-confirmed',
+    subject,
+  });
+  return between(stall, previousMs, atMs, { shows: 'to-be-fenced', server: subject })[0]?.atMs ?? atMs;
+}
+
+/** Fencing fails. Nothing takes over until the lost server is fenced, or is back. */
+export function failedFencing(stall: Stall): Claim[] {
+  const failures = during(stall, { kind: 'fence-failed' });
+  return failures.flatMap((failure) => {
+    const { node, subject: server = '', atMs } = failure;
+    const fromMs = decidedMs(failure, stall);
+    const isRepeated = failures.some(
+      (each) => each.subject === server && each.atMs < atMs && each.atMs >= fromMs,
+    );
+    if (isRepeated || servingAt(stall, atMs).some((name) => name !== server)) return [];
+    const lastFailureMs = failures.findLast(({ subject }) => subject === server)?.atMs ?? atMs;
+    const toMs = Math.min(
+      nextMs(stall, atMs, { kind: 'fence-confirmed', subject: server }, promotion),
+      nextMs(stall, lastFailureMs, { kind: 'peer-active', subject: server }),
+    );
+    const isTimeout =
+      between(stall, atMs, toMs, { kind: 'fence-failed', subject: server, timedOut: true }).length > 0;
+    const gaveUp = between(stall, atMs, toMs, { shows: 'fencing-given-up' }).map(reasonOf);
+    const quotes = quotesOf(
+      stall,
+      { fromMs: fromMs + 1, toMs: atMs + 100 },
+      { server: node, text: /fence|stonith/i },
+    );
+    const lostMs = lastMs(stall, fromMs, { kind: 'peer-dead', subject: server });
+    return {
+      fromMs: fromMs - lostMs < longWaitMs ? lostMs : fromMs,
+      toMs,
+      strength: 'stated',
+      phase: 'fence-failed',
+      because: `fencing of ${server} ${isTimeout ? 'times out' : 'fails'}`,
+      reason: gaveUp[0]?.text,
+      server,
+      event: failure,
+      quotes,
+      setting: isTimeout ? timeLimitsOf(server, atMs, stall) : undefined,
+      remedy: isTimeout ? undefined : secondLevel(server, { fromMs, toMs: atMs }, stall),
+    };
+  });
+}
+
+/** A delay counts towards the time limit, so both decide whether fencing times out. */
+function timeLimitsOf(server: string, atMs: number, stall: Stall): string | undefined {
+  const limits = ['reboot', 'off'].flatMap((action) => settingNames(stall, `*.pcmk_${action}_timeout`));
+  return joinNotes(
+    settingOf(stall, [...limits, 'property.stonith-timeout'], '60s'),
+    delaysOf(server, atMs, stall),
+  );
+}
+
+function delaysOf(server: string, atMs: number, stall: Stall): string | undefined {
+  const device = before(stall, atMs, { shows: 'fence-delayed', server })?.resource;
+  const delays = [`${device}.pcmk_delay_base`, `${device}.pcmk_delay_max`, 'property.priority-fencing-delay'];
+  const isSlow = Number(stall.settings['fence.actSeconds']) > 0;
+  return settingsOf(stall, [
+    ...(device === undefined ? [] : delays),
+    ...(isSlow ? ['fence.actSeconds'] : []),
+  ]);
+}
+
+/** A second level only helps if a device was tried. If none was, the configuration lacks a device for that server. */
+function secondLevel(server: string, { fromMs, toMs }: Pick<Claim, 'fromMs' | 'toMs'>, stall: Stall): Remedy {
+  const wasTried =
+    between(stall, fromMs, toMs, ({ shows, text }) => shows === 'fence-refused' && text.includes(' using '))
+      .length > 0;
+  return wasTried
+    ? {
+        text: `With a second fencing level, such as a switched power outlet or SBD, ${server} can be fenced when its first device fails.`,
+      }
+    : {
+        text: `No fence device was tried. Check that one lists ${server}, and that the other server may use it.`,
+      };
+}
+
+/** A fence device, or a delay before it, usually needs no more than this. */
+const usualFencingMs = 30_000;
+
+/** Pacemaker starts nothing until the fencing has succeeded. */
+export function slowFencing(stall: Stall): Claim[] {
+  return during(stall, { kind: 'fence-confirmed' }).flatMap((confirmed) => {
+    const { node, subject: server = '', atMs: toMs } = confirmed;
+    const fromMs = decidedMs(confirmed, stall);
+    const isAwaited =
+      (after(stall, toMs, promotion, { kind: 'resource-starting' })?.atMs ?? Infinity) <
+      toMs + 2 * longWaitMs;
+    if (toMs - fromMs < longWaitMs || !isAwaited) return [];
+    const sbd = settingOf(stall, ['sbd.msgwait', 'property.stonith-watchdog-timeout']);
+    const fenced = between(stall, fromMs, toMs, { kind: 'fenced', subject: server }).at(-1);
+    return {
+      fromMs,
+      toMs,
+      strength: 'seen',
+      because: `fencing of ${server} takes ${inSeconds(toMs - fromMs)}`,
+      server,
+      event: fenced ?? confirmed,
+      quotes: quotesOf(stall, { fromMs: fromMs + 1, toMs }, { server: node, text: /^pacemaker-fenced/ }),
+      setting: joinNotes(fenced === undefined ? sbd : undefined, delaysOf(server, toMs, stall)),
+      isRoutine: toMs - fromMs < usualFencingMs,
+    };
+  });
+}

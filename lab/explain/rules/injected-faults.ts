@@ -1,0 +1,139 @@
+import { inSeconds } from '../../results/figures.ts';
+import { isInSync } from '../../results/state/cluster-state.ts';
+import type { TimelineEvent } from '../../results/timeline.ts';
+import type { Claim } from '../claim.ts';
+import { after, before, between, longWaitMs, managerActivity, matches, nextMs } from '../evidence/events.ts';
+import { atStart, during, type Stall } from '../evidence/stall.ts';
+import { serverAt } from '../evidence/states.ts';
+
+/** Faults that take a server down. The cluster has to react to them, so they are never the reason why a stall lasts. */
+const powerFaults = ['power-off', 'halt', 'reset', 'reboot', 'stop-service', 'fence-device'];
+/** Faults that are known to block the clients if they hit the active server. Any other must be seen to end with the stall. */
+const blockingFaults = [
+  'link-cut',
+  'interface-down',
+  'flap',
+  'port-cut',
+  'freeze',
+  'disk-stall',
+  'disk-full',
+  'kill-daemon',
+];
+/** A client that is only slowed down writes again within this time after the end of a fault. */
+const promptMs = 1500;
+
+/** lab has broken something as the stall began, and the cluster does not react: not at all, or only late. */
+export function lastingFault(stall: Stall): Claim[] {
+  const faults = between(stall, stall.startMs - longWaitMs, stall.startMs + 1000, {
+    kind: ['fault-injected', 'fault-struck'],
+  });
+  return faults.flatMap((fault): Claim[] => {
+    const { node, subject = '', atMs } = fault;
+    if (powerFaults.includes(subject)) return [];
+    const liftedMs = nextMs(stall, atMs, { kind: 'fault-lifted', node, subject });
+    const reaction = after(
+      stall,
+      atMs,
+      (each) => matches(each, managerActivity) && each.kind !== 'peer-late',
+      { shows: 'monitor-result' },
+    );
+    const claim = {
+      fromMs: atMs,
+      strength: 'differs',
+      phase: 'outage',
+      server: node,
+      setting: 'the fault itself',
+    } as const;
+    if (reaction !== undefined && reaction.atMs < Math.min(liftedMs, stall.endMs)) {
+      const isLate =
+        reaction.kind === 'resource-stopping' &&
+        reaction.atMs - atMs >= longWaitMs &&
+        isBlocking(fault, stall);
+      return isLate
+        ? [
+            {
+              ...claim,
+              toMs: reaction.atMs,
+              because: `the cluster reacts to the fault only after ${inSeconds(reaction.atMs - atMs)}`,
+            },
+          ]
+        : [];
+    }
+    if (!endsWithStall(fault, liftedMs, stall)) return [];
+    const because = 'the cluster neither restarts nor moves the service while the fault lasts';
+    return [
+      {
+        ...claim,
+        toMs: liftedMs,
+        because,
+        remedy: remedyFor(fault, stall),
+        isRoutine: liftedMs - atMs < 2 * longWaitMs,
+      },
+    ];
+  });
+}
+
+function isBlocking(fault: TimelineEvent, stall: Stall): boolean {
+  const { node, subject = '', atMs } = fault;
+  const isAtStart = atStart(stall, { atMs }).includes(fault);
+  return isAtStart && (node === stall.holder || node === stall.client) && blockingFaults.includes(subject);
+}
+
+function endsWithStall(fault: TimelineEvent, liftedMs: number, stall: Stall): boolean {
+  if (stall.open) return isBlocking(fault, stall) && liftedMs > stall.endMs - promptMs;
+  // TCP doubles the time between retries, so a blocked client may need as long again as the fault has lasted.
+  const longestReturnMs = isBlocking(fault, stall) ? liftedMs - fault.atMs + longWaitMs : promptMs;
+  return liftedMs <= stall.endMs + 100 && stall.endMs - liftedMs <= longestReturnMs;
+}
+
+/** What lets a cluster notice that its clients are unreachable. */
+const linkWatchers = {
+  heartbeat: 'With ping and ipfail in ha.cf, heartbeat notices when a server loses its clients.',
+  pacemaker: 'With a ping resource and a location rule, Pacemaker notices when a server loses its clients.',
+  keepalived: 'With track_interface or a vrrp_script, keepalived notices when a server loses its clients.',
+  other: undefined,
+};
+
+function remedyFor({ node, subject }: TimelineEvent, stall: Stall): Claim['remedy'] {
+  if (node !== stall.holder) return undefined;
+  const isTimed = Number(stall.settings['drbd.disk-timeout']) > 0;
+  if (subject === 'disk-stall' && !isTimed)
+    return { text: 'Without disk-timeout, DRBD waits for its own disk for ever.' };
+  const text =
+    subject === 'link-cut' || subject === 'interface-down' ? linkWatchers[stall.cluster.manager] : undefined;
+  return text === undefined ? undefined : { text };
+}
+
+/** The approximate maximum of sequential disk requests per write: data, journal, DRBD metadata and their flushes, for two clients. */
+const maxRequests = 15;
+
+/** lab has slowed down a disk that every write needs, and its latency accounts for the stall, or the stall ends with it. */
+export function slowDisk(stall: Stall): Claim[] {
+  const { startMs: fromMs, endMs: toMs } = stall;
+  const fault = before(stall, fromMs + 1000, { kind: 'fault-injected', subject: 'slow-disk' });
+  if (fault?.node === undefined) return [];
+  const { node: server, atMs, subject, value } = fault;
+  const liftedMs = nextMs(stall, atMs, { kind: 'fault-lifted', node: server, subject });
+  // Requests that time out never end a stall, so it then lasts exactly as long as the fault.
+  const lastsAsLong =
+    fromMs - atMs < 2 * longWaitMs &&
+    Math.abs(toMs - liftedMs) < promptMs &&
+    during(stall, managerActivity).length === 0;
+  if (!lastsAsLong && !(toMs - fromMs <= maxRequests * Number(value))) return [];
+  const state = serverAt(stall, server, toMs);
+  const isUsed =
+    state === undefined || server === stall.holder || Object.values(state.replicas).some(isInSync);
+  if (!isUsed || liftedMs < toMs - longWaitMs) return [];
+  const because = `each write needs several requests to the slow disk of ${server}`;
+  return [
+    {
+      fromMs,
+      toMs,
+      strength: 'differs',
+      phase: 'write',
+      because,
+      server,
+      isRoutine: toMs - fromMs < longWaitMs,
+    },
+  ];
+}

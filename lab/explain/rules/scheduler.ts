@@ -1,0 +1,221 @@
+import type { OutageInspection, Proof, Suspect } from '../../results/inspection.ts';
+import { exitReasonOf, reasonOf } from '../../results/log-lines.ts';
+import { hasAddress, runningServers } from '../../results/state/cluster-state.ts';
+import { listed } from '../../util/counted.ts';
+import { shellQuote } from '../../util/shell-quote.ts';
+import { stoppedBy, type Claim, type Remedy } from '../claim.ts';
+import { reasonAmong, restartedMs } from '../evidence/actions.ts';
+import {
+  before,
+  between,
+  lastMs,
+  lastTriggerMs,
+  longWaitMs,
+  managerActivity,
+  nextMs,
+  type Pattern,
+} from '../evidence/events.ts';
+import { inspectionsDuring } from '../evidence/inspections.ts';
+import { around, quotesOf } from '../evidence/quotes.ts';
+import { citeLines, settingOf } from '../evidence/settings.ts';
+import { atStart, during, type Stall } from '../evidence/stall.ts';
+import { idleSpans, lengthOf, servingAt, stateAt } from '../evidence/states.ts';
+
+/** The scheduler logs all lines of a decision within this time. */
+const decisionMs = 100;
+
+/** Pacemaker's scheduler leaves the service stopped, and starts it once a constraint, a failure or an attribute is removed. */
+export function schedulerProof(stall: Stall): Claim[] {
+  return inspectionsDuring(stall).flatMap((inspection) => {
+    const proofs = inspection.proofs.filter(({ address }) => stall.service?.addresses.includes(address));
+    const [proof] = proofs;
+    // In a partition, a scheduler only speaks for its own side, and the other side may have the service.
+    if (proof === undefined || runningServers(stateAt(stall, inspection.atMs), hasAddress).length > 0)
+      return [];
+    const [first] = proof.without;
+    return {
+      fromMs: Math.max(
+        lastMs(stall, inspection.atMs, managerActivity),
+        lastTriggerMs(stall, inspection.atMs),
+      ),
+      toMs: provenUntilMs(proof, inspection, stall),
+      strength: 'proven',
+      because: proofs
+        .flatMap((each) => each.without.map((suspect) => suspectInWords(suspect, each)))
+        .join(', and '),
+      reason: proof.without.find(({ kind }) => kind === 'failure')?.value,
+      server: proof.startsOn,
+      resource: first?.resource ?? proof.service,
+      setting: first && settingBehind(first, stall),
+      remedy: remedyFor(proof, proofs.length > 1),
+    };
+  });
+}
+
+/** The proof holds until an operator acts, or the service begins to start somewhere. */
+function provenUntilMs({ resources }: Proof, { atMs }: OutageInspection, stall: Stall): number {
+  const starts: Pattern = ({ kind, action, subject = '' }) =>
+    kind === 'resource-starting' && (action === 'promote' || resources.includes(subject));
+  return nextMs(stall, atMs, starts, { kind: 'order' });
+}
+
+function suspectInWords(
+  { kind, name, value, resource, server }: Suspect,
+  { service, startsOn }: Proof,
+): string {
+  switch (kind) {
+    case 'failure':
+      return `Pacemaker keeps ${resource} off ${server} after its ${name.replace(/ote$/, 'otion')} has failed there`;
+    case 'node-attribute':
+      return `${server} has the attribute ${name}=${value}`;
+    case 'meta-attribute':
+      return `${resource} has the meta attribute ${name}=${value}`;
+    case 'property':
+      return `the cluster has the option ${name}=${value}`;
+    case 'location':
+      return `the constraint ${name} keeps ${service} from starting on ${startsOn}`;
+    case 'dependency':
+      return `the constraint ${name} keeps ${service} from starting`;
+  }
+}
+
+function settingBehind({ kind, name }: Suspect, stall: Stall): string | undefined {
+  if (kind === 'property') return settingOf(stall, [`property.${name}`]);
+  return kind === 'location' || kind === 'dependency' ? citeLines(stall, name) : undefined;
+}
+
+function remedyFor({ without, service, startsOn }: Proof, hasAlternative: boolean): Remedy {
+  const names = without.map(({ kind, name }) => (kind === 'failure' ? 'that failure' : name));
+  const proven = `${hasAlternative ? 'Removing one of them is enough: without' : 'Without'} ${names.join(' and ')}, Pacemaker would start ${service} on ${startsOn}.`;
+  if (without.some(({ name }) => name.startsWith('drbd-fence-by-handler')))
+    return {
+      text: `DRBD has placed that constraint, because the data on ${startsOn} may be old. Remove it only if the replicas are in sync.`,
+    };
+  const commands = without.flatMap((each) => commandToRemove(each) ?? []);
+  if (commands.length < without.length) return { text: proven };
+  const lead = without.some(({ kind }) => kind === 'failure')
+    ? 'Fix its cause, and then run'
+    : 'To undo it, run';
+  return { text: `${proven} ${lead}:`, command: commands.join('; ') };
+}
+
+/** Constraints that are part of the configuration have no such command. The user must decide how to change them. */
+function commandToRemove({ kind, name, resource = '', server = '' }: Suspect): string | undefined {
+  const [quotedName, quotedResource, quotedServer] = [name, resource, server].map(shellQuote);
+  if (kind === 'failure') return `crm_resource --cleanup -r ${quotedResource} -N ${quotedServer}`;
+  if (kind === 'meta-attribute') return `crm_resource -r ${quotedResource} --meta -d ${quotedName}`;
+  if (kind === 'node-attribute' && name === 'standby') return `crm_standby -D -N ${quotedServer}`;
+  return kind === 'location' && name.startsWith('cli-')
+    ? `crm_resource --clear -r ${quotedResource}`
+    : undefined;
+}
+
+/** Pacemaker logs that it keeps a resource off a server, after too many failures or after an error that it regards as permanent. */
+export function banAfterFailure(stall: Stall): Claim[] {
+  const bans = between(stall, stall.startMs - longWaitMs, stall.endMs, {
+    shows: ['barred', 'fatal-failure'],
+  });
+  return bans.flatMap((ban) => {
+    const { resource = '', server, atMs } = ban;
+    const toMs = Math.min(
+      restartedMs(stall, resource, atMs),
+      nextMs(stall, atMs, { kind: 'resource-starting', action: 'promote' }),
+    );
+    const isRepeated = bans.some(
+      (each) => each.atMs < atMs && each.resource === resource && each.server === server,
+    );
+    // If the resource starts elsewhere at once, the ban costs no time. If the service returns without it, it was not needed.
+    const isNeeded = stall.open
+      ? servingAt(stall, atMs + longWaitMs).length === 0
+      : restartedMs(stall, resource, atMs) <= stall.endMs;
+    if (isRepeated || toMs - atMs < longWaitMs || !isNeeded) return [];
+    const isPermanent =
+      between(stall, atMs - decisionMs, atMs + decisionMs, { shows: 'fatal-failure', resource }).length > 0;
+    const failure = before(
+      stall,
+      atMs + 1,
+      { shows: 'monitor-result', resource },
+      { kind: 'resource-failed', subject: resource },
+    );
+    const quotes = quotesOf(stall, around(failure?.atMs ?? atMs, 1000, decisionMs), { server, resource });
+    const reason =
+      exitReasonOf(ban) ??
+      reasonAmong(
+        quotes.filter(({ isTrouble }) => isTrouble),
+        resource,
+      );
+    const threshold =
+      failure?.kind === 'resource-failed'
+        ? ['property.start-failure-is-fatal']
+        : [`${resource}.migration-threshold`, 'rsc_defaults.migration-threshold'];
+    return {
+      fromMs: atMs,
+      toMs,
+      strength: 'stated',
+      because: `Pacemaker bans ${resource} from ${server ?? 'all servers'} after its failure`,
+      reason,
+      server,
+      resource,
+      event: ban,
+      setting: isPermanent ? undefined : settingOf(stall, threshold),
+      remedy: {
+        text: 'Fix the cause of the failure, and then run:',
+        command: `crm_resource --cleanup -r ${shellQuote(resource)}`,
+      },
+    };
+  });
+}
+
+/** Every remaining action of a transition waits for another one, so Pacemaker gives the transition up. */
+export function deadlockedPlan(stall: Stall): Claim[] {
+  return during(stall, { shows: 'transition-failed' }).map((event) => ({
+    fromMs: event.atMs,
+    toMs: nextMs(stall, event.atMs, managerActivity),
+    strength: 'stated',
+    because: 'Pacemaker cannot carry out its plan',
+    event,
+    quotes: [reasonOf(event)],
+  }));
+}
+
+/** The scheduler decides to restart resources that have not failed, and names the reason. */
+export function plannedRestart(stall: Stall): Claim[] {
+  const [stop] = atStart(stall, { kind: 'resource-stopping', node: stall.holder });
+  const decidedMs = lastMs(stall, stop?.atMs ?? 0, { shows: 'decided' });
+  const lines = between(stall, decidedMs - decisionMs, decidedMs, { shows: 'decided' });
+  const restarts = lines.filter(({ action }) => action === 'restart');
+  const [first] = restarts;
+  if (first === undefined || lines.some(({ action }) => action === 'recover' || action === 'promote'))
+    return [];
+  const because = `Pacemaker decides to restart ${listed([...new Set(restarts.flatMap(({ resource }) => resource ?? []))], 5)}`;
+  const quotes = [
+    ...quotesOf(stall, around(first.atMs, decisionMs), { text: /scheduler|pengine/ }),
+    reasonOf(first),
+  ];
+  return [stoppedBy(first, { strength: 'stated', because, resource: first.resource, quotes })];
+}
+
+/** The scheduler's last word on the service is a stop. It does not log what forbids a start. */
+export function startsNothing(stall: Stall): Claim[] {
+  return idleSpans(stall, { fromMs: stall.startMs, toMs: stall.endMs }).flatMap((idle) => {
+    if (lengthOf(idle) < 2 * longWaitMs || servingAt(stall, idle.fromMs + longWaitMs).length > 0) return [];
+    const decisions = between(stall, stall.startMs - longWaitMs, idle.fromMs + longWaitMs, {
+      shows: 'decided',
+    });
+    const isFinal = ({ resource, action }: (typeof decisions)[number]): boolean =>
+      action === 'stop' && decisions.findLast((each) => each.resource === resource)?.action === 'stop';
+    const stop = decisions.findLast(isFinal);
+    if (stop === undefined) return [];
+    const problems = quotesOf(
+      stall,
+      { fromMs: stall.startMs - longWaitMs, toMs: idle.fromMs + longWaitMs },
+      { text: /Result of probe|scheduler|pengine/ },
+    );
+    return {
+      ...idle,
+      strength: 'symptom',
+      because: 'Pacemaker starts the service on no server',
+      quotes: [...problems.slice(0, 1), reasonOf(stop)],
+    };
+  });
+}

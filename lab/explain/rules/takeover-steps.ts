@@ -1,0 +1,193 @@
+import type { Step } from '../../results/cluster-facts.ts';
+import { differsBetweenFiles } from '../../results/implied-settings.ts';
+import { isClientPhase } from '../../results/phases.ts';
+import type { TimelineEvent } from '../../results/timeline.ts';
+import type { Claim } from '../claim.ts';
+import {
+  begunMsOf,
+  before,
+  between,
+  faultOrCommand,
+  lastMs,
+  longWaitMs,
+  matches,
+  nextMs,
+  promotion,
+  repairOrCommand,
+} from '../evidence/events.ts';
+import { inFilesOf, joinNotes, settingOf, settingsOf } from '../evidence/settings.ts';
+import { clockErrorMs, type Stall } from '../evidence/stall.ts';
+import { idleSpans, lengthOf, type Span } from '../evidence/states.ts';
+import { endsStep, takeoversIn, type Takeover } from '../evidence/takeovers.ts';
+
+/** The steps of a takeover, up to the start of the service. Each lasts from the end of the previous one to the event that ends it. */
+export function takeoverSteps(stall: Stall): Claim[] {
+  return takeoversIn(stall).flatMap((takeover) => followTakeover(takeover, stall).claims);
+}
+
+/** A step that ended this long before its takeover's stall began took none of the client's time. */
+const lookBackMs = 60_000;
+
+export interface FollowedTakeover {
+  claims: Claim[];
+  /** When the last step that was observed ended. */
+  doneMs: number;
+  /** The steps after that one. */
+  unobserved: string[];
+}
+
+export function followTakeover(takeover: Takeover, stall: Stall): FollowedTakeover {
+  const isFirst = takeover.fromMs === stall.startMs;
+  const events = between(
+    stall,
+    takeover.fromMs - (isFirst ? lookBackMs : 0),
+    Infinity,
+    ({ atMs, uncertaintyMs }) => atMs - uncertaintyMs <= takeover.toMs,
+  );
+  const claims: Claim[] = [];
+  let doneMs = takeover.fromMs;
+  let unobserved: string[] = [];
+  for (const step of serverStepsOf(takeover, stall)) {
+    const end = endOf(step, doneMs, takeover, events, stall);
+    if (end === undefined) {
+      // A later takeover skips the steps that it does not need.
+      if (isFirst) unobserved.push(step.name);
+      continue;
+    }
+    const span = { fromMs: doneMs, toMs: Math.min(Math.max(doneMs, end.atMs), stall.endMs) };
+    const claim = claimFor(step, end, withoutExcess(step, span, stall), stall);
+    claims.push({ ...claim, server: takeover.to, step: { ...claim.step, includes: unobserved } });
+    doneMs = span.toMs;
+    unobserved = [];
+  }
+  return { claims, doneMs, unobserved };
+}
+
+/** Returns the first event that ends a step once its turn has come, or else the last one before that. */
+function endOf(
+  step: Step,
+  turnMs: number,
+  { to }: Takeover,
+  events: readonly TimelineEvent[],
+  { client }: Stall,
+): TimelineEvent | undefined {
+  const ends = events.filter((event) => endsStep(step, event, client));
+  const inTurn = ends.filter(({ atMs }) => atMs >= turnMs);
+  // An attempt that has failed does not end the promotion.
+  const promoted =
+    step.name === 'promote'
+      ? events.findLast((each) => each.node === to && matches(each, promotion))
+      : undefined;
+  return inTurn.find(({ atMs }) => atMs >= (promoted?.atMs ?? 0) - clockErrorMs) ?? inTurn[0] ?? ends.at(-1);
+}
+
+/** If a server is fenced while it is still a member, nobody waits for the detection of its failure. */
+function serverStepsOf({ steps, fromMs, toMs, to }: Takeover, stall: Stall): Step[] {
+  const [first] = between(stall, fromMs - lookBackMs, toMs, { kind: ['peer-dead', 'fenced'] }).filter(
+    ({ atMs, kind }) => atMs >= fromMs || kind === 'peer-dead',
+  );
+  const skipsDetection = first?.kind === 'fenced' && stall.cluster.manager === 'pacemaker';
+  const own = steps.filter(({ name }) => !isClientPhase(name) && !(skipsDetection && name === 'detect'));
+  // An older record lacks the promotion if its scenario expected the data to stay where it was.
+  const lacksPromotion =
+    own.every(({ name }) => name !== 'promote') &&
+    between(stall, fromMs, toMs, promotion).some(({ node }) => node === to);
+  const promote = { name: 'promote', ends: [{ kind: 'promoted', node: to }] };
+  return own.flatMap((step) => (lacksPromotion && step.name === 'mount' ? [promote, step] : [step]));
+}
+
+/** Leaves out the beginning of a step if the step cannot account for it. Less than `longWaitMs` is put down to a slow machine. */
+function withoutExcess(step: Step, span: Span, stall: Stall): Span {
+  const earliestMs = Math.min(span.toMs, earliestStartMs(step.name, span, stall));
+  return earliestMs - span.fromMs < longWaitMs ? span : { fromMs: earliestMs, toMs: span.toMs };
+}
+
+/** A manager that logs its actions does not pause for longer than this between two of them. */
+const longestPauseMs = 10_000;
+/** A script of keepalived may have to wait this long for DRBD to drop its peer (ping-int, ping-timeout, and its own retry). */
+const longestScriptMs = 15_000;
+/** heartbeat begins a release while DRBD's resync still blocks writes, which takes up to this long. */
+const longestHoldUpMs = 10_000;
+
+function earliestStartMs(name: string, span: Span, stall: Stall): number {
+  const { fromMs, toMs } = span;
+  const { manager, detectionMs } = stall.cluster;
+  const isKeepalived = manager === 'keepalived';
+  if (name === 'detect' || (name === 'release' && isKeepalived)) {
+    // A manager that has just started waits for other timers.
+    const hasRestarted =
+      nextMs(stall, fromMs, { kind: 'manager-started' }, { shows: 'manager-begun' }) < toMs - longWaitMs;
+    return hasRestarted ? toMs : toMs - (detectionMs ?? Infinity);
+  }
+  if (name === 'held-up') return lengthOf(span) > longestHoldUpMs || fromMs > stall.startMs ? toMs : fromMs;
+  if (name === 'fence') return Math.max(fencingBeganMs(span, stall), repairMs(span, stall));
+  if (isKeepalived) return lengthOf(span) > longestScriptMs ? toMs : repairMs(span, stall);
+  const runsOnItsOwn =
+    ['manager-restart', 'form'].includes(name) || lastMs(stall, toMs, { kind: 'vm-started' }) > 0;
+  if (manager === 'other' || runsOnItsOwn) return repairMs(span, stall);
+  return idleSpans(stall, span).findLast((idle) => lengthOf(idle) > longestPauseMs)?.toMs ?? fromMs;
+}
+
+function fencingBeganMs({ fromMs, toMs }: Span, stall: Stall): number {
+  return between(stall, fromMs - lookBackMs, toMs, { shows: 'to-be-fenced' })[0]?.atMs ?? fromMs;
+}
+
+/** If a step ends just after a repair or a command, it may have been waiting for that. Returns when that action began. */
+function repairMs({ fromMs, toMs }: Span, stall: Stall): number {
+  const action = before(stall, toMs + 1000, repairOrCommand);
+  return action !== undefined && action.atMs > toMs - longWaitMs ? begunMsOf(stall, action) : fromMs;
+}
+
+function claimFor(step: Step, end: TimelineEvent, span: Span, stall: Stall): Claim {
+  const { name, setting: settingName, timer, shorten } = step;
+  const claim = { ...span, strength: 'step', phase: name, event: end, isRoutine: true } as const;
+  if (!hasDecided(step, span, stall)) return { ...claim, step: {} };
+  const details = {
+    ...(settingName !== undefined && { setting: settingName }),
+    ...(timer && { timer }),
+    ...(shorten && { shorten }),
+  };
+  return { ...claim, setting: citationOf(step, end, span, stall), step: details };
+}
+
+/** Returns false if the setting that the stack names for a step did not determine its length in this run. */
+function hasDecided({ name, setting }: Step, span: Span, stall: Stall): boolean {
+  if (setting === 'autoFailback')
+    return (
+      lastMs(stall, span.toMs, faultOrCommand) <=
+      lastMs(stall, span.toMs, { kind: ['peer-active', 'fault-lifted'] })
+    );
+  // keepalived does not log which line of a script was slow.
+  const isScript = stall.cluster.manager === 'keepalived' && name !== 'detect' && name !== 'release';
+  return !isScript || lengthOf(span) < longWaitMs;
+}
+
+function citationOf(
+  { name, setting, governedBy }: Step,
+  end: TimelineEvent,
+  span: Span,
+  stall: Stall,
+): string | undefined {
+  if (name === 'other-resources') return startedResourcesIn(span, stall) ?? governedBy;
+  if (setting === undefined) return governedBy;
+  if (governedBy === undefined || differsBetweenFiles(stall.settings, setting))
+    return settingOf(stall, [setting]);
+  const { token, consensus } = stall.settings;
+  const isMostlyConsensus =
+    setting === 'token' && Number(consensus) > 2 * Number(token) && lengthOf(span) > Number(consensus);
+  if (isMostlyConsensus) return settingsOf(stall, ['consensus', 'token']);
+  return end.kind === 'became-master' ? inFilesOf(stall, end.node ?? '', governedBy) : governedBy;
+}
+
+/** Names all resources that start during a step, if the last one does not account for it. */
+function startedResourcesIn({ fromMs, toMs }: Span, stall: Stall): string | undefined {
+  const starts = between(stall, fromMs, toMs, { kind: 'resource-starting' }).filter(
+    ({ atMs }) => atMs < toMs,
+  );
+  const earlierMs = (starts.at(-1)?.atMs ?? 0) - (starts[0]?.atMs ?? 0);
+  if (earlierMs < longWaitMs) return undefined;
+  return joinNotes(
+    ...new Set(starts.map(({ subject }) => subject)),
+    settingOf(stall, ['property.batch-limit']),
+  );
+}

@@ -1,0 +1,153 @@
+import { hasFault, runningServers } from '../../results/state/cluster-state.ts';
+import { withoutSecrets } from '../../util/secrets.ts';
+import { after, before, lastMs, lastTriggerMs, longWaitMs, nextMs } from '../evidence/events.ts';
+import { around, quotesOf } from '../evidence/quotes.ts';
+import type { Run } from '../evidence/run.ts';
+import { citeLines, settingOf } from '../evidence/settings.ts';
+import { nextDownMs, serverAt, servingAt, stateAt } from '../evidence/states.ts';
+import type { Describer, Describers } from './story-line.ts';
+
+const faultWords = new Map<string, { begins: string; ends?: string }>([
+  ['power-off', { begins: 'loses power', ends: 'has power again' }],
+  ['halt', { begins: 'is halted', ends: 'is switched on again' }],
+  ['reset', { begins: 'is reset' }],
+  ['reboot', { begins: 'reboots' }],
+  ['freeze', { begins: 'is paused', ends: 'resumes' }],
+]);
+
+const faultInjected: Describer = ({ node, subject, text }) => {
+  const words = faultWords.get(subject);
+  return {
+    text: words === undefined ? `the fault “${text}” begins` : `${node} ${words.begins}`,
+    category: 'trigger',
+  };
+};
+
+const faultLifted: Describer = ({ node, subject, shows, atMs, text }, run) => {
+  const words = faultWords.get(subject);
+  if (shows === 'ended-by-cluster') return undefined;
+  if (words !== undefined)
+    return words.ends === undefined
+      ? undefined
+      : { text: `${node} ${words.ends}`, category: 'repair', prepares: node };
+  // Several faults of one kind can be active, e.g. on two cables. The text of a repair begins with the title of its fault.
+  const injected = { kind: 'fault-injected', node, subject } as const;
+  const healed = before(run, atMs, (each) => each.kind === injected.kind && text === `${each.text} ends`);
+  // A flapping link reports each time that it comes back. Only the last time is told.
+  const isStillFlapping =
+    healed === undefined &&
+    after(run, atMs, { node, subject, kind: ['fault-lifted', 'fault-injected'] })?.kind === 'fault-lifted';
+  if (isStillFlapping) return undefined;
+  return {
+    text: `the fault “${(healed ?? before(run, atMs, injected))?.text ?? subject}” ends`,
+    category: 'repair',
+  };
+};
+
+const operatorCommand: Describer = ({ node, title = '', command = '' }) => {
+  const text = `# ${withoutSecrets(command).replace(/\s+/g, ' ')}`;
+  return {
+    text: title,
+    category: 'trigger',
+    quotes: [{ node, program: '', text, isTrouble: false, times: 1 }],
+  };
+};
+
+/** Returns when a server may have fallen silent: at the last fault, command, fencing or reset. */
+const silentSinceMs = (run: Run, atMs: number): number =>
+  Math.max(lastTriggerMs(run, atMs), lastMs(run, atMs, { kind: ['fenced', 'reset-itself'] }));
+
+const peerDead: Describer = ({ node, subject, atMs }, run) => {
+  const peer = serverAt(run, subject, atMs);
+  if (subject === node || peer === undefined || peer.declaredDead) return undefined;
+  const fromMs = silentSinceMs(run, atMs);
+  const isTimeout = run.cluster.manager === 'heartbeat' || lastMs(run, atMs, { kind: 'token-lost' }) > fromMs;
+  // heartbeat declares its peer dead even if that has shut down and handed the service over.
+  const hasShutDown =
+    before(run, atMs, { kind: ['shutdown-begun', 'manager-started'], node: subject })?.kind ===
+    'shutdown-begun';
+  if (!isTimeout || (hasShutDown && servingAt(run, atMs).includes(node)))
+    return { text: `${subject} has left the cluster`, category: 'detail' };
+  // A server that was down while the timer ran is rightly declared dead, even if it has booted since.
+  const wasDown = nextDownMs(run, subject, atMs - (run.cluster.detectionMs ?? 0) - longWaitMs) < atMs;
+  if (peer.power !== 'up' || hasShutDown || wasDown)
+    return { text: `${node} declares ${subject} dead`, category: 'step', prepares: node };
+  const quotes = quotesOf(run, { fromMs, toMs: atMs }, { server: node });
+  return {
+    text: `${node} declares ${subject} dead, although ${subject} runs`,
+    category: 'step',
+    setting: settingOf(run, ['deadtime', 'token']),
+    quotes,
+    prepares: node,
+  };
+};
+
+const fenced: Describer = ({ node, subject, atMs }, run) => {
+  const state = stateAt(run, atMs);
+  const victim = state.servers[subject];
+  const isRunning = victim?.power === 'up';
+  // A fault on any server, or any command, may have caused a partition.
+  const isHealthy =
+    isRunning &&
+    !victim.failed &&
+    runningServers(state, hasFault).length === 0 &&
+    !before(run, atMs, { kind: 'order' });
+  const text = `${node} fences ${subject}${isHealthy ? ', which has no fault' : ''}`;
+  return { text, category: isHealthy ? 'serious' : 'step', endsRunningServer: isRunning };
+};
+
+/** With SBD, no power is switched, so this is the only sign of a fencing. */
+const fenceConfirmed: Describer = ({ subject, atMs }, run) => {
+  const last = before(run, atMs, { kind: ['fenced', 'fence-confirmed'], subject });
+  if (last !== undefined && atMs - last.atMs < 1000) return undefined;
+  return last?.kind === 'fenced'
+    ? { text: `Pacemaker confirms the fencing of ${subject}`, category: 'detail' }
+    : { text: `the cluster regards ${subject} as fenced`, category: 'step' };
+};
+
+/** Names a handler of DRBD that is still running, if it is one of those that are meant to halt or reboot the server. */
+function runningHandler(run: Run, node: string, atMs: number): string | undefined {
+  const resource = ['pri-on-incon-degr', 'pri-lost', 'pri-lost-after-sb', 'local-io-error'];
+  const last = before(run, atMs, { node, resource, shows: ['handler-called', 'handler-ended'] });
+  if (last?.shows !== 'handler-called' || nextDownMs(run, node, last.atMs) < atMs) return undefined;
+  return `while DRBD runs its handler ${citeLines(run, last.resource ?? '', node) ?? last.resource ?? ''}`;
+}
+
+function stoppedItself(words: (node: string) => string): Describer {
+  return ({ node, atMs, kind }, run) => {
+    if (kind === 'kernel-crashed' && before(run, atMs, { kind, node })) return undefined;
+    const fromMs = kind === 'log' ? atMs : silentSinceMs(run, atMs);
+    const quotes = quotesOf(run, { fromMs, toMs: atMs }, { server: node });
+    return { text: words(node), category: 'serious', setting: runningHandler(run, node, atMs), quotes };
+  };
+}
+
+const quorumLost: Describer = ({ node, atMs }, run) =>
+  nextMs(run, atMs, { kind: 'quorum-acquired', node }) - atMs < longWaitMs
+    ? undefined
+    : { text: `${node} loses quorum`, category: 'trouble' };
+
+export const serverDescribers: Describers = {
+  'fault-injected': faultInjected,
+  'fault-lifted': faultLifted,
+  order: operatorCommand,
+  'powered-on': ({ text, subject }) => ({ text, category: 'step', prepares: subject }),
+  'peer-dead': peerDead,
+  fenced,
+  'fence-failed': ({ subject, timedOut }) => ({
+    text: `fencing of ${subject} ${timedOut === true ? 'times out' : 'fails'}`,
+    category: 'serious',
+  }),
+  'fencing-given-up': ({ server }) => ({ text: `Pacemaker gives up fencing ${server}`, category: 'trouble' }),
+  'fence-confirmed': fenceConfirmed,
+  'kernel-crashed': stoppedItself((node) => `the kernel of ${node} crashes`),
+  'halted-itself': stoppedItself((node) => `${node} halts itself`),
+  'reset-itself': stoppedItself((node) => `${node} resets itself`),
+  'heard-of-own-fencing': stoppedItself((node) => `Pacemaker on ${node} hears of its own fencing, and exits`),
+  'manager-restarting': ({ node, atMs }, run) => ({
+    text: `heartbeat on ${node} restarts itself`,
+    category: 'trouble',
+    quotes: quotesOf(run, around(atMs, 30_000), { server: node, text: /^heartbeat/ }),
+  }),
+  'quorum-lost': quorumLost,
+};

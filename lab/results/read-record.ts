@@ -1,0 +1,23 @@
+import { z } from 'zod';
+import { InfrastructureError } from '../util/errors.ts';
+import { reasonOf } from '../util/strict-schema.ts';
+import { withNewerDetails } from './older-details.ts';
+import { withGuessedFacts } from './older-facts.ts';
+import { withNewerFields } from './record-migrations.ts';
+import { recordSchema, RunRecord } from './record.ts';
+
+/** Reads a record from parsed JSON. @throws InfrastructureError if its schema is newer, or it is not valid */
+export function recordOf(json: unknown, origin: string): RunRecord {
+  const version = z.looseObject({ schema: z.number() }).safeParse(json);
+  if (version.success && version.data.schema > recordSchema)
+    throw new InfrastructureError(
+      `${origin}: schema ${version.data.schema} is newer than this version of lab supports (${recordSchema})`,
+      'update lab',
+    );
+  const parsed = RunRecord.safeParse(withNewerFields(json));
+  if (!parsed.success)
+    throw new InfrastructureError(`${origin}: not a valid record: ${reasonOf(parsed.error)}`);
+  const storedSchema = version.data?.schema ?? recordSchema;
+  const detailed = storedSchema < 10 ? withNewerDetails(parsed.data) : parsed.data;
+  return storedSchema < 13 ? withGuessedFacts(detailed) : detailed;
+}

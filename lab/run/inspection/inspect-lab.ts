@@ -1,0 +1,102 @@
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { z } from 'zod';
+import type { Lab } from '../../provider.ts';
+import { Inspection, type OutageInspection } from '../../results/inspection.ts';
+import { LabError, ignoring } from '../../util/errors.ts';
+import { readOrEmpty, replaceFile } from '../../util/files.ts';
+import { hostWork } from '../../util/lab-clock.ts';
+import { validJson } from '../../util/strict-schema.ts';
+import { askPacemaker } from './ask-pacemaker.ts';
+import { inspectMachines } from './inspect-machines.ts';
+
+/** The file in the folder of a lab that keeps the inspection of the healthy cluster. */
+export const healthyFile = 'inspection.json';
+
+const HealthyInspection = z.strictObject({
+  /** Raise this when a question changes, so that frozen clusters are inspected again. */
+  schema: z.literal(1),
+  /** The clock of each machine at the time, in seconds since the epoch. */
+  clocks: z.record(z.string(), z.number()),
+  inspection: Inspection,
+});
+export type HealthyInspection = z.infer<typeof HealthyInspection>;
+
+/** What an inspection must know about a cluster. */
+export interface InspectedCluster {
+  lab: Pick<Lab, 'machines' | 'topology'>;
+  hasPacemaker: boolean;
+  /** The first address of each service. */
+  serviceAddresses: readonly string[];
+  clientAddresses: readonly string[];
+}
+
+/** Inspects a cluster that has just been frozen or restored, and keeps the result for all its runs. */
+export async function saveHealthyInspection(
+  directory: string,
+  cluster: InspectedCluster,
+  signal: AbortSignal,
+): Promise<void> {
+  const clocks = await readClocks(cluster.lab, signal);
+  const { proofs: _, ...inspection } = await inspectLab(cluster, { isHealthy: true }, signal);
+  signal.throwIfAborted();
+  const healthy: HealthyInspection = { schema: 1, clocks, inspection };
+  await hostWork(replaceFile(join(directory, healthyFile), `${JSON.stringify(healthy)}\n`, { flush: false }));
+}
+
+/** Returns undefined if the cluster was frozen by a version of lab that asked other questions, or none. */
+export function readHealthyInspection(directory: string): HealthyInspection | undefined {
+  return validJson(HealthyInspection, readOrEmpty(join(directory, healthyFile)));
+}
+
+export async function removeHealthyInspection(directory: string): Promise<void> {
+  await rm(join(directory, healthyFile), { force: true });
+}
+
+interface InspectOptions {
+  isHealthy?: boolean;
+  /** Machines that are known to be down or paused. */
+  skipped?: readonly string[];
+  clocks?: HealthyInspection['clocks'] | undefined;
+}
+
+export async function inspectLab(
+  { lab, hasPacemaker, serviceAddresses, clientAddresses }: InspectedCluster,
+  { isHealthy = false, skipped = [], clocks = {} }: InspectOptions,
+  signal: AbortSignal,
+): Promise<Omit<OutageInspection, 'atMs'>> {
+  const targets = lab.machines
+    .filter(({ name }) => !skipped.includes(name))
+    .map((machine) => {
+      const isServer = lab.topology.nodes.some(
+        ({ name, role }) => name === machine.name && role === 'server',
+      );
+      const peers = isServer ? clientAddresses : serviceAddresses;
+      return { machine, isServer, peers, healthyAtSeconds: clocks[machine.name] };
+    });
+  const machines = await inspectMachines(targets, signal);
+  const servers = targets.filter(({ isServer, machine }) => isServer && machine.name in machines);
+  const view = hasPacemaker
+    ? await askPacemaker(
+        servers.map(({ machine }) => machine),
+        isHealthy ? [] : serviceAddresses,
+        signal,
+      )
+    : undefined;
+  return { machines, ...(view && { pacemaker: view.answers }), proofs: view?.proofs ?? [] };
+}
+
+async function readClocks(
+  { machines }: InspectedCluster['lab'],
+  signal: AbortSignal,
+): Promise<Record<string, number>> {
+  const clocks = await Promise.all(
+    machines.map(async (machine) => {
+      const result = await machine.exec('date +%s', { signal }).catch(ignoring(LabError));
+      const seconds = Number.parseInt(result?.stdout ?? '');
+      // Round up, so that a file that was written earlier in the same second does not count as changed.
+      return Number.isNaN(seconds) ? [] : [[machine.name, seconds + 1] as const];
+    }),
+  );
+  return Object.fromEntries(clocks.flat());
+}

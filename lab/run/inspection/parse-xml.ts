@@ -1,0 +1,34 @@
+import { createRequire } from 'node:module';
+import type * as FastXmlParser from 'fast-xml-parser';
+import type { Element } from '../../own-cluster/tools/element.ts';
+import { unlessThrows } from '../../util/errors.ts';
+
+/** The parser returns an element as its tag with the children, and its attributes under the key `:@`. */
+type Parsed = Record<string, unknown>;
+
+/** Returns the root element of a document; undefined if the text is not XML. */
+export function parseXml(xml: string): Element | undefined {
+  // Loaded here, because most commands read no XML and start faster without it.
+  const { XMLParser } = createRequire(import.meta.url)('fast-xml-parser') as typeof FastXmlParser;
+  const parser = new XMLParser({
+    preserveOrder: true,
+    ignoreAttributes: false,
+    ignoreDeclaration: true,
+    attributeNamePrefix: '',
+    htmlEntities: true,
+  });
+  return unlessThrows(() => (parser.parse(xml) as Parsed[]).flatMap(elementOf)[0]);
+}
+
+function elementOf({ ':@': attributes = {}, ...named }: Parsed): Element[] {
+  const [tag, children] = Object.entries(named)[0] ?? [];
+  if (tag === undefined || !Array.isArray(children)) return [];
+  return [
+    {
+      tag,
+      attributes: attributes as Element['attributes'],
+      text: '',
+      children: (children as Parsed[]).flatMap(elementOf),
+    },
+  ];
+}

@@ -1,0 +1,111 @@
+import { differencesAt, inspectionsDuring, type Difference } from '../../lab/explain/evidence/inspections.ts';
+import { twoActiveOf } from '../../lab/explain/harms/two-active.ts';
+import { Topic, type Answers, type Inspection, type OutageInspection } from '../../lab/results/inspection.ts';
+import type { RunRecord } from '../../lab/results/record.ts';
+import { listed } from '../../lab/util/counted.ts';
+import { groupBy } from '../../lab/util/group-by.ts';
+import { printable } from '../../lab/util/printable.ts';
+import { moment } from '../shared/figures.ts';
+import { hanging, type Screen } from '../shared/terminal-text.ts';
+import { mainOutage } from './stall-sentences.ts';
+
+/** What differs between an inspection and the healthy cluster. A difference need not be the cause of anything. */
+export interface InspectionView {
+  title: string;
+  /** True for the one that the terminal report shows. */
+  isMain: boolean;
+  rows: { machine: string; what: string; text: string }[];
+}
+
+/** How each topic is introduced if a line is added, and if one is missing. The topics that most often matter come first. */
+const labels: Record<Exclude<Topic, 'path'>, readonly [added: string, missing: string]> = {
+  cib: ['new in the CIB', 'gone from the CIB'],
+  firewall: ['new firewall rule', 'firewall rule gone'],
+  route: ['new route', 'route gone'],
+  neighbour: ['new ARP entry', 'ARP entry gone'],
+  hosts: ['new in /etc/hosts', 'gone from /etc/hosts'],
+  file: ['changed files', 'changed files'],
+  export: ['new export', 'export missing'],
+  mount: ['new mount', 'mount missing'],
+  full: ['full file system', 'no longer full'],
+  disk: ['disk', 'no longer'],
+  process: ['process', 'no longer'],
+  'failed-unit': ['failed units', 'no longer failed'],
+  queue: ['new queue', 'queue gone'],
+  address: ['new address', 'address missing'],
+  link: ['link is now', 'link was'],
+  listening: ['listens on', 'does not listen on'],
+  unit: ['new units', 'units not running'],
+  drbd: ['DRBD', 'DRBD no longer'],
+  failure: ['failed action', 'failure cleared'],
+  fencing: ['fencing', 'no longer'],
+};
+
+/** The lines of these topics are short, and share a row. */
+const listedTopics: readonly Topic[] = ['file', 'unit', 'failed-unit', 'listening', 'process'];
+const maxListed = 8;
+
+export function inspectionViewsOf(record: RunRecord): InspectionView[] {
+  const { healthy, outages = [] } = record.inspections ?? {};
+  if (healthy === undefined || healthy === null) return [];
+  const main = mainInspectionOf(record);
+  return outages.map((inspection) => ({
+    title: `What differs from the healthy cluster, ${moment(inspection.atMs)} into the run`,
+    isMain: inspection === main,
+    rows: [...rowsOf(differencesAt(inspection, record)), ...unansweredRows(inspection, healthy)],
+  }));
+}
+
+function mainInspectionOf(record: RunRecord): OutageInspection | undefined {
+  const twoActive = twoActiveOf(record);
+  const periods = [twoActive && { startMs: twoActive.fromMs, endMs: twoActive.toMs }, mainOutage(record)];
+  const [first] = periods.flatMap((period) =>
+    period === undefined ? [] : inspectionsDuring({ ...record, ...period }),
+  );
+  return first ?? (record.verdict === 'pass' ? undefined : record.inspections?.outages[0]);
+}
+
+function rowsOf(differences: readonly Difference[]): InspectionView['rows'] {
+  return Object.entries(labels).flatMap(([topic, [added, missing]]) => {
+    const ofTopic = differences.filter((each) => each.topic === topic);
+    return [...groupBy(ofTopic, ({ machine, change }) => `${machine} ${change}`).values()].flatMap((same) => {
+      const { machine = 'cluster', change } = same[0] ?? {};
+      const lines = same.map(({ line }) => line);
+      const texts = listedTopics.includes(topic as Topic) ? [listed(lines, maxListed)] : lines;
+      return texts.map((text) => ({ machine, what: change === 'added' ? added : missing, text }));
+    });
+  });
+}
+
+/** Names what could not be compared, so that it is not taken for unchanged. A machine that is down is no news. */
+function unansweredRows(now: Inspection, healthy: Inspection): InspectionView['rows'] {
+  const rowFor = (machine: string, answers: Answers = {}, before: Answers = {}): InspectionView['rows'] => {
+    const topics = Topic.options.filter((topic) => topic in before && !(topic in answers));
+    return topics.length === 0 ? [] : [{ machine, what: 'no answer about', text: listed(topics, maxListed) }];
+  };
+  return [
+    ...rowFor('cluster', now.pacemaker, healthy.pacemaker),
+    ...Object.entries(now.machines).flatMap(([machine, answers]) =>
+      rowFor(machine, answers, healthy.machines[machine]),
+    ),
+  ];
+}
+
+/** Renders the differences. With `maxRows`, each row is cut to one line, and the rest is left to `lab explain`. */
+export function differenceLines(
+  { title, rows }: InspectionView,
+  { width, paint }: Screen,
+  maxRows = Infinity,
+): string[] {
+  if (rows.length === 0)
+    return [paint('bold', title), '  Nothing that lab inspects, apart from what a takeover changes.'];
+  const shown = rows.length > maxRows ? rows.slice(0, maxRows - 1) : rows;
+  const machineWidth = Math.max(...shown.map(({ machine }) => machine.length));
+  const lines = shown.flatMap(({ machine, what, text }) => {
+    const lead = `  ${printable(machine).padEnd(machineWidth)}  `;
+    const [first = '', ...rest] = hanging(lead, `${what}: ${text}`, width - 2);
+    return maxRows === Infinity || rest.length === 0 ? [first, ...rest] : `${first} …`;
+  });
+  const more = shown.length < rows.length ? [`  lab explain has ${rows.length - shown.length} more`] : [];
+  return [paint('bold', title), ...lines, ...more];
+}

@@ -1,0 +1,12 @@
+import { faultsWindow } from '../../lab/results/final-repair.ts';
+import type { RunRecord } from '../../lab/results/record.ts';
+
+/** Returns true for a scenario in YAML, or for a try of a hunt. */
+export const isFromSteps = ({ windows }: Pick<RunRecord, 'windows'>): boolean =>
+  windows[0]?.name === faultsWindow;
+
+/** Names a run. A scenario in YAML is only named after its file, so its title says more. */
+export function headingOf(record: Pick<RunRecord, 'windows' | 'scenario' | 'stack' | 'title'>): string {
+  const { scenario, stack, title } = record;
+  return isFromSteps(record) ? `${title} (${stack})` : `${scenario} on ${stack}`;
+}
