@@ -17,6 +17,7 @@ const logPatterns = {
   'probe-failed':
     /Result of probe operation for (?<resource>\S+) on \S+: (?:not (?:installed|configured)|invalid|error)/i,
   'script-failed': /Return code \d+ from \S*\/(?<resource>[^/\s]+)/,
+  'script-succeeded': /\/(?<resource>[^/\s(]+)\(\S+\): INFO: +Success$/,
   'resource-group': /(?:Acquiring|Releasing) resource group: \S+ (?<value>.*)/,
   barred: /(?<resource>[^\s:]+)(?::\d+)? cannot run on (?<server>\S+) due to reaching migration threshold/,
   'fatal-failure': /Preventing (?<resource>\S+) from restarting (?:anywhere|on (?<server>\S+)) because/,

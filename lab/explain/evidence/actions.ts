@@ -42,12 +42,12 @@ function actionBegunBy(begun: TimelineEvent, run: Run): Action | undefined {
   return isLastScript(action, run) ? { ...action, toMs: atMs, end: begun } : action;
 }
 
-/** heartbeat reports only failures, so its next step is taken as the end of a script. */
+/** heartbeat reports the success of a script only if that is an OCF agent. Otherwise its next step is taken as the end. */
 function endsOf({ node, subject }: TimelineEvent, { cluster }: Run): Pattern[] {
   if (cluster.manager !== 'heartbeat')
     return [{ node, subject, kind: ['resource-started', 'resource-stopped', 'resource-failed'] }];
   return [
-    { node, resource: subject, shows: 'script-failed' },
+    { node, resource: subject, shows: ['script-failed', 'script-succeeded'] },
     { kind: 'takeover-begun' },
     (each) => each.node === node && /^(?:resource-|takeover-|release-|serving)/.test(each.kind),
   ];
@@ -56,8 +56,8 @@ function endsOf({ node, subject }: TimelineEvent, { cluster }: Run): Pattern[] {
 /** heartbeat does not log the end of its last script. If that script has had its effect, its length is not known. */
 function isLastScript({ server, toMs, isStop, begun, end, hasFailed }: Action, run: Run): boolean {
   const state = serverAt(run, server, toMs);
-  if (run.cluster.manager !== 'heartbeat' || hasFailed || end?.kind === begun.kind || state === undefined)
-    return false;
+  const isEndKnown = hasFailed || end?.kind === begun.kind || end?.shows === 'script-succeeded';
+  if (run.cluster.manager !== 'heartbeat' || isEndKnown || state === undefined) return false;
   return isStop ? !isPrimary(state) : state.serves;
 }
 

@@ -3,7 +3,15 @@ import { isClientPhase } from '../../results/phases.ts';
 import type { TimelineEvent } from '../../results/timeline.ts';
 import type { Claim } from '../claim.ts';
 import { failedWritesIn, isServerError, lastFailedAttemptMs } from '../evidence/attempts.ts';
-import { before, between, lastMs, longWaitMs, repairOrCommand, type Pattern } from '../evidence/events.ts';
+import {
+  before,
+  between,
+  lastMs,
+  longWaitMs,
+  nextMs,
+  repairOrCommand,
+  type Pattern,
+} from '../evidence/events.ts';
 import { progress } from '../evidence/progress.ts';
 import { clockErrorMs, during, type Stall } from '../evidence/stall.ts';
 import { lengthOf, type Span } from '../evidence/states.ts';
@@ -82,11 +90,11 @@ function serviceBack(stall: Stall, connectedMs: number): ServiceBack | undefined
   const resyncedMs = lastMs(stall, connectedMs, { kind: 'resync-finished' }, { shows: 'handler-ended' });
   const backMs = [lastSignMs, resyncedMs].find(isPlausible);
   if (backMs !== undefined) return { atMs: backMs };
-  // The client has learned the right MAC address, or has reset an attempt that the server had answered.
-  const reachedMs = Math.max(
-    ...staleArp(stall).map(({ toMs }) => toMs),
-    lastMs(stall, connectedMs - longWaitMs, { kind: 'connection-reset', node: stall.client }),
-  );
+  // The client has learned the right MAC address, or has reset an attempt that the server had answered, and then backed off.
+  const resetMs = lastMs(stall, connectedMs - longWaitMs, { kind: 'connection-reset', node: stall.client });
+  const hasBackedOff =
+    nextMs(stall, resetMs, { kind: 'connection-attempt', node: stall.client }) > connectedMs - replyMs;
+  const reachedMs = Math.max(...staleArp(stall).map(({ toMs }) => toMs), hasBackedOff ? resetMs : -Infinity);
   return isPlausible(reachedMs) ? { atMs: reachedMs } : undefined;
 }
 

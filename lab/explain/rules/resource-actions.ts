@@ -48,7 +48,9 @@ export function slowAction(stall: Stall): Claim[] {
       const { fromMs, toMs, server, resource, begun, end } = action;
       const quotes = quotesOfAction(action, stall);
       const took = end === undefined ? 'does not end' : `takes ${inSeconds(toMs - fromMs)}`;
-      const because = `${actionInWords(action)} ${took}`;
+      // heartbeat asks for the status of a resource before it starts it, and does not log that.
+      const isBlurred = end?.kind === 'resource-starting';
+      const because = `${actionInWords(action)}${isBlurred ? `, with the status check of ${end.subject} after it,` : ''} ${took}`;
       const reason = reasonAmong(quotes, resource);
       const isRoutine = end !== undefined && lengthOf(action) < verySlowMs;
       return {

@@ -4,7 +4,7 @@ import { hasAddress, runningServers } from '../../results/state/cluster-state.ts
 import { listed } from '../../util/counted.ts';
 import { shellQuote } from '../../util/shell-quote.ts';
 import { stoppedBy, type Claim, type Remedy } from '../claim.ts';
-import { reasonAmong, restartedMs } from '../evidence/actions.ts';
+import { actionsOf, quotesOfAction, reasonAmong, restartedMs } from '../evidence/actions.ts';
 import {
   before,
   between,
@@ -43,13 +43,30 @@ export function schedulerProof(stall: Stall): Claim[] {
       because: proofs
         .flatMap((each) => each.without.map((suspect) => suspectInWords(suspect, each)))
         .join(', and '),
-      reason: proof.without.find(({ kind }) => kind === 'failure')?.value,
+      ...failureBehind(proof, inspection, stall),
       server: proof.startsOn,
       resource: first?.resource ?? proof.service,
       setting: first && settingBehind(first, stall),
       remedy: remedyFor(proof, proofs.length > 1),
     };
   });
+}
+
+/** Returns the reason for a failure that the proof names, and the line in which Pacemaker has banned its resource. */
+function failureBehind(
+  { without }: Proof,
+  { atMs }: OutageInspection,
+  stall: Stall,
+): Pick<Claim, 'reason' | 'event'> {
+  const { resource, server, value = '' } = without.find(({ kind }) => kind === 'failure') ?? {};
+  if (resource === undefined) return {};
+  const [event] = between(stall, stall.startMs - longWaitMs, atMs, { shows: 'barred', resource, server });
+  // For a unit of systemd, the exit reason is only a word such as "failed". The program's own message says more.
+  if (value.includes(' ')) return { reason: value, event };
+  const action = actionsOf(stall).findLast(
+    (each) => each.hasFailed && each.resource === resource && each.toMs < atMs,
+  );
+  return { reason: action && quotesOfAction(action, stall).find(({ isTrouble }) => isTrouble)?.text, event };
 }
 
 /** The proof holds until an operator acts, or the service begins to start somewhere. */
@@ -84,8 +101,13 @@ function settingBehind({ kind, name }: Suspect, stall: Stall): string | undefine
   return kind === 'location' || kind === 'dependency' ? citeLines(stall, name) : undefined;
 }
 
+function shortNameOf({ kind, name, value }: Suspect): string {
+  if (kind === 'failure') return 'that failure';
+  return kind === 'location' || kind === 'dependency' ? name : `${name}=${value}`;
+}
+
 function remedyFor({ without, service, startsOn }: Proof, hasAlternative: boolean): Remedy {
-  const names = without.map(({ kind, name }) => (kind === 'failure' ? 'that failure' : name));
+  const names = without.map(shortNameOf);
   const proven = `${hasAlternative ? 'Removing one of them is enough: without' : 'Without'} ${names.join(' and ')}, Pacemaker would start ${service} on ${startsOn}.`;
   if (without.some(({ name }) => name.startsWith('drbd-fence-by-handler')))
     return {

@@ -111,8 +111,32 @@ describe('the cause of an outage', () => {
       event(46, 'nfs02', 'service-holder'),
     ];
     expect(because([...events, line(99, 'nfs02', 'later')], { manager: 'heartbeat' })).to.equal(
-      'the start of slow on nfs02 takes 33.0 s',
+      'the start of slow on nfs02, with the status check of last after it, takes 33.0 s',
     );
+  });
+
+  it('is not a script of heartbeat that has reported its success long before the next one', () => {
+    const success = (seconds: number) =>
+      line(seconds, 'nfs02', '/usr/lib/ocf/resource.d//heartbeat/IPaddr(vip): INFO:  Success');
+    const events = [
+      unplugged,
+      begins(12, 'nfs02', 'start', 'IPaddr'),
+      begins(45, 'nfs02', 'start', 'Delay'),
+      event(46, 'nfs02', 'serving'),
+    ];
+    const twin = { manager: 'heartbeat' } as const;
+    expect(because([...events, success(44)], twin)).to.match(/^the start of IPaddr on nfs02 takes 32\.0 s/);
+    expect(ids([...events, success(12.1)], twin)).to.deep.equal([]);
+  });
+
+  it("is not a client's back-off after a reset, if the client has kept trying", () => {
+    const frame = (seconds: number, kind: TimelineEvent['kind']) => ({
+      ...event(seconds, 'sv01', kind, 'sv01'),
+      source: 'fabric' as const,
+    });
+    const backedOff = [frame(30, 'connection-reset'), frame(49.9, 'connection-attempt')];
+    expect(outage(backedOff).unexplainedSeconds).to.equal(20);
+    expect(outage([...backedOff, frame(46, 'connection-attempt')]).unexplainedSeconds).to.equal(40);
   });
 
   it('is DRBD that holds writes back for its fencing policy', () => {
