@@ -24,6 +24,7 @@ function rejected(at: Place, message: string): AuditFinding {
   return finding('rejected', 'serious', at, {
     message,
     consequence: 'It does not start.',
+    preventsStart: true,
     remedy: 'Give each instance its own virtual_router_id, and use that on all servers.',
   });
 }
