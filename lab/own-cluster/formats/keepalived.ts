@@ -23,6 +23,7 @@ import {
   type Section,
 } from './keepalived-blocks.ts';
 import { expandInText, scriptReader } from '../input/shell-variables.ts';
+import { reachableStatementsOf } from '../shell/reachable.ts';
 
 export interface Keepalived {
   source: Source;
@@ -152,7 +153,7 @@ function readScripts(blocks: readonly Block[], copied: readonly Source[]) {
     const script = sourceOf(path);
     const isScript = path.startsWith('/') && (script !== undefined || !systemProgramPath.test(path));
     if (isScript) scripts.push({ text: path, at, source: script });
-    const commands = isScript && script ? statementsOf(script) : [{ text: value, at }];
+    const commands = isScript && script ? reachableStatementsOf(script, copied) : [{ text: value, at }];
     const seen = new Set(script && [script]);
     const allCommands = commands.flatMap((each) => withHelpers(each, dirname(path), seen));
     commandsOf.set(value, allCommands);
@@ -219,7 +220,7 @@ function mountOf(command: string, fstab: Source | undefined): Record<string, str
       };
 }
 
-/** Returns the resources that commands promote, mount or start. The commands are not run, so a branch that is never taken counts too. */
+/** Returns the resources that commands promote, mount or start. A command that may or may not run counts too. */
 function resourcesIn(commands: Line[], fstab: Source | undefined, unchecked: Keepalived['unchecked']) {
   const { read } = scriptReader();
   const loops = new Map<string, string>();

@@ -12,8 +12,12 @@ describe("the promotions in keepalived's script", () => {
     ['drbdadm primary r0 || die "drbdadm primary r0 failed"', 'r0'],
     ['drbdadm primary r0 || { echo "try drbdadm primary --force r0"; exit 1; }', 'r0'],
     ['logger "$(drbdadm primary r0 2>&1)"', 'r0'],
+    ['take() {\n  drbdadm primary r0\n}\ntake', 'r0'],
+    ['take() {\n  drbdadm primary r0\n}\nlogger master', ''],
+    ['case $3 in\n  MASTER) drbdadm primary r0 ;;\nesac', 'r0'],
+    ['drbdadm primary r0\nexit 0\ndrbdadm primary --force r0', 'r0'],
   ] as const)
-    it(`are ${expected} in: ${text}`, () => {
+    it(`are ${expected || 'none'} in: ${text.replaceAll('\n', '; ')}`, () => {
       const { instances } = readKeepalived({ file: 'keepalived.conf', kind: 'keepalived', text: conf }, [
         { file: 'start.sh', kind: 'verbatim', text },
       ]);
@@ -22,6 +26,18 @@ describe("the promotions in keepalived's script", () => {
       );
       expect(found?.join(', ')).to.equal(expected);
     });
+
+  it('include those of a function that only a helper calls', () => {
+    const { instances } = readKeepalived({ file: 'keepalived.conf', kind: 'keepalived', text: conf }, [
+      {
+        file: 'start.sh',
+        kind: 'verbatim',
+        text: 'take() {\n  drbdadm primary r0\n}\n. /etc/keepalived/run.sh',
+      },
+      { file: 'run.sh', kind: 'verbatim', text: 'take' },
+    ]);
+    expect(instances[0]?.resources.map(({ id }) => id)).to.deep.equal(['r0']);
+  });
 });
 
 describe('a pcs command in a script', () => {
