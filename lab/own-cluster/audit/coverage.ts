@@ -9,10 +9,11 @@ import { asSentence } from '../../util/sentence.ts';
 import { isWitness } from '../nodes.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';
 import { deviceOf, isDrbdDevice, drbdResourceName } from './data/devices.ts';
-import { selfReplicating } from './data/keeps-data.ts';
+import { databaseBehindKeepalived, selfReplicating } from './data/keeps-data.ts';
 import { groupBy } from '../../util/group-by.ts';
 
 const addFilesRemedy = `Add the missing files; ${collectHint}.`;
+const replicationRemedy = 'Check that it replicates synchronously, and then accept this line in lab.yaml.';
 
 function notChecked({ text, at }: Line, remedy = addFilesRemedy): AuditFinding {
   return finding('not-checked', 'warning', at, {
@@ -73,6 +74,7 @@ export const missingParts: Rule = (configuration, { simulations }, cluster) => {
   const isCollected =
     sources.some(({ kind }) => kind === 'hostname') &&
     sources.some(({ file }) => file.endsWith('packages.txt'));
+  const database = databaseBehindKeepalived(configuration);
   const gaps: ((Line & { remedy?: string }) | false)[] = [
     manager === undefined && { text: `The cluster resources are unknown: ${managerFiles} is missing`, at },
     manager !== undefined &&
@@ -116,8 +118,13 @@ export const missingParts: Rule = (configuration, { simulations }, cluster) => {
     ...selfReplicating(configuration).map((each) => ({
       text: `lab does not check how ${each.id} replicates its data`,
       at: each.at,
-      remedy: 'Check that it replicates synchronously, and then accept this line in lab.yaml.',
+      remedy: replicationRemedy,
     })),
+    database !== undefined && {
+      text: `This line uses ${database.text}, and lab does not check how that database replicates its data`,
+      at: database.at,
+      remedy: replicationRemedy,
+    },
     ...(cib?.unanswered ?? []).map((each) => ({
       text: `The agent of ${each.id} did not answer within 20 s, so its parameters were not checked`,
       at: each.at,

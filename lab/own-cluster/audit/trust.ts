@@ -2,7 +2,7 @@ import type { Configuration, OwnCluster, Resource } from '../cluster.ts';
 import { fenceOutcomeOf, isHypervisorAgent, needsMachineName } from '../fence-outcome.ts';
 import { isFencingOff, isSbdDevice, isUnreliableFenceAgent, sbdOf } from '../fencing.ts';
 import { clusterMembersOf } from '../nodes.ts';
-import { isInNoClone, kindOf, movingWith, resourcesOf } from '../resources.ts';
+import { isInNoClone, kindOf, managerOf, movingWith, resourcesOf } from '../resources.ts';
 import { firstLineOf, optionOf, type Line } from '../source.ts';
 import { possibleDrbdVersions } from '../versions.ts';
 import { listed } from '../../util/counted.ts';
@@ -19,6 +19,7 @@ export function takenOnTrust(cluster: OwnCluster): AuditFinding[] {
     ...aboutFencing(configuration),
     ...chainsOf(configuration).flatMap((chain) => aboutChain(configuration, chain) ?? []),
     ...aboutServices(configuration),
+    ...aboutKeepalived(configuration),
     ...aboutFiles(cluster),
   ];
   return all
@@ -116,6 +117,25 @@ function aboutServices(configuration: Configuration): Line[] {
   });
 }
 
+/** keepalived often moves nothing but addresses. The files then do not show what answers there. */
+function aboutKeepalived(configuration: Configuration): Line[] {
+  if (managerOf(configuration) !== 'keepalived') return [];
+  const lines: Line[] = [];
+  const [virtualServer] = configuration.keepalived?.virtualServers ?? [];
+  if (virtualServer !== undefined)
+    lines.push({
+      text: 'Each virtual_server reaches its real servers. lab does not check the load balancing.',
+      at: virtualServer.at,
+    });
+  const resources = resourcesOf(configuration);
+  if (resources[0] !== undefined && resources.every((each) => kindOf(each) === 'address'))
+    lines.push({
+      text: `The service at ${idsOf(resources)} runs on every server, and keeps no data that has to move with it.`,
+      at: resources[0].at,
+    });
+  return lines;
+}
+
 function aboutFiles({ configurations }: OwnCluster): Line[] {
   const [{ sources, cib, keepalived }] = configurations;
   const script = sources.find(({ kind, path, lines }) => kind === 'pcs' || (path ?? lines) !== undefined);
@@ -124,7 +144,7 @@ function aboutFiles({ configurations }: OwnCluster): Line[] {
       'The setup scripts ran to their end without an error, and nobody has changed the cluster since.';
     return [{ text, at: firstLineOf(script.file) }];
   }
-  const at = firstLineOf(cib?.source.file ?? sources[0]?.file);
+  const at = firstLineOf(cib?.source.file ?? keepalived?.source.file ?? sources[0]?.file);
   if (configurations.length > 1) return [{ text: 'The servers run with these files.', at }];
   if (cib === undefined && keepalived !== undefined)
     return [{ text: 'The other servers have matching files, with their own priorities.', at }];

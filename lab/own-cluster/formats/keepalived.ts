@@ -38,6 +38,10 @@ export interface Keepalived {
   globals: Option[];
   /** The scripts that keepalived calls, with their paths on the servers. `source` is undefined if a script is not among the files. */
   scripts: (Line & { source: Source | undefined })[];
+  /** The commands of all checks and notify scripts. */
+  commands: Line[];
+  /** The virtual_server blocks. */
+  virtualServers: Section[];
   /** What lab cannot evaluate. */
   unchecked: (Line & { remedy: string })[];
 }
@@ -108,7 +112,20 @@ export function readKeepalived(source: Source, copied: readonly Source[], fstab?
   const checks = sectionsOf(blocks, 'vrrp_script');
   const processes = sectionsOf(blocks, 'vrrp_track_process');
   const globals = sectionsOf(blocks, 'global_defs').flatMap(({ options }) => options);
-  return { source, lines, instances, checks, processes, globals, scripts, unchecked };
+  const commands = [...commandsOf.values()].flat();
+  const virtualServers = sectionsOf(blocks, 'virtual_server');
+  return {
+    source,
+    lines,
+    instances,
+    checks,
+    processes,
+    globals,
+    scripts,
+    commands,
+    virtualServers,
+    unchecked,
+  };
 }
 
 function membersOf(group: Section): string[] {

@@ -1,5 +1,6 @@
 import { expect } from 'chai';
 import { audit } from '../../../lab/own-cluster/audit/audit.ts';
+import { takenOnTrust } from '../../../lab/own-cluster/audit/trust.ts';
 import { holdersOf, settle } from '../../../lab/own-cluster/audit/vrrp/election.ts';
 import { electionOutcomes } from '../../../lab/own-cluster/audit/vrrp/outcomes.ts';
 import type { Router } from '../../../lab/own-cluster/audit/vrrp/routers.ts';
@@ -231,6 +232,29 @@ describe('the audit of keepalived', function () {
       expect(verdicts.map((each) => each.split(': ')[0])).to.deep.equal([`serious no-takeover ${one}:13`]);
     });
 
+  const databaseChecks = {
+    mysqladmin: 'mysqladmin ping',
+    psql: 'echo "select 1" | /opt/pg/bin/psql',
+    'redis-cli': '[ "$(redis-cli ping)" = PONG ]',
+  };
+  for (const [program, command] of Object.entries(databaseChecks))
+    it(`does not vouch for a database that a check asks with ${program}`, async () => {
+      expect(await verdictsOf(withScript(0, command))).to.deep.equal([
+        `warning not-checked web.sh:2: This line uses ${program}, and lab does not check how that database replicates its data.`,
+      ]);
+    });
+
+  it('does not take a message or a file name for a database', async () => {
+    const script = 'echo "mysql is elsewhere"\ntest -e /run/mysql-proxy.pid';
+    expect(await verdictsOf(withScript(0, script))).to.deep.equal([]);
+  });
+
+  it('takes load balancing on trust', async () => {
+    const balancer = block('virtual_server 192.0.2.50 80', block('real_server 192.0.2.61 80', 'weight 1'));
+    const [first] = takenOnTrust(await clusterOf(pair((priority) => conf(front(priority), balancer))));
+    expect(first?.message).to.contain('lab does not check the load balancing');
+  });
+
   it('does not take an old copy or a variant for a server', async () => {
     const serverCount = async (files: Files) => (await clusterOf(files)).configurations.length;
     expect(await serverCount({ 'keepalived.conf': master, 'keepalived-old.conf': backup })).to.equal(1);
@@ -295,6 +319,7 @@ describe('the audit of keepalived', function () {
       });
       expect(findings.map(({ message }) => message)).to.deep.equal([
         'lab cannot build a twin: this cluster has 3 nodes.',
+        'The service at 192.0.2.50 runs on every server, and keeps no data that has to move with it.',
         'The other servers have matching files, with their own priorities.',
       ]);
     });

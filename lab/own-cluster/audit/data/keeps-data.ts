@@ -1,6 +1,6 @@
 import type { Configuration, Resource } from '../../cluster.ts';
-import { isPromotable, kindOf, resourcesOf } from '../../resources.ts';
-import { valueOf } from '../../source.ts';
+import { isPromotable, kindOf, managerOf, resourcesOf } from '../../resources.ts';
+import { valueOf, type Line } from '../../source.ts';
 
 /** Returns true if a resource provides a disk or a file system whose path its parameters do not show. */
 export function isUnknownStorage({ type }: Resource): boolean {
@@ -56,4 +56,25 @@ export function selfReplicating(configuration: Configuration): Resource[] {
   );
   const hasStorage = all.some((each) => kindOf(each) === 'filesystem' || isUnknownStorage(each));
   return all.filter((each) => isPromotable(each) || (!hasStorage && database.test(each.type)));
+}
+
+/** Matches the name of a database's server or client, also at the end of a path. */
+const databaseProgram =
+  /(?<![^\s/`(;|&"'])(?:mysql(?:d|admin)?|mariadb(?:d|-admin)?|psql|postgres(?:ql)?|postmaster|pg_(?:ctl|isready)|redis-(?:cli|server)|mongo(?:d|sh)?)(?=$|[\s`);|&"'])/;
+
+/**
+ * Returns the first line with which keepalived checks or controls a database, if that database must replicate
+ * its own data and is not among the resources. `text` is the name of the program.
+ */
+export function databaseBehindKeepalived(configuration: Configuration): Line | undefined {
+  const { commands = [], processes = [] } = configuration.keepalived ?? {};
+  if (managerOf(configuration) !== 'keepalived') return undefined;
+  if (resourcesOf(configuration).some((each) => keepsData(each) === 'yes')) return undefined;
+  const tracked = processes.flatMap(({ options }) => options.map(({ value, at }) => ({ text: value, at })));
+  const withoutMessages = (command: string): string =>
+    command.replace(/\b(?:echo|printf|logger) [^|;&]*/g, '');
+  return [...commands, ...tracked].flatMap(({ text, at }) => {
+    const [program] = databaseProgram.exec(withoutMessages(text)) ?? [];
+    return program === undefined ? [] : { text: program, at };
+  })[0];
 }
