@@ -1,4 +1,5 @@
 // Recognises keepalived files that belong to different servers of one cluster, whatever they are called.
+import { basename } from 'node:path/posix';
 import { blocksOf, entriesOf, sectionsOf, subjectOf } from './formats/keepalived-blocks.ts';
 import { UnreadableError, linesOf, sourcesOf, valueOf, type Option, type Source } from './source.ts';
 
@@ -40,10 +41,17 @@ function roleOf({ instances }: VrrpFile): string {
   return instances.flatMap(({ options }) => names.map((name) => valueOf(options, name))).join();
 }
 
+/** Returns true if one file is named after the active server, and another after the standby. */
+function areNamedAfterRoles(files: readonly Source[]): boolean {
+  const roles = [/master|primary/i, /backup|slave|secondary|standby/i];
+  const [active, standby] = roles.map((role) => files.findLast(({ file }) => role.test(basename(file))));
+  return active !== undefined && standby !== undefined && active !== standby;
+}
+
 /**
  * Returns the keepalived.conf of each server, or nothing if it is unclear which files those are. They must
- * have addresses in common, and differ in their roles; files with the same role are more likely variants for
- * one server.
+ * have addresses in common, and differ in their roles, by their settings or their names; files with the same
+ * role are more likely variants for one server.
  */
 export function keepalivedServerFiles(sources: readonly Source[]): Source[] {
   const candidates = sourcesOf({ sources }, 'keepalived').filter(
@@ -52,7 +60,7 @@ export function keepalivedServerFiles(sources: readonly Source[]): Source[] {
   if (candidates.length < 2) return [];
   try {
     const files = candidates.map(vrrpFileOf);
-    const rolesDiffer = new Set(files.map(roleOf)).size > 1;
+    const rolesDiffer = new Set(files.map(roleOf)).size > 1 || areNamedAfterRoles(candidates);
     return rolesDiffer && haveCommonAddresses(files) ? firstMasterFirst(files) : [];
   } catch (error) {
     // The audit reports such a file when it reads it.

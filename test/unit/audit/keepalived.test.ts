@@ -255,6 +255,12 @@ describe('the audit of keepalived', function () {
     expect(first?.message).to.contain('lab does not check the load balancing');
   });
 
+  it('takes identical files for two servers if they are named after roles', async () => {
+    const same = conf(front(100, 'state BACKUP', 'nopreempt'));
+    const cluster = await clusterOf({ 'keepalived-master.conf': same, 'keepalived-standby.conf': same });
+    expect(serversOf(cluster).map(({ name }) => name)).to.deep.equal(['master', 'standby']);
+  });
+
   it('does not take an old copy or a variant for a server', async () => {
     const serverCount = async (files: Files) => (await clusterOf(files)).configurations.length;
     expect(await serverCount({ 'keepalived.conf': master, 'keepalived-old.conf': backup })).to.equal(1);
