@@ -27,6 +27,11 @@ export function isFencingOff({ cib }: Configuration): boolean {
   return isOff(propertyOf(cib?.properties ?? [], 'fencing-enabled')?.value);
 }
 
+/** Returns true if fencing is on only by default, and a part that lab has left out may switch it off. */
+export function isFencingUnknown({ cib }: Configuration): boolean {
+  return cib?.isPartial === true && propertyOf(cib.properties, 'fencing-enabled') === undefined;
+}
+
 /** Returns the property priority-fencing-delay; undefined if no resource has a priority, because Pacemaker then never waits. */
 export function priorityDelayOf(configuration: Configuration): Option | undefined {
   const priorities = resourcesOf(configuration).map((each) => metaOf(configuration, each, 'priority'));

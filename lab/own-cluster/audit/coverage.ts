@@ -78,7 +78,7 @@ export const missingParts: Rule = (configuration, { simulations }, cluster) => {
   const gaps: ((Line & { remedy?: string }) | false)[] = [
     manager === undefined && { text: `The cluster resources are unknown: ${managerFiles} is missing`, at },
     manager !== undefined &&
-      resources.length === 0 && { text: 'These files have no resource that serves clients', at },
+      resources.length === 0 && { text: 'No resource that serves clients was found', at },
     manager === 'heartbeat' &&
       wordsOf(haCf, 'node').length === 0 && {
         text: 'ha.cf is missing or names no node, so nodes and fencing are unknown',

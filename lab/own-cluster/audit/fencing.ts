@@ -4,6 +4,7 @@ import {
   devicesThatCanFence,
   fencingLevelsOf,
   isFencingOff,
+  isFencingUnknown,
   isUnreliableFenceAgent,
   priorityDelayOf,
   quorumDeviceOf,
@@ -82,7 +83,9 @@ export const noFencing: Rule = (configuration, { simulations }) => {
   if (device === undefined && cib.source.kind === 'pcs-config' && cib.isPartial) return [];
   if (device === undefined && watchdogPropertyOf(configuration) === undefined)
     return cannotFenceFinding({
-      message: 'Fencing is on, but there is no fence device.',
+      message: isFencingUnknown(configuration)
+        ? 'The part of the configuration that lab could read has no fence device, and does not switch fencing off.'
+        : 'Fencing is on, but there is no fence device.',
       consequence: 'If this is the whole configuration, Pacemaker starts no resource.',
       remedy,
     });

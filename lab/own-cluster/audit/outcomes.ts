@@ -1,6 +1,6 @@
 import type { Configuration, Resource } from '../cluster.ts';
 import { fenceOutcomeOf, isHypervisorAgent, type FenceOutcome } from '../fence-outcome.ts';
-import { isFencingOff, watchdogPropertyOf } from '../fencing.ts';
+import { isFencingOff, isFencingUnknown, watchdogPropertyOf } from '../fencing.ts';
 import { clusterMembersOf } from '../nodes.ts';
 import { managerOf, monitorsOf, outermostOf, resourceLinesOf, resourcesOf } from '../resources.ts';
 import { counted } from '../../util/counted.ts';
@@ -40,8 +40,10 @@ export function failureOutcomes(
   // Without a device the real cluster does not start, but the simulation does, because it gets a dummy.
   const hasDevice =
     resourcesOf(configuration, 'fence').length > 0 || watchdogPropertyOf(configuration) !== undefined;
-  if (manager === 'pacemaker' && !hasDevice && !isFencingOff(configuration))
-    return [['any', 'unknown, because fencing is on and lab has found no fence device']];
+  if (manager === 'pacemaker' && !hasDevice && !isFencingOff(configuration)) {
+    const fencing = isFencingUnknown(configuration) ? 'may be on' : 'is on';
+    return [['any', `unknown, because fencing ${fencing} and lab has found no fence device`]];
+  }
   const rows =
     simulations === undefined
       ? heartbeatRows(configuration, findings)

@@ -150,6 +150,13 @@ describe('the audit of setup scripts', function () {
     expect(await notesOf(setUp(twoLinks), 'one-link')).to.deep.equal([]);
   });
 
+  it('does not say that fencing is on if a command that it leaves out may switch it off', async () => {
+    const [unsure] = await notesOf(script(...service, `ready && ${off}`), 'no-fencing');
+    expect(unsure?.message).to.contain('The part of the configuration that lab could read');
+    const [sure] = await notesOf(script(...service), 'no-fencing');
+    expect(sure?.message).to.contain('Fencing is on');
+  });
+
   it('names the function that it leaves out', async () => {
     const [note] = await notesOf(before(off, `go_live() {\n  ${on}\n}`), 'not-read');
     expect(note).to.include({
