@@ -163,6 +163,17 @@ export function movingWith(configuration: Configuration, resource: Resource): Re
   return together.get(resource) ?? [resource];
 }
 
+/** Returns the resources that this one must run beside, directly or through others. This includes clones. */
+export function leadersOf(configuration: Configuration, resource: Resource): Resource[] {
+  const colocations = (configuration.cib?.constraints ?? []).filter(({ kind }) => kind === 'colocation');
+  const found = new Set([resource]);
+  for (const each of found) {
+    const own = colocations.filter(({ follower }) => membersOf(configuration, follower).includes(each));
+    for (const leader of own.flatMap((one) => membersOf(configuration, one.leader))) found.add(leader);
+  }
+  return [...found].filter((each) => each !== resource);
+}
+
 /** Returns the exports of /etc/exports and of the agent exportfs. */
 export function exportsOf(configuration: Configuration): Export[] {
   const agentExports = resourcesOf(configuration, 'export').flatMap(({ params, at }) => {

@@ -106,6 +106,23 @@ describe("the path of a service's data", function () {
     ]);
   });
 
+  it('leads from a cloned mount to the DRBD resource that the clone is tied to', async () => {
+    const files = grove(
+      'primitive disk ocf:linbit:drbd params drbd_resource=pool',
+      'ms disks disk meta master-max=2 notify=true',
+      'primitive vg LVM-activate params vgname=pool vg_access_mode=lvmlockd activation_mode=shared',
+      'primitive fs Filesystem params device=/dev/pool/files directory=/srv/shop fstype=gfs2',
+      'clone vgs vg',
+      'clone mounts fs',
+      'colocation vgs-on-disks inf: vgs disks:Master',
+      'colocation mounts-on-vgs inf: mounts vgs',
+      ...ipmi,
+    );
+    expect(await rowsOf(files)).to.deep.equal([
+      '/srv/shop > /dev/pool/files > the volume group pool > DRBD pool (assumed)',
+    ]);
+  });
+
   it('promises no takeover if it is broken', async () => {
     expect((await auditOf(withVolumeGroup('/dev/shop-data/files'))).consequences).to.deep.equal([
       ['any', 'unknown, because not everything starts; see wrong-device'],

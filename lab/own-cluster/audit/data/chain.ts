@@ -5,7 +5,9 @@ import {
   exportsOf,
   isBelow,
   isInNoClone,
+  isInPlainClone,
   kindOf,
+  leadersOf,
   minorOf,
   movingWith,
   resourcesOf,
@@ -155,7 +157,9 @@ function endOf(configuration: Configuration, user: Resource, device: string): En
   const companions = movingWith(configuration, user);
   const unnamed = unnamedStorageOf(configuration);
   const unused = unnamed.filter((each) => companions.includes(each));
-  const unusedDisks = unused.filter((each) => kindOf(each) === 'drbd');
+  // A clone moves with nothing, but it may be tied to a DRBD resource with two primaries.
+  const neighbours = isInPlainClone(user) ? leadersOf(configuration, user) : companions;
+  const unusedDisks = unnamed.filter((each) => kindOf(each) === 'drbd' && neighbours.includes(each));
   if (isDrbdDevice(device)) return endOfDrbdDevice(configuration, device, companions);
   if (/^(?:-[LU]|(?:PART)?(?:LABEL|UUID)=|\/dev\/disk\/by-(?:label|uuid)\/)/.test(device))
     return { kind: 'hidden-disks', name: device, disks: unusedDisks };
