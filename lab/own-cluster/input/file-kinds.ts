@@ -96,14 +96,16 @@ export function kindOf(file: string, text: string): Kind | undefined {
 /** Describes a file that is not cluster configuration, e.g. 'a log'; empty if its type is unknown. */
 export function describeOtherFile(file: string, text: string | undefined): string {
   if (/^\s*\[\[promoter\]\]/m.test(text ?? '')) return reactorDescription;
-  if (/log(?:s|file)?(?![a-z])|^log|messages|journal|ha-debug/i.test(basename(file))) return 'a log';
+  const isNamedLikeLog = /log(?:s|file)?(?![a-z])|^log|messages|journal|ha-debug/i.test(basename(file));
+  if (isNamedLikeLog && !/\.(?:conf|cfg|cnf|ya?ml|j2|(?:ba)?sh|py|service)$/.test(file)) return 'a log';
   if (/authkey|\.(?:key|pem)$/.test(file)) return 'a secret';
   if (text === undefined) return '';
   if (text.includes('\0')) return 'a binary file';
   if (/^apiVersion:/m.test(text) && /^kind:/m.test(text)) return 'a Kubernetes manifest';
   const clusterCommand =
     /^[\s$#>]*(?:\[.*\][#$] )?(?:sudo )?(?:pcs (?:resource|stonith|constraint|property)|crm configure|drbdadm) /m;
-  return clusterCommand.test(text) ? 'notes with commands, which were not checked' : '';
+  if (!clusterCommand.test(text)) return '';
+  return `${text.startsWith('#!') ? 'a script' : 'notes'} with commands, which were not checked`;
 }
 
 /** The description that `describeOtherFile` returns for a configuration file of drbd-reactor. */

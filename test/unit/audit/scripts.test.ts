@@ -165,6 +165,15 @@ describe('the audit of setup scripts', function () {
     });
   });
 
+  it('does not call the settings of a logger a log, or a script notes', async () => {
+    const others = { 'rsyslog.conf': '*.* @loghost\n', 'disk.sh': '#!/bin/sh\ndrbdadm up shop\n' };
+    const notes = await notesOf({ ...grove(...ipmi, address), ...others }, 'not-read');
+    expect(notes.map(({ message }) => message)).to.deep.equal([
+      'lab did not use disk.sh: a script with commands, which were not checked.',
+      'lab did not use rsyslog.conf: not recognised as cluster configuration.',
+    ]);
+  });
+
   it('lists every file that it does not use, with the reason', async () => {
     const many = Object.fromEntries(Array.from({ length: 9 }, (_, n) => [`plan${n}.txt`, 'two racks']));
     const notes = await notesOf(
