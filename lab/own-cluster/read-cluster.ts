@@ -10,7 +10,7 @@ import {
 import type { OwnCluster, Configuration } from './cluster.ts';
 import { oldNameByNewName } from './formats/cib-pairs.ts';
 import { readCib } from './formats/cib.ts';
-import { readCorosync } from './formats/corosync.ts';
+import { readCorosync, sectionsOf } from './formats/corosync.ts';
 import { plainCrmsh } from './formats/crmsh.ts';
 import { joinDrbdFiles } from './formats/drbd-includes.ts';
 import { readDrbd, type Drbd } from './formats/drbd.ts';
@@ -192,6 +192,17 @@ async function readConfiguration(
     readOrReport(() => pacemaker && readCib([pacemaker, ...later], tools, report)),
     readDrbdFiles(),
   ]);
+  // pcs always writes a nodelist, so a file without one is not the result of `pcs cluster setup`.
+  if (cib?.impliedCorosync !== undefined && sectionsOf(plain.corosync, 'nodelist').length === 0) {
+    for (const source of all('corosync')) {
+      unused.add(source);
+      report.unchecked.push({
+        text: "'pcs cluster setup' writes another corosync.conf, so lab reads that command instead of this file",
+        at: firstLineOf(source.file),
+      });
+    }
+    plain.corosync = undefined;
+  }
   const configuration = { folder, sources: given.filter((each) => !unused.has(each)), ...plain, cib, drbd };
   if (cib !== undefined && isOlderThan(configuration, 'Pacemaker', '3.0.2')) {
     for (const { name, at } of cib.properties)

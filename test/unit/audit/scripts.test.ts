@@ -124,6 +124,15 @@ const cases: Record<string, [Files, ...string[]]> = {
     'placeholder setup.sh:3',
   ],
   'pcs cluster setup with two nodes': [setUp('grove --start ash yew'), 'fence-race setup.sh:2'],
+  'pcs cluster setup and the corosync.conf that it replaces': [
+    {
+      ...setUp('grove --start ash yew'),
+      'corosync.conf':
+        'totem {\nversion: 2\n}\nquorum {\nprovider: corosync_votequorum\nexpected_votes: 5\n}\n',
+    },
+    'not-checked corosync.conf:1',
+    'fence-race setup.sh:2',
+  ],
   'pcs cluster setup of pcs 0.9': [setUp('--name grove ash,ash-b yew,yew-b'), 'fence-race setup.sh:2'],
   'pcs cluster setup with three nodes': [
     setUp('grove ash yew oak', 'pcs stonith create off-oak fence_xvm pcmk_host_list=oak'),
