@@ -85,6 +85,10 @@ export function isUnreliableFenceAgent(type: string): boolean {
   );
 }
 
+export function isStopped(configuration: Configuration, device: Resource): boolean {
+  return metaOf(configuration, device, 'target-role')?.value.toLowerCase() === 'stopped';
+}
+
 /** Returns the ids of the devices in each fencing level of a node, in the order in which Pacemaker tries the levels. */
 export function fencingLevelsOf({ cib }: Configuration, node: string): string[][] {
   const isNode = (name: string) => name.toLowerCase() === node.toLowerCase();
@@ -147,7 +151,7 @@ export function devicesMeantFor(
     return (
       isListed &&
       (!isUnreliableFenceAgent(type) || counts(device)) &&
-      metaOf(configuration, device, 'target-role')?.value.toLowerCase() !== 'stopped' &&
+      !isStopped(configuration, device) &&
       !others.every(isBanned)
     );
   });

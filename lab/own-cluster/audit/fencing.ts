@@ -5,6 +5,7 @@ import {
   fencingLevelsOf,
   isFencingOff,
   isFencingUnknown,
+  isStopped,
   isUnreliableFenceAgent,
   priorityDelayOf,
   quorumDeviceOf,
@@ -45,6 +46,13 @@ export function unfenceable(configuration: Configuration): string[] {
   );
 }
 
+/** Says why the configured devices may not count. */
+function ignoredDevicesText(configuration: Configuration): string {
+  const stopped = resourcesOf(configuration, 'fence').filter((each) => isStopped(configuration, each));
+  if (stopped.length === 0) return 'ssh, kdump and test agents do not count';
+  return `target-role=Stopped disables ${stopped.map(({ id }) => id).join(', ')}`;
+}
+
 export const noFencing: Rule = (configuration, { simulations }) => {
   const { cib, haCf } = configuration;
   const { severity, consequence } = splitBrainOf(configuration);
@@ -57,7 +65,7 @@ export const noFencing: Rule = (configuration, { simulations }) => {
       ? splitBrainFinding(data.at, `keepalived moves ${data.id} without fencing.`, usePacemaker)
       : [];
   const unfenceableNodes = unfenceable(configuration);
-  const noDeviceMessage = `No device can fence ${unfenceableNodes.join(' and ')} (ssh, kdump and test agents do not count).`;
+  const noDeviceMessage = `No device can fence ${unfenceableNodes.join(' and ')} (${ignoredDevicesText(configuration)}).`;
   const realDeviceRemedy =
     'Give each server a fence device that works even if the server hangs, such as IPMI, and configure it with the exact node name.';
   if (cib === undefined) {

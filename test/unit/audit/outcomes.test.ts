@@ -151,4 +151,11 @@ describe('what the audit says about failures', function () {
     ]);
     expect(await textOf(fencedBy('fence_kdump'))).to.not.include('Taken on trust');
   });
+
+  it('says that a fence device is stopped', async () => {
+    const findings = await findingsOf(fencedBy('fence_xvm meta target-role=Stopped'));
+    expect(findings.find(({ id }) => id === 'no-fencing')?.message).to.equal(
+      'No device can fence ash and yew (target-role=Stopped disables off).',
+    );
+  });
 });
