@@ -69,7 +69,7 @@ function rowsOf(differences: readonly Difference[]): InspectionView['rows'] {
   return Object.entries(labels).flatMap(([topic, [added, missing]]) => {
     const ofTopic = differences.filter((each) => each.topic === topic);
     return [...groupBy(ofTopic, ({ machine, change }) => `${machine} ${change}`).values()].flatMap((same) => {
-      const { machine = 'cluster', change } = same[0] ?? {};
+      const { machine = 'cluster', change } = same[0];
       const lines = same.map(({ line }) => line);
       const texts = listedTopics.includes(topic as Topic) ? [listed(lines, maxListed)] : lines;
       return texts.map((text) => ({ machine, what: change === 'added' ? added : missing, text }));
