@@ -700,7 +700,11 @@ describe('the plan of a twin', () => {
     [{ 'ha.cf': 'node a b' }, /no file defines the cluster's resources.*only these files: ha.cf/],
     [edited(nfs, 'ha.cf', 'south', 'south west'), /has 3 nodes/],
     [edited(nfs, 'ha.cf', '192.0.2.12', '<peer>'), /ha.cf:5.*placeholder/],
-    [edited(nfs, 'haresources', 'drbd1', 'drbd2'), /do not define \/dev\/drbd2/],
+    [edited(nfs, 'haresources', 'drbd1', 'drbd2'), /\/dev\/drbd2, but the cluster promotes/],
+    [
+      edited(nfs, 'haresources', /drbddisk::home(.*)drbd1/, 'drbddisk::other$1drbd2'),
+      /do not define \/dev\/drbd2/,
+    ],
     [edited(nfs, 'haresources', 'drbd1', 'sdb'), /do not show that \/dev\/sdb is on DRBD/],
     [edited(nfs, 'haresources', '/srv/home', '/srv/a;b'), /unusual characters/],
     [edited(nfs, 'haresources', / IPaddr.*/, ''), /service address is missing/],
