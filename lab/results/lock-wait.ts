@@ -116,10 +116,7 @@ function phasesOf(
     });
     fromMs = toMs;
   };
-  const graceTime = settings['nfs.graceTime'];
-  const graceSeconds = typeof graceTime === 'number' ? graceTime : defaultGraceSeconds;
-  const grace =
-    graceTime === undefined ? `grace-time=${graceSeconds} of nfsd` : `nfs.graceTime=${graceSeconds}`;
+  const { seconds: graceSeconds, setting: grace } = gracePeriodOf(settings);
 
   const overlapping = downtimes.filter((each) => each.toMs > startMs && each.fromMs < endMs);
   for (const [i, { fromMs: downMs, toMs, governedBy, restarted, reconnectedMs }] of overlapping.entries()) {
@@ -135,10 +132,13 @@ function phasesOf(
     if (restarted || (sawGrace && nextMs - toMs > nextAttemptMs)) {
       const graceEndMs = Math.min(toMs + graceSeconds * 1000, graceRuledOutMs(toMs, record));
       const cause = again && governedBy !== undefined ? `${governedBy}, ${grace}` : grace;
+      const isStoppedAgain = nextMs < endMs;
+      const isCutShort = isStoppedAgain && nextMs < graceEndMs;
+      const observedEnd = isStoppedAgain ? 'the service stopped again' : lastEvidence;
       add(
-        again ? 'lock-grace-again' : nextMs < Math.min(graceEndMs, endMs) ? 'lock-grace-cut' : 'lock-grace',
+        gracePhaseName(again, isCutShort),
         Math.min(graceEndMs, nextMs),
-        graceEndMs < nextMs ? calculated : nextMs < endMs ? 'the service stopped again' : lastEvidence,
+        graceEndMs < nextMs ? calculated : observedEnd,
         cause,
       );
     }
@@ -147,6 +147,20 @@ function phasesOf(
   }
   if (!open && endMs - fromMs <= nextAttemptMs) add('lock-retry', endMs, lastEvidence);
   return phases;
+}
+
+function gracePeriodOf(settings: RunRecord['settings']): { seconds: number; setting: string } {
+  const graceTime = settings['nfs.graceTime'];
+  const seconds = typeof graceTime === 'number' ? graceTime : defaultGraceSeconds;
+  return {
+    seconds,
+    setting: graceTime === undefined ? `grace-time=${seconds} of nfsd` : `nfs.graceTime=${seconds}`,
+  };
+}
+
+function gracePhaseName(isRepeated: boolean, isCutShort: boolean): PhaseName {
+  if (isRepeated) return 'lock-grace-again';
+  return isCutShort ? 'lock-grace-cut' : 'lock-grace';
 }
 
 /**

@@ -34,6 +34,8 @@ export interface ProgramEnd {
   output: string;
 }
 
+const defaultGraceMs = 5000;
+
 /**
  * Runs a program on this host and waits until it exits. A non-zero exit status is returned, not thrown.
  * @throws HostError when it cannot be started; InterruptedError when the signal fires
@@ -43,19 +45,10 @@ export async function runProgram(
   args: readonly string[],
   options: ProgramOptions,
 ): Promise<ProgramEnd> {
-  const { timeoutMs, cwd, env, input, signal, endWith, graceMs = 5000, detaches = false, onLine } = options;
+  const { timeoutMs, cwd, signal, endWith, graceMs = defaultGraceMs, onLine } = options;
   if (isAborted(signal)) throw new InterruptedError();
   const [file, ...words] = [...(endWith === undefined ? [] : diesWithParent(endWith)), program];
-  const running = execa(file, [...words, ...args], {
-    all: true,
-    reject: false,
-    killSignal: `SIG${endWith ?? 'TERM'}`,
-    forceKillAfterDelay: graceMs,
-    cleanup: !detaches,
-    ...(input === undefined ? { stdin: 'ignore' } : { input }),
-    ...(cwd === undefined ? {} : { cwd }),
-    ...(env === undefined ? {} : { env }),
-  });
+  const running = start(file, [...words, ...args], options);
   let closeStreams: NodeJS.Timeout | undefined;
   const stop = (): void => {
     if (closeStreams !== undefined) return;
@@ -89,22 +82,36 @@ export async function runProgram(
   const { exitCode: status, stdout, stderr, all: output } = result;
   const timedOut = closeStreams !== undefined;
   // If the program is started through setpriv(1), a missing program shows as status 127 and an error from setpriv, not as ENOENT.
-  const isMissing = result.code === 'ENOENT' && (cwd === undefined || existsSync(cwd));
-  const installHint = 'lab doctor shows how to install it';
-  if (isMissing) throw new HostError(`${file} is not installed`, installHint);
-  if (endWith !== undefined && status === 127 && /^setpriv: /.test(output))
-    throw new HostError(`${program} is not installed`, installHint);
+  if (endWith !== undefined && status === 127 && /^setpriv: /.test(output)) throw notInstalled(program);
+  if (result.code === 'ENOENT' && (cwd === undefined || existsSync(cwd))) throw notInstalled(file);
   if (status === undefined && !timedOut && !result.isTerminated)
     throw new HostError(
       `cannot run ${program}: ${result.originalMessage ?? 'no reason given'}`,
       'lab doctor',
     );
-  const how = timedOut
-    ? `did not end within ${timeoutMs / 1000} s`
-    : status === undefined
-      ? `was ended by ${result.signal ?? 'a signal'}`
-      : `ended with status ${status}`;
+  const how = timedOut ? `did not end within ${timeoutMs / 1000} s` : endInWords(status, result.signal);
   return { succeeded: status === 0 && !timedOut, status, timedOut, how, stdout, stderr, output };
+}
+
+function start(file: string, args: readonly string[], options: ProgramOptions) {
+  const { cwd, env, input, endWith = 'TERM', graceMs = defaultGraceMs, detaches = false } = options;
+  return execa(file, args, {
+    all: true,
+    reject: false,
+    killSignal: `SIG${endWith}`,
+    forceKillAfterDelay: graceMs,
+    cleanup: !detaches,
+    ...(input === undefined ? { stdin: 'ignore' } : { input }),
+    ...(cwd === undefined ? {} : { cwd }),
+    ...(env === undefined ? {} : { env }),
+  });
+}
+
+const notInstalled = (program: string): HostError =>
+  new HostError(`${program} is not installed`, 'lab doctor shows how to install it');
+
+function endInWords(status: number | undefined, signal = 'a signal'): string {
+  return status === undefined ? `was ended by ${signal}` : `ended with status ${status}`;
 }
 
 /** Stops the children of a process. On Windows and macOS, `vagrant` is only a launcher, and its Ruby child would keep running. */

@@ -145,26 +145,36 @@ function longestPhaseClause({ divided, seconds }: Outage): string {
 export function limitSentence(record: RunRecord): string {
   const main = mainOutage(record);
   const budget = main === undefined ? worstOf(record.windows)?.budget : budgetOf(main, record);
-  const hasBudgetCheck = record.checks.some(({ name }) => name === 'stall-within-budget');
-  const hasStallCheck = record.checks.some(({ name }) => stallChecks.includes(name));
   if (record.windows.length === 0 || (main === undefined && budget === undefined)) return '';
   const maxStall = maxStallIn(record);
-  if (maxStall !== undefined && hasStallCheck && (budget || !hasBudgetCheck || maxStall < toleratedSeconds))
-    return `The limit for a stall is ${shortSeconds(maxStall)} (--max-stall)${hasBudgetCheck ? '' : ', not counting time when no server could safely run the service'}.`;
-  if (!hasBudgetCheck && record.verdict === 'fail') return '';
-  if (!hasBudgetCheck)
-    return `This scenario has no limit for a stall${hasStallCheck ? '; --max-stall sets one' : '; to set one, add the check stallWithinBudget'}.`;
+  if (!hasCheck(record, 'stall-within-budget')) return limitWithoutBudget(record, maxStall);
+  if (maxStall !== undefined && (budget !== undefined || maxStall < toleratedSeconds))
+    return `The limit for a stall is ${shortSeconds(maxStall)} (--max-stall).`;
   if (budget === undefined)
     return `The scenario expected no stall at that point of the run, so the limit is ${toleratedSeconds} s.`;
   const source =
     budget.terms[0]?.name === 'no takeover'
       ? 'because the scenario expects no takeover'
       : 'calculated from the settings and the scenario';
-  const which =
-    main === undefined || outagesOf(record).length < 2
-      ? 'this stall'
-      : `the ${shortSeconds(secondsUntilRepair(record, main) ?? main.seconds)} stall`;
-  return `The limit for ${which} is ${shortSeconds(budget.seconds)}, ${source}.`;
+  return `The limit for ${nameOfMainStall(record)} is ${shortSeconds(budget.seconds)}, ${source}.`;
+}
+
+const hasCheck = ({ checks }: RunRecord, name: string): boolean => checks.some((each) => each.name === name);
+
+function limitWithoutBudget(record: RunRecord, maxStall: number | undefined): string {
+  const canHaveLimit = hasCheck(record, 'stall-when-owed');
+  if (canHaveLimit && maxStall !== undefined)
+    return `The limit for a stall is ${shortSeconds(maxStall)} (--max-stall), not counting time when no server could safely run the service.`;
+  if (record.verdict === 'fail') return '';
+  return canHaveLimit
+    ? 'This scenario has no limit for a stall; --max-stall sets one.'
+    : 'This scenario has no limit for a stall; to set one, add the check stallWithinBudget.';
+}
+
+function nameOfMainStall(record: RunRecord): string {
+  const main = mainOutage(record);
+  if (main === undefined || outagesOf(record).length < 2) return 'this stall';
+  return `the ${shortSeconds(secondsUntilRepair(record, main) ?? main.seconds)} stall`;
 }
 
 /** Returns the stall of a client as a cell of a table. */

@@ -18,7 +18,7 @@ import {
   type Screen,
   type Style,
 } from '../shared/terminal-text.ts';
-import { changesOf } from './changes.ts';
+import { changesOf, type Change } from './changes.ts';
 import { commandToTry } from './command-to-try.ts';
 import { differenceLines, inspectionViewsOf } from './differences.ts';
 import { headingOf, isFromSteps } from './heading.ts';
@@ -154,31 +154,48 @@ const maxBarWidth = 20;
 
 /** The setting that shortens the longest stall most, and how long file locks were unavailable. */
 function adviceLines(record: RunRecord, width: number, hasStory: boolean): string[] {
-  const { name, stallSeconds = null, phases = [] } = worstOf(record.windows) ?? {};
-  // Give no advice on the stall if data was lost, because it would distract from the loss.
-  const changes = hasLoss(record.clients) ? [] : changesOf(record);
-  // Small savings would distract. If a story is shown, hide those under 25 %. If the stall exceeded its limit, hide those under 10 %.
-  const minSavingSeconds = (stallSeconds ?? 0) * (hasStory ? 0.25 : failedStallCheck(record) ? 0.1 : 0);
-  // Some advice cannot be tried with --set. Show it only if its phase took over 60 % of the stall; otherwise show the best --set option.
-  const mainPhase = phaseParts({ phases, stallSeconds }).find(({ share }) => share > 0.6);
-  const change =
-    changes.find(({ option, phase }) => option === null && phase === mainPhase?.label) ??
-    changes.find(
-      ({ window, savesSeconds, option }) =>
-        option !== null && window === name && (savesSeconds ?? 0) >= minSavingSeconds,
-    );
-  const advice = change?.option
-    ? `${change.option} saves about ${aboutSeconds(change.savesSeconds ?? 0)}`
-    : change?.change;
-  const tryIt =
-    change?.option && isFromSteps(record) ? commandToTry(record, change.change.split(' ')) : undefined;
+  const change = bestChange(record, hasStory);
   return [
     ...wrap(splitBrainAdvice(record), width),
-    ...(advice === undefined ? [] : hanging('To shorten it: ', advice, width)),
-    ...(change?.lines ?? []).flatMap((line) => hanging('  ', line, width)),
-    ...(tryIt ? [`Try it: ${printable(tryIt)}`] : []),
+    ...(change === undefined ? [] : changeLines(change, record, width)),
     ...(hasStory ? [] : wrap(lockWaitSentence(record), width)),
   ].filter((line) => line !== '');
+}
+
+function bestChange(record: RunRecord, hasStory: boolean): Change | undefined {
+  // Give no advice on the stall if data was lost, because it would distract from the loss.
+  if (hasLoss(record.clients)) return undefined;
+  const { name, stallSeconds = null, phases = [] } = worstOf(record.windows) ?? {};
+  const changes = changesOf(record);
+  // Some advice cannot be tried with --set. It comes first only if its phase took most of the stall.
+  const mainPhase = phaseParts({ phases, stallSeconds }).find(({ share }) => share > 0.6);
+  const forMainPhase = changes.find(({ option, phase }) => option === null && phase === mainPhase?.label);
+  if (forMainPhase !== undefined) return forMainPhase;
+  const minSavingSeconds = (stallSeconds ?? 0) * smallestShareToSave(record, hasStory);
+  return changes.find(
+    ({ window, savesSeconds, option }) =>
+      option !== null && window === name && (savesSeconds ?? 0) >= minSavingSeconds,
+  );
+}
+
+/** A small saving would distract from a story, or from a stall that exceeded its limit. */
+function smallestShareToSave(record: RunRecord, hasStory: boolean): number {
+  if (hasStory) return 0.25;
+  return failedStallCheck(record) ? 0.1 : 0;
+}
+
+function changeLines(
+  { option, change, savesSeconds, lines = [] }: Change,
+  record: RunRecord,
+  width: number,
+): string[] {
+  const advice = option ? `${option} saves about ${aboutSeconds(savesSeconds ?? 0)}` : change;
+  const tryIt = option && isFromSteps(record) ? commandToTry(record, change.split(' ')) : undefined;
+  return [
+    ...hanging('To shorten it: ', advice, width),
+    ...lines.flatMap((line) => hanging('  ', line, width)),
+    ...(tryIt === undefined ? [] : [`Try it: ${printable(tryIt)}`]),
+  ];
 }
 
 /** The phases of the longest stall, with bars. Rounds end times rather than durations, so that the figures add up. */

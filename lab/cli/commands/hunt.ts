@@ -84,129 +84,217 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .addOption(outOption)
     .action(async (stackArg, _options, command) => {
       const options = command.optsWithGlobals();
-      const results = resolve(context.cwd, options.out);
-      if (options.merge !== undefined) {
-        const hunt = mergeShards(
-          await Promise.all(options.merge.map((each) => readHunt(resolve(context.cwd, each)))),
-        );
-        await finish(context, options, await newHuntFolder(results, hunt), hunt);
-        return;
-      }
-      if (options.time === 'real' || (options.provider ?? 'qemu') !== 'qemu')
-        throw new UsageError(
-          'a hunt needs provider qemu and virtual time, so that its findings are reproducible',
-          'leave out --provider and --time, and unset LAB_PROVIDER and LAB_TIME',
-        );
-      if (process.platform !== 'linux' || process.arch !== 'x64')
-        throw new HostError(
-          'a hunt needs virtual time, which needs Linux on x86-64',
-          "on this host, 'lab nightly' runs the built-in scenarios",
-        );
-      const limit = {
-        ...(options.tries !== undefined && { tries: countOf('--tries', options.tries, 1, 100_000) }),
-        ...(options.for !== undefined && { seconds: durationSeconds(options.for, '--for') }),
-      };
-      const resumedFolder =
-        options.resume === true
-          ? await latestHuntFolder(results)
-          : options.resume && resolve(context.cwd, options.resume);
-      const stored = resumedFolder === undefined ? undefined : await readHunt(resumedFolder);
-      const asked = {
-        stack: oneStack(stackArg, options.stack) ?? stored?.stack ?? context.env['LAB_STACK'],
-        set: options.set ?? stored?.set ?? [],
-        maxStall: options.maxStall ?? stored?.maxStall,
-        name: options.name ?? stored?.name,
-      };
-      const requestLab = (set: string[], name = asked.name) => {
-        const labOptions = {
-          ...options,
-          provider: 'qemu',
-          time: 'virtual' as const,
-          maxStall: asked.maxStall,
-          ...(name !== undefined && { name }),
-        };
-        return labRequest(context, labOptions, { stack: asked.stack, set });
-      };
-      const { spec, inherited: settingsOfRunningLab } = await requestLab(asked.set);
-      const maxJobs = stored?.lag ?? limit.tries ?? Infinity; // More parallel tries would change the choices of a resumed hunt.
-      const jobs = await jobsOf(context, options, spec, maxJobs);
-      const hunt: Hunt = {
-        schema: 1,
-        seed: randomInt(2 ** 32),
-        actions: chosenActions(spec, undefined),
-        lag: Math.max(minimumLag, jobs),
-        shard: { index: 1, of: 1 },
-        limit: { seconds: 3600 },
-        seconds: 0,
-        isComplete: false,
-        tries: [],
-        findings: [],
-        runs: {},
-        ...stored,
-        stack: spec.ownStack?.file ?? spec.stack.name,
-        name: spec.name,
-        set: [...asked.set, ...settingsOfRunningLab],
-        cluster: clusterHash(spec),
-        maxStall: asked.maxStall,
-        ...(options.seed !== undefined && { seed: countOf('--seed', options.seed, 0) }),
-        ...(options.faults !== undefined && { actions: chosenActions(spec, options.faults) }),
-        ...(options.shard !== undefined && { shard: parseShard(options.shard) }),
-        ...(options.random && { isRandom: true }),
-        ...(Object.keys(limit).length > 0 && { limit }),
-      };
-      if (stored !== undefined) ensureSameHunt(stored, hunt);
-      const remedySpec = async (set: string[]): Promise<LabSpec> => {
-        const nameOf = (each: string): string => each.replace(/=.*/, '');
-        const others = hunt.set.filter((each) => !set.map(nameOf).includes(nameOf(each)));
-        return (await requestLab([...others, ...set], `${spec.name.slice(0, 23)}-remedy`)).spec;
-      };
-      const { remedy } = options;
-      // Check the settings of --remedy before the search begins.
-      if (Array.isArray(remedy)) await remedySpec(remedy);
-      if (options.quiet !== true)
-        printNote(
-          context,
-          `hunting on ${spec.stack.name} with seed ${hunt.seed}, in virtual time so that findings are reproducible`,
-        );
-      const progress = progressOf(context, options);
-      await prepareHost(context, spec, progress);
-      // The hunt begins with the scenarios in which the audit expects harm.
-      if (stored === undefined) hunt.suspects = scenariosExpectedToFail(await auditStack(spec, context));
-      const folder = resumedFolder ?? (await newHuntFolder(results, hunt));
-      await using _lock = await holdLock(join(folder, 'lock'), 'hunting', { what: folder });
-      await saveHunt(folder, hunt);
-      const isTemporary = !(await isRunning(spec)); // If the hunt starts the cluster, it also stops it.
-      const view = progressOfRuns(context, options, { runs: Infinity, jobs }, progress);
-      const remedyFor = async (harms: Violation[], runner: Runner): ReturnType<HuntContext['remedyFor']> => {
-        const set = remedy === false ? [] : (remedy ?? remediesFor(spec.stack, spec.settings, harms));
-        return set.length === 0
-          ? undefined
-          : { spec: await remedySpec(set), runner, setting: set.join(' and ') };
-      };
-      const place = { home: spec.home, inWorkers: true };
-      try {
-        // Keep the snapshot of the cluster for later commands, but not the snapshots that are made to test remedies.
-        await withRunner(context, { ...place, keepsClusters: true }, (runner) =>
-          withRunner(context, { ...place, keepsClusters: false }, (remedyRunner) =>
-            runHunt(hunt, {
-              folder,
-              jobs,
-              shrinks: options.shrink,
-              cluster: { spec: { ...spec, isTemporary }, runner },
-              remedyFor: (harms) => remedyFor(harms, remedyRunner),
-              progress: view,
-              signal: context.signal,
-            }).finally(() => {
-              view.end();
-              progress.end();
-              return finish(context, options, folder, hunt);
-            }),
-          ),
-        );
-      } finally {
-        if (isTemporary) await down(spec, { purge: false });
-      }
+      if (options.merge === undefined) await search(context, options, stackArg);
+      else await merge(context, options, options.merge);
     });
+}
+
+type HuntOptions = GlobalOptions & {
+  out: string;
+  stack?: string;
+  set?: string[];
+  for?: string;
+  tries?: string;
+  faults?: string;
+  seed?: string;
+  random?: true;
+  shrink: boolean;
+  remedy?: string[] | false;
+  shard?: string;
+  resume?: string | true;
+  jobs?: number;
+  maxStall?: string;
+};
+
+async function merge(context: CliContext, options: HuntOptions, folders: readonly string[]): Promise<void> {
+  const shards = await Promise.all(folders.map((each) => readHunt(resolve(context.cwd, each))));
+  const hunt = mergeShards(shards);
+  await finish(context, options, await newHuntFolder(resolve(context.cwd, options.out), hunt), hunt);
+}
+
+async function search(
+  context: CliContext,
+  options: HuntOptions,
+  stackArg: string | undefined,
+): Promise<void> {
+  ensureVirtualTime(options);
+  const plan = await planHunt(context, options, stackArg);
+  const { hunt, spec, resumedFolder } = plan;
+  // Check the settings of --remedy before the search begins.
+  if (Array.isArray(options.remedy)) await plan.remedySpec(options.remedy);
+  if (options.quiet !== true)
+    printNote(
+      context,
+      `hunting on ${spec.stack.name} with seed ${hunt.seed}, in virtual time so that findings are reproducible`,
+    );
+  const progress = progressOf(context, options);
+  await prepareHost(context, spec, progress);
+  // The hunt begins with the scenarios in which the audit expects harm.
+  if (resumedFolder === undefined) hunt.suspects = scenariosExpectedToFail(await auditStack(spec, context));
+  const folder = resumedFolder ?? (await newHuntFolder(resolve(context.cwd, options.out), hunt));
+  await using _lock = await holdLock(join(folder, 'lock'), 'hunting', { what: folder });
+  await saveHunt(folder, hunt);
+  const isTemporary = !(await isRunning(spec)); // If the hunt starts the cluster, it also stops it.
+  try {
+    await runTries(context, options, { ...plan, folder, isTemporary }, progress);
+  } finally {
+    if (isTemporary) await down(spec, { purge: false });
+  }
+}
+
+function ensureVirtualTime({ time, provider = 'qemu' }: HuntOptions): void {
+  if (time === 'real' || provider !== 'qemu')
+    throw new UsageError(
+      'a hunt needs provider qemu and virtual time, so that its findings are reproducible',
+      'leave out --provider and --time, and unset LAB_PROVIDER and LAB_TIME',
+    );
+  if (process.platform !== 'linux' || process.arch !== 'x64')
+    throw new HostError(
+      'a hunt needs virtual time, which needs Linux on x86-64',
+      "on this host, 'lab nightly' runs the built-in scenarios",
+    );
+}
+
+interface HuntPlan {
+  hunt: Hunt;
+  spec: LabSpec;
+  jobs: number;
+  resumedFolder: string | undefined;
+  /** Returns a second cluster that also has these settings. */
+  remedySpec: (set: string[]) => Promise<LabSpec>;
+}
+
+/** Combines the command line with the hunt that it resumes, if there is one. */
+async function planHunt(
+  context: CliContext,
+  options: HuntOptions,
+  stackArg: string | undefined,
+): Promise<HuntPlan> {
+  const limit = limitOf(options);
+  const resumedFolder = await folderToResume(context, options);
+  const stored = resumedFolder === undefined ? undefined : await readHunt(resumedFolder);
+  const asked = clusterAskedFor(context, options, stackArg, stored);
+  const requestLab = (set: string[], name = asked.name) => {
+    const labOptions = {
+      ...options,
+      provider: 'qemu',
+      time: 'virtual' as const,
+      maxStall: asked.maxStall,
+      ...(name !== undefined && { name }),
+    };
+    return labRequest(context, labOptions, { stack: asked.stack, set });
+  };
+  const { spec, inherited: settingsOfRunningLab } = await requestLab(asked.set);
+  // More parallel tries would change the choices of a resumed hunt.
+  const jobs = await jobsOf(context, options, spec, stored?.lag ?? limit.tries ?? Infinity);
+  const hunt: Hunt = {
+    ...newSearch(spec, jobs),
+    ...stored,
+    stack: spec.ownStack?.file ?? spec.stack.name,
+    name: spec.name,
+    set: [...asked.set, ...settingsOfRunningLab],
+    cluster: clusterHash(spec),
+    maxStall: asked.maxStall,
+    ...choicesOf(options, spec),
+    ...(Object.keys(limit).length > 0 && { limit }),
+  };
+  if (stored !== undefined) ensureSameHunt(stored, hunt);
+  const remedySpec = async (set: string[]): Promise<LabSpec> => {
+    const nameOf = (each: string): string => each.replace(/=.*/, '');
+    const others = hunt.set.filter((each) => !set.map(nameOf).includes(nameOf(each)));
+    return (await requestLab([...others, ...set], `${spec.name.slice(0, 23)}-remedy`)).spec;
+  };
+  return { hunt, spec, jobs, resumedFolder, remedySpec };
+}
+
+function limitOf(options: HuntOptions): Hunt['limit'] {
+  return {
+    ...(options.tries !== undefined && { tries: countOf('--tries', options.tries, 1, 100_000) }),
+    ...(options.for !== undefined && { seconds: durationSeconds(options.for, '--for') }),
+  };
+}
+
+async function folderToResume(
+  { cwd }: CliContext,
+  { resume, out }: HuntOptions,
+): Promise<string | undefined> {
+  if (resume === true) return await latestHuntFolder(resolve(cwd, out));
+  return resume && resolve(cwd, resume);
+}
+
+function clusterAskedFor(
+  context: CliContext,
+  options: HuntOptions,
+  stackArg: string | undefined,
+  stored: Partial<Hunt> = {},
+) {
+  return {
+    stack: oneStack(stackArg, options.stack) ?? stored.stack ?? context.env['LAB_STACK'],
+    set: options.set ?? stored.set ?? [],
+    maxStall: options.maxStall ?? stored.maxStall,
+    name: options.name ?? stored.name,
+  };
+}
+
+/** Returns the defaults of a hunt that has not tried anything yet. */
+function newSearch(spec: LabSpec, jobs: number): Omit<Hunt, 'stack' | 'name' | 'set' | 'cluster'> {
+  return {
+    schema: 1,
+    seed: randomInt(2 ** 32),
+    actions: chosenActions(spec, undefined),
+    lag: Math.max(minimumLag, jobs),
+    shard: { index: 1, of: 1 },
+    limit: { seconds: 3600 },
+    seconds: 0,
+    isComplete: false,
+    tries: [],
+    findings: [],
+    runs: {},
+  };
+}
+
+/** Returns what the command line says about how the tries are chosen. */
+function choicesOf({ seed, faults, shard, random }: HuntOptions, spec: LabSpec) {
+  return {
+    ...(seed !== undefined && { seed: countOf('--seed', seed, 0) }),
+    ...(faults !== undefined && { actions: chosenActions(spec, faults) }),
+    ...(shard !== undefined && { shard: parseShard(shard) }),
+    ...(random && { isRandom: true }),
+  };
+}
+
+/** Runs the hunt. It writes its reports even if it is interrupted. */
+async function runTries(
+  context: CliContext,
+  options: HuntOptions,
+  { hunt, spec, jobs, remedySpec, folder, isTemporary }: HuntPlan & { folder: string; isTemporary: boolean },
+  progress: ReturnType<typeof progressOf>,
+): Promise<void> {
+  const { remedy, shrink } = options;
+  const view = progressOfRuns(context, options, { runs: Infinity, jobs }, progress);
+  const remedyFor = async (harms: Violation[], runner: Runner): ReturnType<HuntContext['remedyFor']> => {
+    const set = remedy === false ? [] : (remedy ?? remediesFor(spec.stack, spec.settings, harms));
+    return set.length === 0 ? undefined : { spec: await remedySpec(set), runner, setting: set.join(' and ') };
+  };
+  const place = { home: spec.home, inWorkers: true };
+  // Keep the snapshot of the cluster for later commands, but not the snapshots that are made to test remedies.
+  await withRunner(context, { ...place, keepsClusters: true }, (runner) =>
+    withRunner(context, { ...place, keepsClusters: false }, (remedyRunner) =>
+      runHunt(hunt, {
+        folder,
+        jobs,
+        shrinks: shrink,
+        cluster: { spec: { ...spec, isTemporary }, runner },
+        remedyFor: (harms) => remedyFor(harms, remedyRunner),
+        progress: view,
+        signal: context.signal,
+      }).finally(() => {
+        view.end();
+        progress.end();
+        return finish(context, options, folder, hunt);
+      }),
+    ),
+  );
 }
 
 function chosenActions({ stack, edition, settings }: LabSpec, names: string | undefined): string[] {

@@ -6,7 +6,7 @@ import { sizeInWords, spaceOf } from '../../util/disk-usage.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import type { Pruning, Retention } from '../../results/store.ts';
 import { openStore } from '../../results/store/open-store.ts';
-import type { CliContext, Examples, Subcommand } from '../program.ts';
+import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { columns } from '../help.ts';
 import { countOf, outOption } from '../options.ts';
 import { print, printJson, table, printNote } from '../output.ts';
@@ -36,50 +36,74 @@ export function define(subcommand: Subcommand, context: CliContext): void {
     .option('--images', 'delete images that no cluster needs; they are built again when needed')
     .option('--yes', 'really delete; without it, only list')
     .addOption(outOption)
-    .action(async (_options, command) => {
-      const options = command.optsWithGlobals();
-      const retention: Retention = { keepNights: countOf('--keep-nights', options.keepNights, 0) };
-      if (options.olderThan !== undefined) retention.olderThanDays = parseDays(options.olderThan);
-      if (options.keep !== undefined) retention.keep = countOf('--keep', options.keep, 0);
-      const remove = options.yes === true;
-      const space = { frozen: options.frozen === true, images: options.images === true };
-      const prunesCaches = space.frozen || space.images;
-      const prunesRuns = (retention.keep ?? retention.olderThanDays) !== undefined;
-      if (remove && !prunesRuns && !prunesCaches)
-        throw new UsageError(
-          '--yes needs --older-than, --keep, --frozen or --images',
-          "'lab prune' shows what could be deleted",
-        );
-      const folder = resolve(context.cwd, options.out);
-      if (prunesRuns && !existsSync(folder))
-        throw new UsageError(`there is no folder ${folder}`, 'give the results directory with --out');
-      const pruning = prunesRuns ? await openStore(folder).prune(retention, { remove }) : noRuns;
-      const found = await pruneSpace(context, { ...space, olderThanDays: retention.olderThanDays, remove });
-      if (options.json === true) {
-        printJson(context, { removed: remove, ...pruning, ...found });
-        return;
-      }
-      if (options.quiet !== true)
-        for (const { directory, provider } of await knownVagrantLabs()) {
-          const how = existsSync(directory)
-            ? `delete them with 'lab down ${basename(directory)} --purge' in ${resolve(directory, '../..')}`
-            : `that folder is gone, so check for machines ${basename(directory)}-* in ${provider}`;
-          printNote(context, `not counted: the disks that ${provider} keeps for ${directory}; ${how}`);
-        }
-      if (prunesRuns) print(context, describeRuns(pruning, remove));
-      if (!prunesRuns && !prunesCaches) {
-        print(context, await overview(options.out, folder, found));
-        return;
-      }
-      if (space.frozen) print(context, describeSpace('frozen cluster', found.frozen, clusterLines, remove));
-      if (space.images) print(context, describeSpace('image', found.images, imageLines, remove));
-      const others = [
-        ...(space.frozen ? [] : deletable(found.frozen, 'frozen cluster', '--frozen')),
-        ...(space.images ? [] : deletable(found.images, 'unused image', '--images')),
-      ];
-      if (others.length > 0 && options.quiet !== true)
-        printNote(context, `also on this disk: ${others.join('; ')}`);
-    });
+    .action((_options, command) => prune(context, command.optsWithGlobals()));
+}
+
+type PruneOptions = GlobalOptions & {
+  out: string;
+  olderThan?: string;
+  keep?: string;
+  keepNights: string;
+  frozen?: true;
+  images?: true;
+  yes?: true;
+};
+
+async function prune(context: CliContext, options: PruneOptions): Promise<void> {
+  const retention = retentionOf(options);
+  const remove = options.yes === true;
+  const space = { frozen: options.frozen === true, images: options.images === true };
+  const prunesRuns = retention.keep !== undefined || retention.olderThanDays !== undefined;
+  const prunesNothing = !prunesRuns && !space.frozen && !space.images;
+  if (remove && prunesNothing)
+    throw new UsageError(
+      '--yes needs --older-than, --keep, --frozen or --images',
+      "'lab prune' shows what could be deleted",
+    );
+  const folder = resolve(context.cwd, options.out);
+  const pruning = prunesRuns ? await pruneRuns(folder, retention, remove) : noRuns;
+  const found = await pruneSpace(context, { ...space, olderThanDays: retention.olderThanDays, remove });
+  if (options.json === true) {
+    printJson(context, { removed: remove, ...pruning, ...found });
+    return;
+  }
+  if (options.quiet !== true) await noteVagrantDisks(context);
+  if (prunesRuns) print(context, describeRuns(pruning, remove));
+  if (prunesNothing) print(context, await overview(options.out, folder, found));
+  else printSpace(context, options, found);
+}
+
+function retentionOf({ keepNights, olderThan, keep }: PruneOptions): Retention {
+  const retention: Retention = { keepNights: countOf('--keep-nights', keepNights, 0) };
+  if (olderThan !== undefined) retention.olderThanDays = parseDays(olderThan);
+  if (keep !== undefined) retention.keep = countOf('--keep', keep, 0);
+  return retention;
+}
+
+async function pruneRuns(folder: string, retention: Retention, remove: boolean): Promise<Pruning> {
+  if (!existsSync(folder))
+    throw new UsageError(`there is no folder ${folder}`, 'give the results directory with --out');
+  return await openStore(folder).prune(retention, { remove });
+}
+
+async function noteVagrantDisks(context: CliContext): Promise<void> {
+  for (const { directory, provider } of await knownVagrantLabs()) {
+    const how = existsSync(directory)
+      ? `delete them with 'lab down ${basename(directory)} --purge' in ${resolve(directory, '../..')}`
+      : `that folder is gone, so check for machines ${basename(directory)}-* in ${provider}`;
+    printNote(context, `not counted: the disks that ${provider} keeps for ${directory}; ${how}`);
+  }
+}
+
+/** Prints the frozen clusters and images that were asked for, and mentions the others. */
+function printSpace(context: CliContext, { frozen, images, yes, quiet }: PruneOptions, found: Space): void {
+  const removed = yes === true;
+  const others: string[] = [];
+  if (frozen === true) print(context, describeSpace('frozen cluster', found.frozen, clusterLines, removed));
+  else others.push(...deletable(found.frozen, 'frozen cluster', '--frozen'));
+  if (images === true) print(context, describeSpace('image', found.images, imageLines, removed));
+  else others.push(...deletable(found.images, 'unused image', '--images'));
+  if (others.length > 0 && quiet !== true) printNote(context, `also on this disk: ${others.join('; ')}`);
 }
 
 const noRuns: Pruning = { remove: [], protected: [], nights: [], leftovers: [] };

@@ -93,27 +93,55 @@ async function replayOf(
   record: RunRecord,
   file: string | undefined,
 ): Promise<Replay> {
-  const { id, stack, edition, settings, blow: faultDelay, accelerator, twin } = record;
-  const builtIn = scenarios.find(({ name }) => name === record.scenario);
-  const path = shellQuote(file ?? twin?.scenarioFile ?? builtIn?.name ?? './my-scenario.ts');
-  const recordCommand = `lab scenario ${path} --stack ${shellQuote(twin?.path ?? stack)} --time virtual --seed ${faultDelay?.seed ?? 1}`;
-  if (accelerator !== 'virtual')
+  if (record.accelerator !== 'virtual')
     throw new UsageError(
-      `${id} was not recorded in virtual time, so it cannot be repeated exactly`,
-      `record a run that can, with any --set and --max-stall of this one: ${recordCommand}`,
+      `${record.id} was not recorded in virtual time, so it cannot be repeated exactly`,
+      `record a run that can, with any --set and --max-stall of this one: ${commandToRecord(record, file)}`,
     );
-  const found = file === undefined ? builtIn : await scenarioFrom(file, context.cwd);
+  const scenario = await scenarioOf(record, file, context.cwd);
+  const name = options.name ?? record.lab?.name ?? record.stack;
+  const known = await readLabJson(labDirectory(labsHome(context.cwd), name));
+  const { spec, provider } = await labAsRecorded(context, { ...options, name }, record, known);
+  ensureSuited(scenario, spec);
+  const isSameLab = known !== undefined && hasRunOn(record, known);
+  const current = {
+    qemu: (await spec.provider.expectedHost?.())?.host['qemu'],
+    image: isSameLab ? undefined : imageId(platformOf(spec.stack, record.edition, spec.settings)),
+  };
+  ensureSameVersions(record, current, commandToRecord(record, file));
+  return { spec, provider, recorded: record, scenario, repeat: timingOf(record.blow), isSameLab };
+}
+
+type KnownLab = NonNullable<Awaited<ReturnType<typeof readLabJson>>>;
+
+function commandToRecord({ scenario, stack, twin, blow }: RunRecord, file: string | undefined): string {
+  const builtIn = scenarios.find(({ name }) => name === scenario);
+  const path = file ?? twin?.scenarioFile ?? builtIn?.name ?? './my-scenario.ts';
+  return `lab scenario ${shellQuote(path)} --stack ${shellQuote(twin?.path ?? stack)} --time virtual --seed ${blow?.seed ?? 1}`;
+}
+
+async function scenarioOf(record: RunRecord, file: string | undefined, cwd: string): Promise<Scenario> {
+  const { id, scenario: name, twin } = record;
+  const found =
+    file === undefined ? scenarios.find((each) => each.name === name) : await scenarioFrom(file, cwd);
+  if (found?.name === name) return found;
   // Older versions named a scenario.yaml just "scenario". Keep that name: the delay of the first fault is derived from it.
-  const hasLegacyName = record.scenario === 'scenario' && /\bscenario\.ya?ml$/i.test(file ?? '');
-  const scenario = found && hasLegacyName ? { ...found, name: record.scenario } : found;
-  if (scenario?.name !== record.scenario)
-    throw new UsageError(
-      `${id} is a run of ${record.scenario}, which is ${file === undefined ? 'not built in' : `not in ${file}`}`,
-      `name its file: lab replay ${id} ${shellQuote(twin?.scenarioFile ?? './my-scenario.ts')}`,
-    );
-  const name = options.name ?? record.lab?.name ?? stack;
-  const home = labsHome(context.cwd);
-  const known = await readLabJson(labDirectory(home, name));
+  const hasLegacyName = name === 'scenario' && /\bscenario\.ya?ml$/i.test(file ?? '');
+  if (found !== undefined && hasLegacyName) return { ...found, name };
+  throw new UsageError(
+    `${id} is a run of ${name}, which is ${file === undefined ? 'not built in' : `not in ${file}`}`,
+    `name its file: lab replay ${id} ${shellQuote(twin?.scenarioFile ?? './my-scenario.ts')}`,
+  );
+}
+
+/** Returns a cluster with the settings, the limit and the emulated hardware of a run. */
+async function labAsRecorded(
+  context: CliContext,
+  options: GlobalOptions,
+  record: RunRecord,
+  known: KnownLab | undefined,
+): Promise<RequestedLab> {
+  const { id, stack, edition, settings } = record;
   const isOwnStack = !stacks.some((each) => each.name === stack);
   if (isOwnStack && known?.stack !== stack)
     throw new UsageError(
@@ -122,38 +150,41 @@ async function replayOf(
     );
   const request = await labOf(
     context,
-    { ...options, name, provider: 'qemu', time: 'virtual' },
+    { ...options, provider: 'qemu', time: 'virtual' },
     { stack: isOwnStack ? undefined : stack, edition, settings },
   );
-  const spec = {
-    ...request.spec,
-    maxStallSeconds: maxStallIn(record),
-    provider: await openProvider('qemu', {
-      home,
-      time: 'virtual',
-      ...providerSettings(await readConfig(context.cwd)),
-      virtualTime: hardwareOf(record),
-    }),
+  const provider = await openProvider('qemu', {
+    home: labsHome(context.cwd),
+    time: 'virtual',
+    ...providerSettings(await readConfig(context.cwd)),
+    virtualTime: hardwareOf(record),
+  });
+  return {
+    spec: { ...request.spec, maxStallSeconds: maxStallIn(record), provider },
+    provider: { ...request.provider, why: `as in ${id}` },
   };
-  ensureSuited(scenario, spec);
-  const isSameLab =
-    known !== undefined &&
-    // Older records do not identify their cluster. Assume that it is the same cluster if it was created before the run.
-    (record.lab === null ? known.createdAt < record.startedAt : known.createdAt === record.lab.createdAt);
-  const currentQemu = (await spec.provider.expectedHost?.())?.host['qemu'];
-  const currentImage = isSameLab ? undefined : imageId(platformOf(spec.stack, edition, spec.settings));
-  for (const [title, recordedVersion, currentVersion] of [
-    ['QEMU', record.host['qemu'], currentQemu],
-    ['system image', record.host['image'], currentImage],
-  ] as const) {
-    if (recordedVersion !== undefined && currentVersion !== undefined && recordedVersion !== currentVersion)
-      throw new HostError(
-        `${id} was recorded with ${title} ${recordedVersion}, and this host has ${currentVersion}`,
-        `record a new run: ${recordCommand}`,
-      );
+}
+
+/** Older records do not identify their cluster. It is taken to be the same one if it was created before the run. */
+function hasRunOn({ lab, startedAt }: RunRecord, { createdAt }: KnownLab): boolean {
+  return lab === null ? createdAt < startedAt : createdAt === lab.createdAt;
+}
+
+const versionTitles = { qemu: 'QEMU', image: 'system image' };
+
+function ensureSameVersions(
+  { id, host }: RunRecord,
+  current: Record<string, string | undefined>,
+  command: string,
+): void {
+  for (const [key, title] of Object.entries(versionTitles)) {
+    const recorded = host[key];
+    if (recorded === undefined || current[key] === undefined || recorded === current[key]) continue;
+    throw new HostError(
+      `${id} was recorded with ${title} ${recorded}, and this host has ${current[key]}`,
+      `record a new run: ${command}`,
+    );
   }
-  const provider = { ...request.provider, why: `as in ${id}` };
-  return { spec, provider, recorded: record, scenario, repeat: timingOf(faultDelay), isSameLab };
 }
 
 /** Returns the emulated hardware of a run. Older records lack these values, and get the defaults that applied at the time. */

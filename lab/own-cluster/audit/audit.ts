@@ -8,7 +8,6 @@ import { earlyAcknowledgement, oneReplica } from './durability.ts';
 import {
   fenceDelayTooLong,
   fenceRace,
-  noFencing,
   sameController,
   sbdWithoutMajority,
   skipsFencing,
@@ -19,16 +18,12 @@ import { severities, type AuditFinding, type Rule } from './finding.ts';
 import { forcedPromotion, stopKeepsDisk } from './keepalived.ts';
 import { ignoredFile, unknownNode } from './membership.ts';
 import { addressBeforeExport, serverScope, stateStaysBehind, waitsForLease } from './nfs.ts';
+import { noFencing } from './no-fencing.ts';
 import { addressElsewhere, notTiedToData, unknownDataLocation } from './placement.ts';
 import { clientLinkNotMonitored, ignoresQuorum, oneLink, votes } from './quorum.ts';
 import { rejectedByAgent, rejectedByCorosync, rejectedByPacemaker } from './rejected.ts';
-import {
-  handlerOfOtherVersion,
-  needsDrbd9,
-  staleDataProtection,
-  riskyOptions,
-  hangingHandler,
-} from './replication.ts';
+import { handlerOfOtherVersion, needsDrbd9, riskyOptions, hangingHandler } from './replication.ts';
+import { staleDataProtection } from './stale-data.ts';
 import { neverPromoted, promotedTwice, runsTwice, twoPrimaries, withoutNotify } from './storage.ts';
 import { failsBack, noTakeover, notRestarted, notMonitored } from './takeover.ts';
 import { unusedParts } from './unused-files.ts';

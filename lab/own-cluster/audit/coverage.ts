@@ -1,4 +1,4 @@
-import type { OwnCluster } from '../cluster.ts';
+import type { Configuration, OwnCluster, Resource } from '../cluster.ts';
 import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
 import { include } from '../formats/keepalived.ts';
 import { collectHint } from '../input/collect.ts';
@@ -38,98 +38,135 @@ export function unparsedParts({ unread, unchecked, placeholders }: OwnCluster): 
   ];
 }
 
+/** Something that the audit could not check. */
+type Gap = Line & { remedy?: string };
+
 /** Returns a finding for each part of the cluster that is missing from the user's files. */
 export const missingParts: Rule = (configuration, { simulations }, cluster) => {
-  const { haCf, corosync, cib, drbd, keepalived, sources } = configuration;
-  const manager = managerOf(configuration);
   const resources = resourcesOf(configuration).filter((each) => kindOf(each) !== 'fence');
-  const at = firstLineOf(cib?.source.file ?? resources[0]?.at.file ?? sources[0]?.file ?? '.');
-  const managerFiles =
-    corosync !== undefined || startsPacemaker(haCf)
-      ? 'the configuration of Pacemaker'
-      : haCf === undefined
-        ? 'haresources, keepalived.conf or the configuration of Pacemaker'
-        : 'haresources';
-  const drbdReferences = resources.flatMap((each) => {
-    const device = deviceOf(each);
-    const name =
-      kindOf(each) === 'drbd'
-        ? valueOf(each.params, 'drbd_resource')
-        : isDrbdDevice(device)
-          ? (drbdResourceName(configuration, device) ?? device)
-          : undefined;
-    return name === undefined || name === 'all' ? [] : { name, at: each.at };
-  });
-  const undefinedResource = drbdReferences.find(
-    ({ name }) => !drbd?.resources.some((each) => each.name === name) && !isWitness(configuration, cluster),
+  const at = firstLineOf(
+    configuration.cib?.source.file ?? resources[0]?.at.file ?? configuration.sources[0]?.file ?? '.',
   );
-  const [unused] =
-    resources.length === 0 || drbdReferences.length + resourcesOf(configuration, 'drbd').length > 0
+  const whyUnreliable = simulations?.whyUnreliable;
+  const gaps: Gap[] = [
+    ...missingOfManager(configuration, resources).map((text) => ({ text, at })),
+    ...(isWitness(configuration, cluster) ? [] : undefinedReplica(configuration, resources)),
+    ...unusedReplica(configuration, resources),
+    ...missingExports(configuration),
+    ...(whyUnreliable === undefined
       ? []
-      : (drbd?.resources ?? []);
+      : [{ text: `The simulation may not match your cluster: ${whyUnreliable}`, at }]),
+    ...missingOfKeepalived(configuration),
+    ...ownReplication(configuration),
+    ...unansweredAgents(configuration),
+  ];
+  return gaps.map((gap) => notChecked(gap, gap.remedy));
+};
+
+function missingOfManager(configuration: Configuration, resources: readonly Resource[]): string[] {
+  const { haCf, corosync, cib } = configuration;
+  const manager = managerOf(configuration);
+  if (manager === undefined)
+    return [`The cluster resources are unknown: ${filesWithResources(configuration)} is missing`];
+  const texts = resources.length === 0 ? ['No resource that serves clients was found'] : [];
+  if (manager === 'heartbeat' && wordsOf(haCf, 'node').length === 0)
+    texts.push('ha.cf is missing or names no node, so nodes and fencing are unknown');
   const isSetUpByPcs = cib?.source.kind === 'pcs' && cib.nodes.length > 0;
-  const [nfsWithoutExports] = exportsOf(configuration).length === 0 ? resourcesOf(configuration, 'nfs') : [];
-  // A copy made by `lab collect` has both etc/hostname and packages.txt.
-  // `lab collect` follows all wildcard includes without braces, so one that matches nothing is not reported as a missing file.
-  const isCollected =
+  if (manager === 'pacemaker' && corosync === undefined && haCf === undefined && !isSetUpByPcs)
+    texts.push('corosync.conf is missing, so quorum and links are unknown');
+  return texts;
+}
+
+function filesWithResources({ haCf, corosync }: Configuration): string {
+  if (corosync !== undefined || startsPacemaker(haCf)) return 'the configuration of Pacemaker';
+  return haCf === undefined
+    ? 'haresources, keepalived.conf or the configuration of Pacemaker'
+    : 'haresources';
+}
+
+/** Returns the name of the DRBD resource that a resource promotes or uses. */
+function replicaUsedBy(resource: Resource, configuration: Configuration): string | undefined {
+  const device = deviceOf(resource);
+  if (kindOf(resource) === 'drbd') {
+    const name = valueOf(resource.params, 'drbd_resource');
+    return name === 'all' ? undefined : name;
+  }
+  return isDrbdDevice(device) ? (drbdResourceName(configuration, device) ?? device) : undefined;
+}
+
+/** Finds the first resource that uses a DRBD resource which the files do not define. */
+function undefinedReplica(configuration: Configuration, resources: readonly Resource[]): Gap[] {
+  const defined = configuration.drbd?.resources.map(({ name }) => name) ?? [];
+  for (const resource of resources) {
+    const name = replicaUsedBy(resource, configuration);
+    if (name !== undefined && !defined.includes(name))
+      return [{ text: `No readable DRBD file defines ${name}`, at: resource.at }];
+  }
+  return [];
+}
+
+function unusedReplica(configuration: Configuration, resources: readonly Resource[]): Gap[] {
+  const [replica] = configuration.drbd?.resources ?? [];
+  const usesDrbd = resources.some(
+    (each) => kindOf(each) === 'drbd' || replicaUsedBy(each, configuration) !== undefined,
+  );
+  if (replica === undefined || resources.length === 0 || usesDrbd) return [];
+  return [
+    { text: `Nothing in these files promotes or uses the DRBD resource ${replica.name}`, at: replica.at },
+  ];
+}
+
+function missingExports(configuration: Configuration): Gap[] {
+  const [server] = resourcesOf(configuration, 'nfs');
+  if (server === undefined || exportsOf(configuration).length > 0) return [];
+  return [
+    { text: `The exports of ${server.id} are unknown: /etc/exports is missing or empty`, at: server.at },
+  ];
+}
+
+function missingOfKeepalived(configuration: Configuration): Gap[] {
+  const { scripts = [], unchecked = [], lines = [] } = configuration.keepalived ?? {};
+  const missingScripts = scripts.filter(({ source }) => source === undefined);
+  // `lab collect` follows all wildcard includes without braces, so one that matches nothing is no missing file.
+  const isFollowed = (text: string): boolean => isCollected(configuration) && /^[^{]*\*[^{]*$/.test(text);
+  const missingIncludes = lines.filter(({ text }) => include.test(text) && !isFollowed(text));
+  const mounts = managerOf(configuration) === 'keepalived' ? resourcesOf(configuration, 'filesystem') : [];
+  const withoutDevice = mounts.filter((each) => deviceOf(each) === undefined);
+  return [
+    ...missingScripts.map(({ text, at }) => ({ text: `The script ${text} is not among the files`, at })),
+    ...unchecked,
+    ...missingIncludes.map(({ text, at }) => ({ text: `'${text.trim()}' matches none of these files`, at })),
+    ...withoutDevice.map(({ id, at }) => ({ text: `/etc/fstab is missing, or has no entry for ${id}`, at })),
+  ];
+}
+
+/** A copy made by `lab collect` has both etc/hostname and packages.txt. */
+function isCollected({ sources }: Configuration): boolean {
+  return (
     sources.some(({ kind }) => kind === 'hostname') &&
-    sources.some(({ file }) => file.endsWith('packages.txt'));
+    sources.some(({ file }) => file.endsWith('packages.txt'))
+  );
+}
+
+/** Finds the services that replicate their data themselves. */
+function ownReplication(configuration: Configuration): Gap[] {
+  const lines = selfReplicating(configuration).map(({ id, at }) => ({
+    text: `lab does not check how ${id} replicates its data`,
+    at,
+  }));
   const database = databaseBehindKeepalived(configuration);
-  const gaps: ((Line & { remedy?: string }) | false)[] = [
-    manager === undefined && { text: `The cluster resources are unknown: ${managerFiles} is missing`, at },
-    manager !== undefined &&
-      resources.length === 0 && { text: 'No resource that serves clients was found', at },
-    manager === 'heartbeat' &&
-      wordsOf(haCf, 'node').length === 0 && {
-        text: 'ha.cf is missing or names no node, so nodes and fencing are unknown',
-        at,
-      },
-    manager === 'pacemaker' &&
-      corosync === undefined &&
-      haCf === undefined &&
-      !isSetUpByPcs && { text: 'corosync.conf is missing, so quorum and links are unknown', at },
-    undefinedResource !== undefined && {
-      text: `No readable DRBD file defines ${undefinedResource.name}`,
-      at: undefinedResource.at,
-    },
-    unused !== undefined && {
-      text: `Nothing in these files promotes or uses the DRBD resource ${unused.name}`,
-      at: unused.at,
-    },
-    nfsWithoutExports !== undefined && {
-      text: `The exports of ${nfsWithoutExports.id} are unknown: /etc/exports is missing or empty`,
-      at: nfsWithoutExports.at,
-    },
-    simulations?.whyUnreliable !== undefined && {
-      text: `The simulation may not match your cluster: ${simulations.whyUnreliable}`,
-      at,
-    },
-    ...(keepalived?.scripts ?? []).map(
-      ({ text, at: place, source }) =>
-        source === undefined && { text: `The script ${text} is not among the files`, at: place },
-    ),
-    ...(keepalived?.unchecked ?? []),
-    ...(keepalived?.lines ?? [])
-      .filter(({ text }) => include.test(text) && !(isCollected && /^[^{]*\*[^{]*$/.test(text)))
-      .map((each) => ({ ...each, text: `'${each.text.trim()}' matches none of these files` })),
-    ...resourcesOf(configuration, 'filesystem')
-      .filter((each) => manager === 'keepalived' && deviceOf(each) === undefined)
-      .map((each) => ({ text: `/etc/fstab is missing, or has no entry for ${each.id}`, at: each.at })),
-    ...selfReplicating(configuration).map((each) => ({
-      text: `lab does not check how ${each.id} replicates its data`,
-      at: each.at,
-      remedy: replicationRemedy,
-    })),
-    database !== undefined && {
+  if (database !== undefined)
+    lines.push({
       text: `This line uses ${database.text}, and lab does not check how that database replicates its data`,
       at: database.at,
-      remedy: replicationRemedy,
-    },
-    ...(cib?.unanswered ?? []).map((each) => ({
-      text: `The agent of ${each.id} did not answer within 20 s, so its parameters were not checked`,
-      at: each.at,
-      remedy: 'If this host was busy, run the audit again.',
-    })),
-  ];
-  return gaps.flatMap((each) => (each === false ? [] : notChecked(each, each.remedy)));
-};
+    });
+  return lines.map((line) => ({ ...line, remedy: replicationRemedy }));
+}
+
+function unansweredAgents({ cib }: Configuration): Gap[] {
+  return (cib?.unanswered ?? []).map(({ id, at }) => ({
+    text: `The agent of ${id} did not answer within 20 s, so its parameters were not checked`,
+    at,
+    remedy: 'If this host was busy, run the audit again.',
+  }));
+}

@@ -4,8 +4,6 @@ import {
   devicesThatCanFence,
   fencingLevelsOf,
   isFencingOff,
-  isFencingUnknown,
-  isStopped,
   isUnreliableFenceAgent,
   priorityDelayOf,
   quorumDeviceOf,
@@ -13,18 +11,14 @@ import {
   defaultWatchdogSeconds,
   watchdogPropertyOf,
 } from '../fencing.ts';
-import { fenceOutcomeOf } from '../fence-outcome.ts';
 import { propertyOf } from '../formats/cib-pairs.ts';
-import { startsPacemaker, wordsOf } from '../formats/heartbeat.ts';
 import { hasPlaceholder } from '../input/placeholders.ts';
 import { clusterMembersOf, corosyncOf, nodeLists } from '../nodes.ts';
-import { kindOf, managerOf, metaOf, resourcesOf } from '../resources.ts';
-import { isOff, isOn, optionOf, secondsOf, valueOf, type Place } from '../source.ts';
+import { metaOf, resourcesOf } from '../resources.ts';
+import { isOn, optionOf, secondsOf, valueOf } from '../source.ts';
 import { isOlderThan, versionOf } from '../versions.ts';
-import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
-import { deviceOf } from './data/devices.ts';
+import { finding, seriousIf, type Rule } from './finding.ts';
 import { keepsData } from './data/keeps-data.ts';
-import { splitBrainOf } from './split-brain.ts';
 
 /** Returns the nodes that no other node can fence. */
 export function unfenceable(configuration: Configuration): string[] {
@@ -45,82 +39,6 @@ export function unfenceable(configuration: Configuration): string[] {
     (node) => !nodes.some((other) => other !== node && fencingHosts.includes(other.toLowerCase())),
   );
 }
-
-/** Says why the configured devices may not count. */
-function ignoredDevicesText(configuration: Configuration): string {
-  const stopped = resourcesOf(configuration, 'fence').filter((each) => isStopped(configuration, each));
-  if (stopped.length === 0) return 'ssh, kdump and test agents do not count';
-  return `target-role=Stopped disables ${stopped.map(({ id }) => id).join(', ')}`;
-}
-
-export const noFencing: Rule = (configuration, { simulations }) => {
-  const { cib, haCf } = configuration;
-  const { severity, consequence } = splitBrainOf(configuration);
-  const splitBrainFinding = (at: Place, message: string, remedy: string, set?: string[]): AuditFinding =>
-    finding('no-fencing', severity, at, { message, consequence, remedy, ...(set && { set }) });
-  const [data] = resourcesOf(configuration).filter((each) => kindOf(each) === 'drbd' || deviceOf(each));
-  const usePacemaker = 'Use Pacemaker with a fence device, or accept the risk in lab.yaml.';
-  if (managerOf(configuration) === 'keepalived')
-    return data
-      ? splitBrainFinding(data.at, `keepalived moves ${data.id} without fencing.`, usePacemaker)
-      : [];
-  const unfenceableNodes = unfenceable(configuration);
-  const noDeviceMessage = `No device can fence ${unfenceableNodes.join(' and ')} (${ignoredDevicesText(configuration)}).`;
-  const realDeviceRemedy =
-    'Give each server a fence device that works even if the server hangs, such as IPMI, and configure it with the exact node name.';
-  if (cib === undefined) {
-    const [[node], device] = [wordsOf(haCf, 'node'), optionOf(haCf, 'stonith', 'stonith_host')];
-    if (node === undefined || startsPacemaker(haCf) || unfenceableNodes.length === 0) return [];
-    const addDevice =
-      'Add stonith_host for each server. Until then, send heartbeats over two independent paths.';
-    return device === undefined
-      ? splitBrainFinding(node.at, 'heartbeat has no fence device.', addDevice)
-      : splitBrainFinding(device.at, noDeviceMessage, realDeviceRemedy);
-  }
-  const enabled = propertyOf(cib.properties, 'fencing-enabled');
-  const remedy = `Configure a fence device for each server, and set ${enabled?.name ?? 'stonith-enabled'}=true.`;
-  const at = enabled?.at ?? { file: cib.source.file, line: 1 };
-  if (enabled !== undefined && isOff(enabled.value))
-    return splitBrainFinding(at, `Fencing is off (${enabled.name}=${enabled.value}).`, remedy, [
-      `property.${enabled.name}=true`,
-    ]);
-  const [device] = resourcesOf(configuration, 'fence');
-  const cannotFenceFinding = (words: Parameters<typeof finding>[3]): AuditFinding =>
-    finding('no-fencing', seriousIf(!cib.isPartial), device?.at ?? at, words);
-  // The output of 'pcs resource config' omits fence devices, so do not report them as missing.
-  if (device === undefined && cib.source.kind === 'pcs-config' && cib.isPartial) return [];
-  if (device === undefined && watchdogPropertyOf(configuration) === undefined)
-    return cannotFenceFinding({
-      message: isFencingUnknown(configuration)
-        ? 'The part of the configuration that lab could read has no fence device, and does not switch fencing off.'
-        : 'Fencing is on, but there is no fence device.',
-      consequence: 'If this is the whole configuration, Pacemaker starts no resource.',
-      remedy,
-    });
-  const outcomes = unfenceableNodes.map((node) => fenceOutcomeOf(configuration, node));
-  const [outcome] = outcomes;
-  if (outcome?.kind === 'pretended' && outcomes.every(({ kind }) => kind === 'pretended')) {
-    const { id, type, at: place } = outcome.device;
-    const message = `${id} (${type}) reports success without switching a server off, so Pacemaker takes over without real fencing.`;
-    return splitBrainFinding(place, message, realDeviceRemedy);
-  }
-  if (unfenceableNodes.length > 0)
-    return cannotFenceFinding({
-      message: noDeviceMessage,
-      consequence: outcomes.some(({ kind }) => kind === 'impossible')
-        ? 'If such a server fails, the others keep waiting for it to be fenced, and nothing takes over.'
-        : 'If such a server hangs or loses power, either nothing takes over, or the takeover has no real fencing.',
-      remedy: `${realDeviceRemedy} Location constraints must allow the device on the server that has to use it.${fencingLevelsOf(configuration, unfenceableNodes[0] ?? '').length > 0 ? ' The device must also be in a fencing level whose devices all work.' : ''}`,
-      about: unfenceableNodes,
-    });
-  const takeoverWithoutFencing = simulations?.byNode.find(
-    ({ isFenced, afterFailure }) =>
-      !isFenced && afterFailure.some(({ resource }) => !resource.agent.startsWith('stonith:')),
-  );
-  if (takeoverWithoutFencing === undefined) return [];
-  const message = `Pacemaker would take over from ${takeoverWithoutFencing.node} without fencing it.`;
-  return splitBrainFinding(at, message, 'Look for a rule that switches fencing off.');
-};
 
 const usesFencing = (configuration: Configuration): boolean =>
   configuration.cib !== undefined && !isFencingOff(configuration);

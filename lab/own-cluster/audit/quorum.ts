@@ -18,7 +18,10 @@ export function votesOf(configuration: Configuration) {
   const [quorum] = sectionsOf(corosync, 'quorum');
   if (quorum === undefined) return undefined;
   const nodeSections = sectionsOf(corosync, 'nodelist.node');
-  const enabledOption = (name: string) => [optionOf(quorum.options, name)].find((each) => isOn(each?.value));
+  const enabledOption = (name: string): Option | undefined => {
+    const option = optionOf(quorum.options, name);
+    return isOn(option?.value) ? option : undefined;
+  };
   const expected = optionOf(quorum.options, 'expected_votes');
   const [device] = sectionsOf(corosync, 'quorum.device');
   const nodes = nodeSections.length || (nodeLists(configuration).at(-1)?.length ?? Number(expected?.value));
@@ -27,60 +30,83 @@ export function votesOf(configuration: Configuration) {
   const ofDevice = device === undefined ? 0 : Number(valueOf(device.options, 'votes') ?? nodes - 1);
   const total = nodes + extra + ofDevice;
   const heavy = nodeSections.find((node) => 2 * votesOfNode(node) >= total && total > 2);
-  const [twoNode, tieBreaker] = [enabledOption('two_node'), enabledOption('auto_tie_breaker')];
+  const twoNode = enabledOption('two_node');
+  const tieBreaker = enabledOption('auto_tie_breaker');
   return { quorum, total, expected, ofDevice, heavy, twoNode, tieBreaker };
 }
 
+type VoteCount = NonNullable<ReturnType<typeof votesOf>>;
+
 export const votes: Rule = (configuration) => {
-  const found: AuditFinding[] = [];
-  const voteCount = votesOf(configuration);
-  if (voteCount === undefined || Number.isNaN(voteCount.total)) return found;
-  const { quorum, total, expected, ofDevice, heavy, twoNode, tieBreaker } = voteCount;
-  const { cib } = configuration;
-  const isQuorumIgnored = valueOf(cib?.properties, 'no-quorum-policy') === 'ignore';
-  if (expected !== undefined && Number(expected.value) !== total)
-    found.push(
-      // `pcs cluster setup` writes a new corosync.conf, so with such a script this is only a warning.
-      finding('votes', seriousIf(cib?.source.kind !== 'pcs' || cib.nodes.length === 0), expected.at, {
-        message: `expected_votes is ${expected.value}, but there are ${total} votes.`,
-        consequence:
-          'Quorum may be based on the wrong number of votes: a minority can get it, or a majority can lack it.',
-        remedy: 'List all nodes in nodelist, and remove expected_votes.',
-      }),
-    );
-  // With a quorum device, Corosync itself rejects two_node, and the finding `rejected` reports that.
-  if (twoNode !== undefined && total > 2 && ofDevice === 0)
-    found.push(
-      finding('votes', 'serious', twoNode.at, {
-        message: `two_node is on, but there are ${total} votes.`,
-        consequence:
-          'A node that is cut off keeps quorum, and can fence the majority or run the service at the same time.',
-        remedy: 'Remove two_node.',
-        isNotReproducedByTwin: true,
-      }),
-    );
-  if (heavy !== undefined && twoNode === undefined && !isQuorumIgnored)
-    found.push(
-      finding('votes', 'serious', heavy.at, {
-        message: `This node has at least half of the ${total} votes.`,
-        consequence: 'When it fails, the others have no quorum.',
-        remedy: 'Give each node one vote.',
-      }),
-    );
-  const { at } = tieBreaker ?? optionOf(quorum.options, 'two_node') ?? expected ?? quorum;
-  if (total === 2 && (twoNode === undefined || tieBreaker !== undefined))
-    found.push(
-      finding('votes', seriousIf(!isQuorumIgnored), at, {
-        message: `The cluster has two votes, and ${tieBreaker === undefined ? 'two_node is off' : 'auto_tie_breaker prefers one node'}.`,
-        consequence: isQuorumIgnored
-          ? bootsAloneConsequence(configuration)
-          : `When ${tieBreaker === undefined ? 'one server' : 'that node'} fails, the other loses quorum and stops the service.`,
-        remedy: `${tieBreaker === undefined ? 'Set' : 'Replace it with'} two_node: 1 in quorum, or add a quorum device.`,
-        set: ['two_node=1', ...(tieBreaker === undefined ? [] : ['auto_tie_breaker=0'])],
-      }),
-    );
-  return found;
+  const count = votesOf(configuration);
+  if (count === undefined || Number.isNaN(count.total)) return [];
+  const checks = [wrongExpectedVotes, twoNodeWithMoreVotes, heavyNode, twoVotesWithoutTwoNode];
+  return checks.flatMap((check) => check(count, configuration) ?? []);
 };
+
+const isQuorumIgnored = ({ cib }: Configuration): boolean =>
+  valueOf(cib?.properties, 'no-quorum-policy') === 'ignore';
+
+function wrongExpectedVotes(
+  { expected, total }: VoteCount,
+  { cib }: Configuration,
+): AuditFinding | undefined {
+  if (expected === undefined || Number(expected.value) === total) return undefined;
+  // `pcs cluster setup` writes a new corosync.conf, so with such a script this is only a warning.
+  const isReplacedByPcs = cib?.source.kind === 'pcs' && cib.nodes.length > 0;
+  return finding('votes', seriousIf(!isReplacedByPcs), expected.at, {
+    message: `expected_votes is ${expected.value}, but there are ${total} votes.`,
+    consequence:
+      'Quorum may be based on the wrong number of votes: a minority can get it, or a majority can lack it.',
+    remedy: 'List all nodes in nodelist, and remove expected_votes.',
+  });
+}
+
+function twoNodeWithMoreVotes({ twoNode, total, ofDevice }: VoteCount): AuditFinding | undefined {
+  // With a quorum device, Corosync itself rejects two_node, and the finding `rejected` reports that.
+  if (twoNode === undefined || total <= 2 || ofDevice !== 0) return undefined;
+  return finding('votes', 'serious', twoNode.at, {
+    message: `two_node is on, but there are ${total} votes.`,
+    consequence:
+      'A node that is cut off keeps quorum, and can fence the majority or run the service at the same time.',
+    remedy: 'Remove two_node.',
+    isNotReproducedByTwin: true,
+  });
+}
+
+function heavyNode(
+  { heavy, twoNode, total }: VoteCount,
+  configuration: Configuration,
+): AuditFinding | undefined {
+  if (heavy === undefined || twoNode !== undefined || isQuorumIgnored(configuration)) return undefined;
+  return finding('votes', 'serious', heavy.at, {
+    message: `This node has at least half of the ${total} votes.`,
+    consequence: 'When it fails, the others have no quorum.',
+    remedy: 'Give each node one vote.',
+  });
+}
+
+const withoutTwoNode = {
+  message: 'The cluster has two votes, and two_node is off.',
+  consequence: 'When one server fails, the other loses quorum and stops the service.',
+  remedy: 'Set two_node: 1 in quorum, or add a quorum device.',
+  set: ['two_node=1'],
+};
+const withTieBreaker = {
+  message: 'The cluster has two votes, and auto_tie_breaker prefers one node.',
+  consequence: 'When that node fails, the other loses quorum and stops the service.',
+  remedy: 'Replace it with two_node: 1 in quorum, or add a quorum device.',
+  set: ['two_node=1', 'auto_tie_breaker=0'],
+};
+
+function twoVotesWithoutTwoNode(count: VoteCount, configuration: Configuration): AuditFinding | undefined {
+  const { quorum, total, expected, twoNode, tieBreaker } = count;
+  if (total !== 2 || (twoNode !== undefined && tieBreaker === undefined)) return undefined;
+  const { at } = tieBreaker ?? optionOf(quorum.options, 'two_node') ?? expected ?? quorum;
+  const words = tieBreaker === undefined ? withoutTwoNode : withTieBreaker;
+  if (!isQuorumIgnored(configuration)) return finding('votes', 'serious', at, words);
+  return finding('votes', 'warning', at, { ...words, consequence: bootsAloneConsequence(configuration) });
+}
 
 function bootsAloneConsequence(configuration: Configuration): string {
   if (resourcesOf(configuration, 'drbd').length === 0)

@@ -1,8 +1,8 @@
 import type { Configuration } from '../cluster.ts';
-import { managerOf, resourcesOf } from '../resources.ts';
+import { managerOf } from '../resources.ts';
 import { optionOf, valueOf, type Option } from '../source.ts';
 import { possibleDrbdVersions, versionOf } from '../versions.ts';
-import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
+import { finding, seriousIf, type Rule } from './finding.ts';
 
 /** Returns the options of each DRBD resource, or the options of `common` if the files have no resource. */
 export function drbdOptionLists({ drbd }: Configuration): Option[][] {
@@ -12,98 +12,9 @@ export function drbdOptionLists({ drbd }: Configuration): Option[][] {
 
 /** Ignores `quorum 1`, with which each replica has quorum alone. */
 export function quorumOf(options: readonly Option[]): Option | undefined {
-  return [optionOf(options, 'quorum')].find((each) => each?.value !== 'off' && each?.value !== '1');
+  const quorum = optionOf(options, 'quorum');
+  return quorum?.value === 'off' || quorum?.value === '1' ? undefined : quorum;
 }
-
-const keepalivedRemedy =
-  'DRBD has no handler for keepalived. Write one that outdates or powers off the peer, or move to Pacemaker. Without the policy, a standby with old data can take over.';
-
-/** Checks that a standby with old data cannot take over. That needs a fencing policy with its handler, or quorum. */
-export const staleDataProtection: Rule = (configuration) =>
-  drbdOptionLists(configuration).flatMap((options, n): AuditFinding | [] => {
-    const resource = configuration.drbd?.resources[n];
-    const [handler, quorum] = [optionOf(options, 'fence-peer', 'outdate-peer'), quorumOf(options)];
-    const policy = [optionOf(options, 'fencing')].find((each) => each?.value !== 'dont-care');
-    const consequence = 'A standby with old data can take over, and acknowledged writes are lost.';
-    const addPolicy =
-      "'fencing resource-and-stonith;' (resource-only if you have no fence device) to the disk section for DRBD 8.4, or the net section for DRBD 9";
-    const manager = managerOf(configuration);
-    const script =
-      manager === 'heartbeat'
-        ? 'drbd-peer-outdater, with dopd in ha.cf'
-        : 'crm-fence-peer.sh, or crm-fence-peer.9.sh for DRBD 9';
-    const twinSetting = (setting: string): string[] =>
-      configuration.cib === undefined ? [] : [`drbd.${setting}`];
-    const set = twinSetting('fencing=resource-only');
-    // A missing include file may contain the option, so the findings are serious only if all files are present.
-    const hasAllFiles = configuration.drbd?.missing.length === 0;
-    const unlessMissing = hasAllFiles ? '' : ', unless a missing file sets one';
-    if (quorum !== undefined && resource?.hosts.length === 2)
-      return finding('quorum-of-two', 'serious', quorum.at, {
-        message: `${resource.name} needs quorum, and has only two replicas.`,
-        consequence: 'When one server fails, the other has no majority, and cannot be promoted or write.',
-        remedy: 'Add a third node without a disk, or use a fencing policy instead.',
-      });
-    const runsWithoutPacemaker = manager === 'heartbeat' || manager === 'keepalived';
-    const lacksPacemaker = runsWithoutPacemaker && handler?.value.includes('crm-fence-peer') === true;
-    if (policy !== undefined && (handler === undefined || lacksPacemaker))
-      return finding('policy-without-handler', seriousIf(hasAllFiles), policy.at, {
-        message: `DRBD has the fencing policy ${policy.value}, but no fence-peer handler${lacksPacemaker ? ' that works without Pacemaker' : unlessMissing}.`,
-        consequence:
-          'It cannot mark a lost peer as outdated, so it refuses the promotion or blocks all writes.',
-        remedy: manager === 'keepalived' ? keepalivedRemedy : `Add the handler ${script}.`,
-        about: resourcesOf(configuration, 'drbd').flatMap(({ id, type }) => [id, type]),
-        set: ['fence-peer', 'unfence-peer'].flatMap((name) =>
-          twinSetting(`${name}=/usr/lib/drbd/crm-${name}.sh`),
-        ),
-      });
-    // dopd runs only under heartbeat. Without it, the handler reports the peer as unreachable, and DRBD carries on.
-    const { haCf, corosync } = configuration;
-    const lacksDopd =
-      haCf?.every(({ name, value }) => name !== 'respawn' || !value.includes('dopd')) ??
-      (corosync !== undefined || manager === 'keepalived');
-    const otherHandlerRemedy = manager === 'keepalived' ? keepalivedRemedy : `Use the handler ${script}.`;
-    if (policy && handler?.value.includes('drbd-peer-outdater') && lacksDopd)
-      return finding('stale-takeover', 'serious', handler.at, {
-        message: 'This handler needs dopd, which the cluster does not start.',
-        consequence,
-        remedy:
-          haCf === undefined
-            ? otherHandlerRemedy
-            : "Add 'respawn hacluster /usr/lib/heartbeat/dopd' and 'apiauth dopd gid=haclient uid=hacluster' to ha.cf.",
-      });
-    const onResync = ['unfence-peer', 'after-resync-target'].flatMap((name) => valueOf(options, name) ?? []);
-    const customScript = onResync.find((each) => !each.startsWith('/usr/lib/drbd/'));
-    if (policy && handler?.value.includes('crm-fence-peer') && !onResync.join().includes('crm-unfence-peer'))
-      return finding('never-unfenced', seriousIf(hasAllFiles && !customScript), handler.at, {
-        message: `This handler bans the peer when replication fails, and no handler lifts the ban${customScript ? `, unless ${customScript} does` : unlessMissing}.`,
-        consequence: `At the next failure ${customScript ? 'the takeover may be blocked' : 'nothing takes over'}, even if the replicas are in sync again.`,
-        remedy: 'Add the handler unfence-peer, with crm-unfence-peer.sh (crm-unfence-peer.9.sh for DRBD 9).',
-        set: twinSetting('unfence-peer=/usr/lib/drbd/crm-unfence-peer.sh'),
-      });
-    const unusedHandlerSeverity = quorum === undefined ? seriousIf(hasAllFiles) : 'note';
-    // With a policy, the handlers that come with DRBD would fail under keepalived.
-    const isUseless =
-      manager === 'keepalived' && /crm-fence-peer|drbd-peer-outdater/.test(handler?.value ?? '');
-    const unusedHandlerRemedy = isUseless
-      ? 'Remove the handler, which does not work with keepalived.'
-      : `Add ${addPolicy}.`;
-    if (policy === undefined && handler !== undefined)
-      return finding('handler-never-called', unusedHandlerSeverity, handler.at, {
-        message: `DRBD has a fence-peer handler, but no fencing policy, so the handler is never called${hasAllFiles ? '' : ', unless a missing file sets a policy'}.`,
-        consequence: quorum === undefined ? consequence : 'DRBD quorum protects the data anyway.',
-        remedy: quorum === undefined ? unusedHandlerRemedy : 'Remove the handler.',
-        set,
-      });
-    // There is no fence-peer handler for keepalived; the finding no-fencing covers that case.
-    if (resource === undefined || (policy ?? quorum) !== undefined || manager === 'keepalived') return [];
-    return finding('stale-takeover', seriousIf(hasAllFiles && manager !== undefined), resource.at, {
-      message: `${resource.name} has neither a fencing policy nor quorum${unlessMissing}.`,
-      consequence: `If replication fails first, ${consequence.toLowerCase()}`,
-      remedy: `Add ${addPolicy}. Use the handler ${script}.`,
-      set,
-    });
-  });
 
 const discardingPolicies = /^(?:discard-(?!zero)|violently|call-pri-lost)/;
 

@@ -84,58 +84,18 @@ const maxResources = 250;
  * @param report collects the commands that were left out
  */
 export async function readCib(
-  [source, ...further]: readonly [Source, ...Source[]],
+  sources: readonly [Source, ...Source[]],
   tools: Tools,
   report: { unread: UnreadableError[]; unchecked: Line[] },
 ): Promise<Cib> {
-  const sources = [source, ...further];
-  const scripts = source.kind === 'pcs' ? sources.map(readPcsScript) : [];
-  const lines = source.kind === 'pcs' ? scripts.flatMap((script) => script.lines) : sources.flatMap(linesOf);
-  const places = cibPlaces(lines, firstLineOf(source.file));
-  const pcsConfig = source.kind === 'pcs-config' ? readPcsConfig(source) : undefined;
-  const kind = pcsConfig === undefined ? source.kind : 'cib';
-  const text = pcsConfig?.xml ?? sources.map((each) => each.text.replace(/^\s*<\?xml[^>]*>/, '')).join('\n');
-  const statements = pcsConfig?.xml ?? lines.map((line) => line.text).join('\n');
-  const size =
-    statements.match(/<primitive\b|^\s*primitive\s|\b(?:resource|stonith) create\b/gm)?.length ?? 0;
-  if (size > maxResources)
-    throw new UsageError(
-      `${source.file} has ${count(size)} resources; the limit is ${maxResources}`,
-      'audit a copy with fewer resources',
-    );
-  const commands = kind === 'crmsh' ? crmshCommands(sources) : scripts.flatMap((script) => script.commands);
-  const request = { kind, text: kind === 'cib' ? text : '', commands: commands.map(({ words }) => words) };
-  const answer = Answer.parse(await tools('read-cib.py', request));
-  const refusal = (error: string, at?: Place): UnreadableError => {
-    const errorLines = error.trim().split('\n');
-    const lineWith = (pattern: RegExp): string | undefined => errorLines.find((line) => pattern.test(line));
-    const cause = lineWith(/syntax/i) ?? lineWith(/^error/i) ?? errorLines[0] ?? '';
-    return unreadable(
-      at ?? places.ofMessage(cause),
-      `${kind === 'cib' ? 'Pacemaker' : kind} cannot read this: ${cause}`,
-      "correct it, or use the output of 'cibadmin --query'",
-    );
-  };
-  if ('error' in answer) {
-    const line = pcsConfig === undefined ? answer.line : undefined;
-    throw refusal(answer.error, line === undefined ? undefined : { file: source.file, line });
-  }
-  const refused = answer.refused.map(({ error, number }) => refusal(error, commands[number]?.at));
-  if (refused[0] !== undefined && refused.length === commands.length) throw refused[0];
-  const skipped = [
-    ...(pcsConfig?.skipped ?? []),
-    ...scripts.flatMap((script) =>
-      script.skipped.map(({ text: command, at }) => ({ text: `lab does not evaluate '${command}'`, at })),
-    ),
-  ];
+  const input = inputOf(sources);
+  const { source, scripts, places } = input;
+  ensureNotTooLarge(input);
+  const { configuration, verified, properties, refused } = await parse(input, tools);
+  const skipped = skippedIn(input);
   report.unread.push(...refused);
-  report.unchecked.push(...skipped);
-  for (const [file, at] of scripts.flatMap(({ unpushed }) => [...unpushed]))
-    report.unchecked.push({
-      text: `This script does not push ${file} to the cluster; lab assumes that you do`,
-      at,
-    });
-  const { configuration } = answer;
+  report.unchecked.push(...skipped, ...unpushedIn(scripts));
+
   const section = (tag: string): Element | undefined => childrenOf(configuration, tag)[0];
   const nodes = childrenOf(section('nodes'), 'node')
     .filter((node) => !['ping', 'remote'].includes(attribute(node, 'type')))
@@ -157,15 +117,100 @@ export async function readCib(
     constraints: childrenOf(section('constraints'), 'rsc_colocation', 'rsc_order').flatMap((each) =>
       constraintsOf(each, childrenOf(section('tags'), 'tag'), places),
     ),
-    errors: [...new Set([...answer.verified.matchAll(/\berror ?: +(.*)/g)].map(([, cause = '']) => cause))]
-      // Drop errors about STONITH, because the finding no-fencing reports them.
-      .filter((cause) => !cause.includes('STONITH'))
-      // Keep only the first schema violation, because it causes the others.
-      .slice(0, answer.verified.includes('schema validation') ? 1 : undefined)
-      .map((cause) => ({ text: cause, at: places.ofMessage(cause) })),
+    errors: errorsIn(verified, places),
     ...(await askAgents(resources, nodes.length, tools)),
-    knownProperties: answer.properties,
+    knownProperties: properties,
   };
+}
+
+/** The user's files, as far as lab reads them itself. */
+interface Input {
+  source: Source;
+  sources: readonly Source[];
+  lines: Line[];
+  places: CibPlaces;
+  /** Empty unless the files are scripts of pcs. */
+  scripts: ReturnType<typeof readPcsScript>[];
+  /** Set if the file is the output of `pcs config`, which lab turns into XML. */
+  pcsConfig: ReturnType<typeof readPcsConfig> | undefined;
+}
+
+function inputOf(sources: readonly [Source, ...Source[]]): Input {
+  const [source] = sources;
+  const scripts = source.kind === 'pcs' ? sources.map(readPcsScript) : [];
+  const lines = source.kind === 'pcs' ? scripts.flatMap((script) => script.lines) : sources.flatMap(linesOf);
+  const places = cibPlaces(lines, firstLineOf(source.file));
+  const pcsConfig = source.kind === 'pcs-config' ? readPcsConfig(source) : undefined;
+  return { source, sources, lines, places, scripts, pcsConfig };
+}
+
+function ensureNotTooLarge({ source, lines, pcsConfig }: Input): void {
+  const statements = pcsConfig?.xml ?? lines.map((line) => line.text).join('\n');
+  const size =
+    statements.match(/<primitive\b|^\s*primitive\s|\b(?:resource|stonith) create\b/gm)?.length ?? 0;
+  if (size > maxResources)
+    throw new UsageError(
+      `${source.file} has ${count(size)} resources; the limit is ${maxResources}`,
+      'audit a copy with fewer resources',
+    );
+}
+
+/** Lets the tool that owns the format read the input. @throws UnreadableError if it refuses all of it */
+async function parse({ source, sources, places, scripts, pcsConfig }: Input, tools: Tools) {
+  const kind = pcsConfig === undefined ? source.kind : 'cib';
+  const text = pcsConfig?.xml ?? sources.map((each) => each.text.replace(/^\s*<\?xml[^>]*>/, '')).join('\n');
+  const commands = kind === 'crmsh' ? crmshCommands(sources) : scripts.flatMap((script) => script.commands);
+  const request = { kind, text: kind === 'cib' ? text : '', commands: commands.map(({ words }) => words) };
+  const answer = Answer.parse(await tools('read-cib.py', request));
+  const tool = kind === 'cib' ? 'Pacemaker' : kind;
+  if ('error' in answer) {
+    // A line of the XML that lab has made is no line of the user's file.
+    const line = pcsConfig === undefined ? answer.line : undefined;
+    throw refusal(tool, answer.error, places, line === undefined ? undefined : { file: source.file, line });
+  }
+  const refused = answer.refused.map(({ error, number }) =>
+    refusal(tool, error, places, commands[number]?.at),
+  );
+  if (refused[0] !== undefined && refused.length === commands.length) throw refused[0];
+  return { ...answer, refused };
+}
+
+function refusal(tool: string, error: string, places: CibPlaces, at: Place | undefined): UnreadableError {
+  const errorLines = error.trim().split('\n');
+  const lineWith = (pattern: RegExp): string | undefined => errorLines.find((line) => pattern.test(line));
+  const cause = lineWith(/syntax/i) ?? lineWith(/^error/i) ?? errorLines[0] ?? '';
+  return unreadable(
+    at ?? places.ofMessage(cause),
+    `${tool} cannot read this: ${cause}`,
+    "correct it, or use the output of 'cibadmin --query'",
+  );
+}
+
+function skippedIn({ scripts, pcsConfig }: Input): Line[] {
+  const commands = scripts.flatMap((script) => script.skipped);
+  return [
+    ...(pcsConfig?.skipped ?? []),
+    ...commands.map(({ text, at }) => ({ text: `lab does not evaluate '${text}'`, at })),
+  ];
+}
+
+function unpushedIn(scripts: Input['scripts']): Line[] {
+  return scripts
+    .flatMap(({ unpushed }) => [...unpushed])
+    .map(([file, at]) => ({
+      text: `This script does not push ${file} to the cluster; lab assumes that you do`,
+      at,
+    }));
+}
+
+/** Returns the errors in the output of crm_verify. */
+function errorsIn(output: string, places: CibPlaces): Line[] {
+  const all = new Set([...output.matchAll(/\berror ?: +(.*)/g)].map(([, cause = '']) => cause));
+  // The finding no-fencing reports the errors about STONITH.
+  const causes = [...all].filter((cause) => !cause.includes('STONITH'));
+  // The first violation of the schema causes the others.
+  const kept = output.includes('schema validation') ? causes.slice(0, 1) : causes;
+  return kept.map((cause) => ({ text: cause, at: places.ofMessage(cause) }));
 }
 
 function resourcesIn(

@@ -22,7 +22,7 @@ import {
   type Block,
   type Section,
 } from './keepalived-blocks.ts';
-import { expandInText, scriptReader } from '../input/shell-variables.ts';
+import { startedBy, type Started } from './notify-scripts.ts';
 import { reachableStatementsOf } from '../shell/reachable.ts';
 
 export interface Keepalived {
@@ -106,7 +106,7 @@ export function readKeepalived(source: Source, copied: readonly Source[], fstab?
     const addresses = options
       .filter((each) => each.name === 'virtual_ipaddress')
       .flatMap((each) => addressOf(each, options));
-    const resources = [...addresses, ...resourcesIn(commands, fstab, unchecked)];
+    const resources = [...addresses, ...distinctResources(startedBy(commands, fstab, unchecked))];
     return { name, node: '', at, options, section, group, resources };
   });
   const checks = sectionsOf(blocks, 'vrrp_script');
@@ -209,73 +209,16 @@ function resource(type: string, named: Readonly<Record<string, string | undefine
   return { id, agent: `script:${type}`, type, params, meta: [], operations: [], parents: [], at };
 }
 
+/** A script may try a plain promotion first, and then force it. The forced one is the risk, so that is kept. */
+function distinctResources(started: readonly Started[]): Resource[] {
+  const all = started.map(({ type, params, at }) => resource(type, params, at));
+  return [...groupBy(all, ({ id }) => id).values()].map(
+    (same) => same.find(({ params }) => valueOf(params, 'force')) ?? same[0],
+  );
+}
+
 function addressOf({ value, at }: Option, options: readonly Option[]): Resource[] {
   const [ip = '', mask] = value.replace(/ .*/, '').split('/');
   const nic = /\bdev (\S+)/.exec(value)?.[1] ?? valueOf(options, 'interface');
   return isIPv4(ip) || ip.includes(':') ? [resource('IPaddr2', { ip, cidr_netmask: mask, nic }, at)] : [];
-}
-
-/** Returns what a command mounts. If it names only the device or the folder, the rest is looked up in fstab. */
-function mountOf(command: string, fstab: Source | undefined): Record<string, string | undefined> | undefined {
-  const [, words = ''] =
-    /^(?!.*(?:\b(?:echo|logger|printf|remount)\b|[: ]\/\/|:\/)).*(?<![\w-])mount( .*)/.exec(command) ?? [];
-  const [first, second] = words.replace(/\d?>.*/, '').match(/(?<= )(?:\/|UUID=|LABEL=)\S*/g) ?? [];
-  if (first === undefined || (second !== undefined && /^\/(?!dev\/)/.test(first))) return undefined;
-  const trimmed = (path: string): string => path.replace(/(?<=.)\/$/, '');
-  const entries = (fstab ? statementsOf(fstab) : []).map(({ text }) => text.split(/\s+/).map(trimmed));
-  const [device, directory = first, fstype, options] =
-    entries.find((each) => each[1] === trimmed(first)) ??
-    entries.find((each) => each[0] === trimmed(first)) ??
-    [];
-  // With both a device and a folder, mount(8) ignores the options in fstab.
-  return second === undefined
-    ? { directory, device, fstype, options }
-    : {
-        directory: second,
-        device: first,
-        fstype: /-t +(\w+)/.exec(words)?.[1] ?? (fstype === 'auto' ? undefined : fstype),
-      };
-}
-
-/** Returns the resources that commands promote, mount or start. A command that may or may not run counts too. */
-function resourcesIn(commands: Line[], fstab: Source | undefined, unchecked: Keepalived['unchecked']) {
-  const { read } = scriptReader();
-  const loops = new Map<string, string>();
-  const found = commands.flatMap(({ text: written, at }) => {
-    const text = read(written).join(';').replace(/["']/g, '');
-    return text.split(/[;&|]+/).flatMap((command) => {
-      const [, loopVariable, items = ''] = /\bfor (\w+) in (.*)/.exec(command) ?? [];
-      if (loopVariable !== undefined) loops.set(loopVariable, items);
-      const program = /^[\s{(]*(?:(?:if|then|else|do|until|while|sudo|!|\S+\)) +)*(?:\S*\/)?(\S*)/.exec(
-        command,
-      )?.[1];
-      if (['echo', 'printf', 'logger'].includes(program ?? '') && !/`|\$\(/.test(command)) return [];
-      const resolved = expandInText(command.replace(/ \d?>.*/, ''), loops);
-      // An unknown variable may name any resource, so treat it as `all`, and report that it was not checked.
-      const given = /\bdrbdadm\b.* primary (.*)/.exec(resolved)?.[1] ?? '';
-      const operands = /^[\w. -]+/.exec(given.replace(/(?<!\S)(?:[\w.-]*\$|`).*/, 'all'))?.[0];
-      // After any other program, further words may be part of a message: die "drbdadm primary r0 failed".
-      const promoted =
-        operands?.match(/(?<!\S)\w\S*/g)?.slice(0, program === 'drbdadm' ? undefined : 1) ?? [];
-      if (/[$`]/.test(given) && promoted.includes('all'))
-        unchecked.push({ text: 'It is not known which resource this promotes', at, remedy: 'Name it.' });
-      const mount = mountOf(command, fstab);
-      const units =
-        /\bsystemctl (?:-\S+ +)*(?:(?:re)?start|(?<=--now )enable|enable(?=.* --now)) ([\w@. -]+)/.exec(
-          command,
-        )?.[1] ?? /(?:\bservice |\/etc\/init\.d\/)([\w.-]+) (?:re)?start\b/.exec(command)?.[1];
-      const force = /--force|--overwrite-data-of-peer/.test(command) ? 'true' : undefined;
-      return [
-        ...promoted.map((name) => resource('drbddisk', { drbd_resource: name, force }, at)),
-        ...(mount === undefined ? [] : [resource('Filesystem', mount, at)]),
-        ...(units?.match(/(?<!\S)[a-z][\w@.-]*/gi) ?? []).map((unit) =>
-          resource(unit.replace(/\.service$/, ''), {}, at),
-        ),
-      ];
-    });
-  });
-  // A script may try a plain promotion first, and then force it. The forced one is the risk, so keep that.
-  return [...groupBy(found, ({ id }) => id).values()].map(
-    (same) => same.find(({ params }) => valueOf(params, 'force')) ?? same[0],
-  );
 }

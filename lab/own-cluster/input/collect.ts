@@ -51,10 +51,44 @@ export const collectHint = "'lab collect <host>...' copies the files from the se
  */
 export async function collect(path: string): Promise<Collected> {
   const { texts, links } = await readTexts(path);
-  const isReport = [...texts.keys()].some((file) => reportPath.test(file));
+  const folder: Folder = {
+    texts,
+    links,
+    isReport: [...texts.keys()].some((file) => reportPath.test(file)),
+    variables: variablesOf(texts),
+    referenced: referencedByKeepalived(texts),
+  };
+  const collected: Collected = { sources: [], others: [], unchecked: [], unread: [] };
+  const linkTargets = new Set(
+    [...links].flatMap(([file, link]) => (kindByPath(file) === undefined ? [] : targetOf(file, link))),
+  );
+  // If corosync.conf, say, is a link to a file with a nonstandard name, read that file only once, as corosync.conf.
+  const isReadThroughLink = (file: string): boolean =>
+    linkTargets.has(file) && kindByPath(file) === undefined;
+  for (const file of texts.keys()) if (!isReadThroughLink(file)) addFile(file, folder, collected);
+
+  const scripts = folder.isReport ? undefined : followSetupScripts(texts, collected.sources);
+  const hasConfiguration = collected.sources.some(
+    ({ kind, text }) => clusterKinds.includes(kind) && text.trim() !== '',
+  );
+  if (!hasConfiguration) throw collected.unread[0] ?? noConfiguration(path, collected);
+  const unchecked = [...collected.unchecked, ...(scripts?.unchecked ?? [])];
+  return { ...collected, ...scripts, unchecked, secrets: comparedSecrets(collected.sources, texts) };
+}
+
+type Texts = Awaited<ReturnType<typeof readTexts>>;
+
+interface Folder extends Texts {
+  /** True for the output of a tool such as crm_report, most of which is not configuration. */
+  isReport: boolean;
+  variables: Variables;
+  referenced: ReadonlySet<string>;
+}
+
+/** Returns the names of the files that keepalived.conf calls or includes, and of the shell scripts that these call in turn. */
+function referencedByKeepalived(texts: Texts['texts']): Set<string> {
   const files = [...texts].map(([file, text = '']) => ({ file, text }));
   const keepalivedConfs = files.filter(({ file, text }) => kindOf(file, text) === 'keepalived');
-  // The names of the files that keepalived.conf calls or includes.
   const referenced = new Set(
     keepalivedConfs.flatMap((root) =>
       joinKeepalived(root, files).flatMap(({ text, at }) => [
@@ -63,59 +97,60 @@ export async function collect(path: string): Promise<Collected> {
       ]),
     ),
   );
-  // Add the shell scripts that these call in turn.
   const byName = groupBy(files, ({ file }) => posix.basename(file));
   for (const name of referenced)
     for (const { text } of byName.get(name) ?? [])
       for (const helper of text.match(/(?<=\/)[\w.-]+\.sh\b/g) ?? []) referenced.add(helper);
-  const variables = variablesOf(texts);
-  const collected: Collected = { sources: [], others: [], unchecked: [], unread: [] };
-  const linkTargets = new Set(
-    [...links].flatMap(([file, link]) => (kindByPath(file) === undefined ? [] : targetOf(file, link))),
-  );
-  for (const [file, own] of texts) {
-    // If corosync.conf, say, is a link to a file with a nonstandard name, read that file only once, as corosync.conf.
-    if (linkTargets.has(file) && kindByPath(file) === undefined) continue;
-    const link = links.get(file);
-    const text = link === undefined ? own : texts.get(targetOf(file, link));
-    const at = { file, line: 1 };
-    const pathKind = kindByPath(file);
-    const isText = text !== undefined && !text.includes('\0');
-    if (pathKind !== undefined && clusterKinds.includes(pathKind) && (!isText || text.trim() === '')) {
-      const notText =
-        link === undefined ? 'not a text file' : `a link to ${link}, which is not among the files`;
-      const what = isText ? 'empty' : notText;
-      if (isReport) collected.others.push({ file, content: what });
-      else
-        collected.unread.push(
-          unreadable(at, `${posix.basename(file)} is ${what}`, 'copy the file itself from the server'),
-        );
-      continue;
-    }
-    const sources =
-      isText && (pathKind !== undefined || !isReport) ? sourcesIn(file, text, variables, referenced) : [];
-    const content = describeOtherFile(file, text);
-    if (link !== undefined && nfsStatePath.test(file))
-      collected.sources.push({ file, kind: 'nfs-state', text: posix.resolve('/var/lib', link) });
-    else if (content === reactorDescription) collected.unchecked.push({ text: reactorWarning, at });
-    else if (sources.length === 0) collected.others.push({ file, content });
-    else collected.sources.push(...sources);
+  return referenced;
+}
+
+function addFile(file: string, folder: Folder, collected: Collected): void {
+  const { texts, links, isReport, variables, referenced } = folder;
+  const link = links.get(file);
+  const text = texts.get(link === undefined ? file : targetOf(file, link));
+  const at = { file, line: 1 };
+  const defect = defectOf(file, text, link);
+  if (defect !== undefined) {
+    if (isReport) collected.others.push({ file, content: defect });
+    else
+      collected.unread.push(
+        unreadable(at, `${posix.basename(file)} is ${defect}`, 'copy the file itself from the server'),
+      );
+    return;
   }
-  const scripts = isReport ? undefined : followSetupScripts(texts, collected.sources);
-  if (collected.sources.some(({ kind, text }) => clusterKinds.includes(kind) && text.trim() !== '')) {
-    const original = ({ file }: Source) => ({ path: file, original: texts.get(file) ?? '' });
-    const servers = byServer(collected.sources).map(([folder, own]) => [folder, own.map(original)] as const);
-    const secrets = servers.length > 1 ? compareSecrets(new Map(servers)) : [];
-    const unchecked = [...collected.unchecked, ...(scripts?.unchecked ?? [])];
-    return { ...collected, ...scripts, unchecked, secrets };
-  }
-  if (collected.unread[0] !== undefined) throw collected.unread[0];
+  const isWanted = !isReport || kindByPath(file) !== undefined;
+  const sources = isText(text) && isWanted ? sourcesIn(file, text, variables, referenced) : [];
+  const content = describeOtherFile(file, text);
+  if (link !== undefined && nfsStatePath.test(file))
+    collected.sources.push({ file, kind: 'nfs-state', text: posix.resolve('/var/lib', link) });
+  else if (content === reactorDescription) collected.unchecked.push({ text: reactorWarning, at });
+  else if (sources.length === 0) collected.others.push({ file, content });
+  else collected.sources.push(...sources);
+}
+
+const isText = (text: string | undefined): text is string => text !== undefined && !text.includes('\0');
+
+/** Says what is wrong with a file that is named like a part of the cluster's configuration; undefined for any other file. */
+function defectOf(file: string, text: string | undefined, link: string | undefined): string | undefined {
+  const kind = kindByPath(file);
+  if (kind === undefined || !clusterKinds.includes(kind)) return undefined;
+  if (isText(text)) return text.trim() === '' ? 'empty' : undefined;
+  return link === undefined ? 'not a text file' : `a link to ${link}, which is not among the files`;
+}
+
+function comparedSecrets(sources: Source[], texts: Texts['texts']): ComparedSecret[] {
+  const original = ({ file }: Source) => ({ path: file, original: texts.get(file) ?? '' });
+  const servers = byServer(sources).map(([folder, own]) => [folder, own.map(original)] as const);
+  return servers.length > 1 ? compareSecrets(new Map(servers)) : [];
+}
+
+function noConfiguration(path: string, collected: Collected): UsageError {
   const found = [
     ...collected.unchecked.map(({ at }) => `${at.file} (${reactorDescription})`),
     ...othersInWords(collected),
     ...collected.sources.map(({ file, text }) => (text.trim() === '' ? `${file} (empty)` : file)),
   ];
-  throw new UsageError(
+  return new UsageError(
     `${path} contains no cluster configuration\n` +
       'missing: ha.cf and haresources, or corosync.conf and the configuration of Pacemaker, or keepalived.conf, or the DRBD configuration\n' +
       `found: ${found.length === 0 ? 'nothing; it is empty' : listed(found, 8)}`,

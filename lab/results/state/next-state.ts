@@ -14,29 +14,37 @@ type Change = (server: ServerState, event: TimelineEvent, state: ClusterState) =
 
 /** Returns the state after an event. Never modifies `before`, and returns that same object if the event changes nothing. */
 export function nextState(before: ClusterState, event: TimelineEvent): ClusterState {
-  const { kind, node = '', subject = '', source } = event;
-  const [changeNode, changeSubject] = [changesToNode[kind], changesToSubject[kind]];
-  const isVolumeEvent = source === 'drbd' || kind === 'promoted' || kind === 'demoted';
-  if (changeNode === undefined && changeSubject === undefined && !isVolumeEvent) return before;
+  const { kind, node = '', subject = '' } = event;
+  const changeNode = changesToNode[kind];
+  const changeSubject = changesToSubject[kind];
+  if (changeNode === undefined && changeSubject === undefined && !isVolumeEvent(event)) return before;
   // This runs for most events of a run, and structuredClone takes nearly three times as long as JSON.parse.
   const json = JSON.stringify(before);
   const state = JSON.parse(json) as ClusterState;
   const serverNamed = (name: string): ServerState | undefined =>
     Object.hasOwn(state.servers, name) ? state.servers[name] : undefined;
-  const [server, subjectServer] = [serverNamed(node), serverNamed(subject)];
+  const server = serverNamed(node);
+  const subjectServer = serverNamed(subject);
   if (server === undefined && subjectServer === undefined) return before;
-  // These events show that the monitors are running. Address events count too, because after a boot DRBD reports nothing until the cluster
-  // manager starts it.
-  if (server !== undefined && (isVolumeEvent || (kind.startsWith('address-') && source === 'kernel'))) {
-    // A rebooting server counts as `booting` while it is still shutting down and logging, so its events do not prove that it is back.
-    if (server.power === 'booting' && !server.faults.includes('reboot')) server.power = 'up';
-    if (isVolumeEvent) updateReplica(server, event);
-    server.watched = true;
-  }
+  if (server !== undefined && isFromMonitor(event)) markWatched(server);
+  if (server !== undefined && isVolumeEvent(event)) updateReplica(server, event);
   if (server !== undefined) changeNode?.(server, event, state);
   if (subjectServer !== undefined && subjectServer !== server) changeSubject?.(subjectServer, event, state);
   updateBehindSince(state, event.atMs);
   return JSON.stringify(state) === json ? before : state;
+}
+
+const isVolumeEvent = ({ source, kind }: TimelineEvent): boolean =>
+  source === 'drbd' || kind === 'promoted' || kind === 'demoted';
+
+/** Events about addresses count too, because after a boot DRBD reports nothing until the cluster manager starts it. */
+const isFromMonitor = (event: TimelineEvent): boolean =>
+  isVolumeEvent(event) || (event.kind.startsWith('address-') && event.source === 'kernel');
+
+function markWatched(server: ServerState): void {
+  // A rebooting server counts as `booting` while it is still shutting down and logging, so its events do not prove that it is back.
+  if (server.power === 'booting' && !server.faults.includes('reboot')) server.power = 'up';
+  server.watched = true;
 }
 
 function losePower(server: ServerState, power: 'down' | 'booting'): void {
@@ -157,7 +165,7 @@ const changesToSubject: Partial<Record<string, Change>> = {
 
 function updateReplica(server: ServerState, { source, kind, subject = '', drbd = {} }: TimelineEvent): void {
   if (server.power === 'down') return;
-  const { change, object, connection, volume, disk, 'peer-disk': peerDisk, replication } = drbd;
+  const { change, object, connection } = drbd;
   const known = Object.hasOwn(server.replicas, subject) ? server.replicas[subject] : undefined;
   const replica: ReplicaState = known ?? {
     primary: false,
@@ -173,6 +181,11 @@ function updateReplica(server: ServerState, { source, kind, subject = '', drbd =
   if (source === 'kernel') replica.connection = 'Connected';
   if (object === 'connection')
     replica.connection = change === 'destroy' ? 'Off' : (connection ?? replica.connection);
+  updateVolume(replica, drbd);
+}
+
+function updateVolume(replica: ReplicaState, drbd: NonNullable<TimelineEvent['drbd']>): void {
+  const { change, object, volume, disk, 'peer-disk': peerDisk, replication } = drbd;
   if (volume === undefined || !/^\d+$/.test(volume)) return;
   // DRBD detaches its disk whenever it is stopped. The data is intact, so reset the volume's state, as after a power loss.
   if (change === 'destroy' && object === 'device') replica.volumes[volume] = {};

@@ -54,35 +54,54 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, cluste
   const settings = serverSettings(configuration, clusterSettings); // Where the servers' files disagree, uses this server's value.
   const [source] = sourcesOf(configuration, 'corosync');
   const obstacle = whyUnusable(layout);
-  const lines = (names: readonly string[]): string =>
-    names.flatMap((name) => (name in settings ? `\n    ${name}: ${String(settings[name])}` : [])).join('');
-  const hasToken = optionOf(configuration.corosync?.options, 'totem.token') !== undefined;
-  if (source !== undefined && !hasToken && versionOf(configuration, 'Corosync') === undefined)
+  if (source === undefined) return generatedConf(layout, settings, { obstacle, hasOwnFile: false });
+  const options = configuration.corosync?.options;
+  const hasToken = optionOf(options, 'totem.token') !== undefined;
+  if (!hasToken && versionOf(configuration, 'Corosync') === undefined)
     layout.addCaveat(
       { file: source.file, line: 1 },
       'Your files set no token, so its default is 3000 ms. For a Corosync older than 3.1, use --set token=1000.',
       'routine',
     );
-  const text =
-    source &&
-    withQuorumDevice(
-      { ...layout, configuration },
-      tunedText(source, configuration, clusterSettings),
-      settings,
-    );
-  if (text !== undefined && obstacle === undefined) {
-    const addsToken = !hasToken && settings['token'] !== defaultTokenMs;
-    return `${text.replace(/^[ \t]*totem\s*\{/m, `$&${addsToken ? lines(['token']) : ''}`).trimEnd()}\n`;
+  const text = withQuorumDevice(
+    { ...layout, configuration },
+    tunedText(source, configuration, clusterSettings),
+    settings,
+  );
+  if (obstacle !== undefined) {
+    const userQuorum = optionOf(options, 'quorum.provider') && quorumSection(text);
+    return generatedConf(layout, settings, { obstacle, hasOwnFile: true, userQuorum });
   }
-  const userQuorum =
-    optionOf(configuration.corosync?.options, 'quorum.provider') && quorumSection(text ?? '');
+  const added = !hasToken && settings['token'] !== defaultTokenMs ? optionLines(settings, ['token']) : '';
+  return `${text.replace(/^[ \t]*totem\s*\{/m, `$&${added}`).trimEnd()}\n`;
+}
+
+function optionLines(settings: Settings, names: readonly string[]): string {
+  return names
+    .flatMap((name) => (name in settings ? `\n    ${name}: ${String(settings[name])}` : []))
+    .join('');
+}
+
+interface Replaced {
+  /** Why the user's file cannot be used. */
+  obstacle: Line | undefined;
+  hasOwnFile: boolean;
+  userQuorum?: string | undefined;
+}
+
+function generatedConf(
+  layout: Layout,
+  settings: Settings,
+  { obstacle, hasOwnFile, userQuorum }: Replaced,
+): string {
   const majorityQuorum =
     layout.servers.length > 2 ? 'quorum {\n    provider: corosync_votequorum\n}' : undefined;
   const defaultVotes = majorityQuorum === undefined ? 'two_node' : 'one vote for each server';
   const votes = userQuorum === undefined ? defaultVotes : 'your quorum section';
+  const kept = hasOwnFile ? `${votes} and your timers` : votes;
   layout.addCaveat(
     obstacle?.at ?? layout.mainFile,
-    `The twin generates a new corosync.conf with ${votes}${source === undefined ? '' : ' and your timers'}, because ${obstacle?.text ?? ''}.`,
+    `The twin generates a new corosync.conf with ${kept}, because ${obstacle?.text ?? ''}.`,
   );
   const paths = layout.networks.heartbeat;
   const nodes = layout.servers.map((server, s) => {
@@ -96,7 +115,7 @@ export function corosyncConfOf(layout: Layout, { configuration }: Server, cluste
     quorum: userQuorum ?? majorityQuorum,
     logFile: '/var/log/corosync/corosync.log',
     facility: 'daemon',
-  }).replace('totem {', `$&${lines(corosyncSections.totem)}`);
+  }).replace('totem {', `$&${optionLines(settings, corosyncSections.totem)}`);
   reportUnusedOptions(layout, generated);
   return generated;
 }

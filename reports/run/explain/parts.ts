@@ -4,6 +4,7 @@ import { phaseFacts } from '../../../lab/results/phases.ts';
 import type { LockWait } from '../../../lab/results/lock-wait.ts';
 import type { RunRecord, Window } from '../../../lab/results/record.ts';
 import { eventsDuring } from '../../../lab/results/timeline.ts';
+import type { TimelineEvent } from '../../../lab/results/timeline.ts';
 import { exactSeconds, listed, shortSeconds } from '../../shared/figures.ts';
 import { retriesIn } from '../estimated-stall.ts';
 import { phaseParts, unattributed, type PhasePart } from '../phase-parts.ts';
@@ -108,27 +109,32 @@ function causeOf({ stalls, worst }: Window, record: RunRecord): string {
     : '; the cause of the stall is not known';
 }
 
-function eventOf(
-  { name, label, cause }: PhasePart,
-  isLast: boolean,
-  client: string,
-  endEvent?: RunRecord['events'][number],
-): string {
+function eventOf(part: PhasePart, isLast: boolean, client: string, endEvent?: TimelineEvent): string {
+  const { name, label, cause } = part;
   if (name === unattributed) return 'no event explains this time';
   if (isLast && name !== 'open') return `${client} writes again`;
-  const { happens: template } = phaseFacts(name) ?? {};
-  // If a fault or the end of the window cut the phase short, name that instead of the event that normally ends the phase.
-  if (endEvent !== undefined && /^(?:fault-injected|node-lost|window-closed)$/.test(endEvent.kind))
-    return endEvent.kind === 'window-closed' ? 'the window ends' : endEvent.text;
-  if (['outage', 'trouble'].includes(name) && endEvent?.kind === 'replication-lost')
-    return `DRBD on ${endEvent.node ?? ''} is disconnected`;
+  const interruption = endEvent && interruptionBy(endEvent, name);
+  if (interruption !== undefined) return interruption;
   if (cause === 'lasting-fault') return 'the fault ends';
-  if (name === 'server-boot' && endEvent?.kind === 'peer-active')
-    return 'the servers are up and see each other';
-  const lacksSubject = template?.includes('{subject}') === true && endEvent?.subject === undefined;
-  if (template !== undefined && endEvent?.node !== undefined && !lacksSubject)
-    return template.replace('{node}', endEvent.node).replace('{subject}', endEvent.subject ?? '');
-  return phaseFacts(name)?.endsWhen.replace('the client', client) ?? `${label} ends`;
+  const usualEnd = phaseFacts(name)?.endsWhen.replace('the client', client) ?? `${label} ends`;
+  return (endEvent && endInWords(endEvent, name)) ?? usualEnd;
+}
+
+/** Tells an event that cut a phase short; undefined for any other. */
+function interruptionBy({ kind, text, node = '' }: TimelineEvent, phase: string): string | undefined {
+  if (kind === 'window-closed') return 'the window ends';
+  if (kind === 'fault-injected' || kind === 'node-lost') return text;
+  const isWaitForReplica = kind === 'replication-lost' && ['outage', 'trouble'].includes(phase);
+  return isWaitForReplica ? `DRBD on ${node} is disconnected` : undefined;
+}
+
+/** Tells the normal end of a phase with the names of its machines; undefined if the event lacks them. */
+function endInWords({ kind, node, subject }: TimelineEvent, phase: string): string | undefined {
+  if (phase === 'server-boot' && kind === 'peer-active') return 'the servers are up and see each other';
+  const template = phaseFacts(phase)?.happens;
+  if (template === undefined || node === undefined) return undefined;
+  if (template.includes('{subject}') && subject === undefined) return undefined;
+  return template.replace('{node}', node).replace('{subject}', subject ?? '');
 }
 
 function sentenceOf(part: PhasePart, event: string): string {

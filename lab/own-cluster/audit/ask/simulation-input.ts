@@ -157,31 +157,13 @@ export function cibForSimulation(
   }
   const uncloned = cib.resources.filter((each) => isInNoClone(each) && kindOf(each) !== 'fence');
   const outermostIdOf = (each: Resource | undefined): string | undefined => each && outermostOf(each).id;
-  const firstWithKind = (...kinds: string[]): Resource | undefined =>
-    uncloned.find((each) => kinds.includes(kindOf(each)));
-  // The resource to pin to `node`. None is needed with a promotable DRBD clone, because the promotion scores pin that clone.
-  const anchor =
-    firstWithKind('drbd') ??
-    (initialPrimaryByDisk.size > 0
-      ? undefined
-      : (firstWithKind('volumes', 'filesystem') ??
-        uncloned.find((each) => kindOf(each) !== 'address') ??
-        uncloned[0]));
-  const pinnedIds = (pinned ?? [anchor]).map(outermostIdOf);
+  const pinnedIds = (pinned ?? [anchorAmong(uncloned, initialPrimaryByDisk.size > 0)]).map(outermostIdOf);
   // Add preferences only in a symmetric cluster. In an opt-in cluster, they would let resources run on nodes that the user has not allowed.
   if (node !== '' && isOn(valueOf(cib.properties, 'symmetric-cluster') ?? 'true'))
     for (const [top, each] of new Map(uncloned.map((one) => [outermostIdOf(one), one])))
       if (pinnedIds.includes(top)) addLocation('lab-first', each, node, '100000');
       else addLocation('lab-first', each, nodes.find((other) => other !== node) ?? node, '1');
-  // Translate newer property names and values for this scheduler. If a property is set under both names, the new one wins: the old
-  // entry gets a name that the scheduler ignores.
-  for (const pair of descendantsOf(section('crm_config'), 'nvpair')) {
-    const { name = '', value } = pair.attributes;
-    const isReplaced = cib.properties.some((each) => oldNameByNewName.get(each.name) === name);
-    if (cib.properties.some((each) => each.name === name))
-      pair.attributes['name'] = isReplaced ? `lab-${name}` : (oldNameByNewName.get(name) ?? name);
-    if (name === 'no-quorum-policy' && value === 'fence') pair.attributes['value'] = 'suicide';
-  }
+  translateProperties(section('crm_config'), cib);
   // The scheduler refuses the obsolete class `heartbeat`. No agent runs in a simulation, so another class can replace it.
   for (const { attributes } of descendantsOf(copy, 'primitive', 'template'))
     if (attributes['class'] === 'heartbeat') attributes['class'] = 'lsb';
@@ -191,4 +173,26 @@ export function cibForSimulation(
       element('primitive', { id: 'lab-fence', class: 'stonith', type: 'fence_lab' }),
     );
   return xmlOf(copy);
+}
+
+/** Returns the resource to pin to the first node. A promotable clone of DRBD needs none, because its promotion scores pin it. */
+function anchorAmong(uncloned: readonly Resource[], hasPromotableDisk: boolean): Resource | undefined {
+  const disk = uncloned.find((each) => kindOf(each) === 'drbd');
+  if (disk !== undefined || hasPromotableDisk) return disk;
+  const storage = uncloned.find((each) => ['volumes', 'filesystem'].includes(kindOf(each)));
+  return storage ?? uncloned.find((each) => kindOf(each) !== 'address') ?? uncloned[0];
+}
+
+/**
+ * Translates newer names and values of properties for this scheduler. If a property is set under both names, the new one wins: the
+ * old entry gets a name that the scheduler ignores.
+ */
+function translateProperties(section: Element, { properties }: Cib): void {
+  for (const pair of descendantsOf(section, 'nvpair')) {
+    const { name = '', value } = pair.attributes;
+    const isReplaced = properties.some((each) => oldNameByNewName.get(each.name) === name);
+    if (properties.some((each) => each.name === name))
+      pair.attributes['name'] = isReplaced ? `lab-${name}` : (oldNameByNewName.get(name) ?? name);
+    if (name === 'no-quorum-policy' && value === 'fence') pair.attributes['value'] = 'suicide';
+  }
 }

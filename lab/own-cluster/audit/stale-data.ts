@@ -1,0 +1,173 @@
+import type { Configuration } from '../cluster.ts';
+import { managerOf, resourcesOf } from '../resources.ts';
+import { optionOf, valueOf, type Option } from '../source.ts';
+import { finding, seriousIf, type AuditFinding, type Rule } from './finding.ts';
+import { drbdOptionLists, quorumOf } from './replication.ts';
+
+/** What protects one DRBD resource against a takeover with old data. */
+interface Protection {
+  configuration: Configuration;
+  manager: ReturnType<typeof managerOf>;
+  /** Undefined if the files only have a `common` section. */
+  resource: NonNullable<Configuration['drbd']>['resources'][number] | undefined;
+  options: Option[];
+  policy: Option | undefined;
+  handler: Option | undefined;
+  quorum: Option | undefined;
+  /** A missing include file may contain an option, so most findings are serious only if all files are present. */
+  hasAllFiles: boolean;
+}
+
+/** Each resource gets the first of these findings that applies. */
+const checks = [
+  quorumOfTwo,
+  policyWithoutHandler,
+  handlerWithoutDopd,
+  neverUnfenced,
+  handlerNeverCalled,
+  noProtection,
+];
+
+/** Checks that a standby with old data cannot take over. That needs a fencing policy with its handler, or quorum. */
+export const staleDataProtection: Rule = (configuration) =>
+  drbdOptionLists(configuration).flatMap((options, n) => {
+    const policy = optionOf(options, 'fencing');
+    const protection: Protection = {
+      configuration,
+      manager: managerOf(configuration),
+      resource: configuration.drbd?.resources[n],
+      options,
+      policy: policy?.value === 'dont-care' ? undefined : policy,
+      handler: optionOf(options, 'fence-peer', 'outdate-peer'),
+      quorum: quorumOf(options),
+      hasAllFiles: configuration.drbd?.missing.length === 0,
+    };
+    return checks.flatMap((check) => check(protection) ?? []).slice(0, 1);
+  });
+
+const staleTakeover = 'A standby with old data can take over, and acknowledged writes are lost.';
+const addPolicy =
+  "Add 'fencing resource-and-stonith;' (resource-only if you have no fence device) to the disk section for DRBD 8.4, or the net section for DRBD 9.";
+const keepalivedRemedy =
+  'DRBD has no handler for keepalived. Write one that outdates or powers off the peer, or move to Pacemaker. Without the policy, a standby with old data can take over.';
+
+const unlessMissing = ({ hasAllFiles }: Protection): string =>
+  hasAllFiles ? '' : ', unless a missing file sets one';
+
+function suitableHandler({ manager }: Protection): string {
+  return manager === 'heartbeat'
+    ? 'drbd-peer-outdater, with dopd in ha.cf'
+    : 'crm-fence-peer.sh, or crm-fence-peer.9.sh for DRBD 9';
+}
+
+/** Returns the arguments of `--set` that try options of DRBD. Only a twin with Pacemaker has their handlers. */
+function twinSettings({ configuration }: Protection, ...options: string[]): string[] {
+  return configuration.cib === undefined ? [] : options.map((each) => `drbd.${each}`);
+}
+
+function quorumOfTwo({ quorum, resource }: Protection): AuditFinding | undefined {
+  if (quorum === undefined || resource?.hosts.length !== 2) return undefined;
+  return finding('quorum-of-two', 'serious', quorum.at, {
+    message: `${resource.name} needs quorum, and has only two replicas.`,
+    consequence: 'When one server fails, the other has no majority, and cannot be promoted or write.',
+    remedy: 'Add a third node without a disk, or use a fencing policy instead.',
+  });
+}
+
+function policyWithoutHandler(protection: Protection): AuditFinding | undefined {
+  const { configuration, manager, policy, handler, hasAllFiles } = protection;
+  const runsWithoutPacemaker = manager === 'heartbeat' || manager === 'keepalived';
+  const lacksPacemaker = runsWithoutPacemaker && handler?.value.includes('crm-fence-peer') === true;
+  if (policy === undefined || (handler !== undefined && !lacksPacemaker)) return undefined;
+  const qualifier = lacksPacemaker ? ' that works without Pacemaker' : unlessMissing(protection);
+  return finding('policy-without-handler', seriousIf(hasAllFiles), policy.at, {
+    message: `DRBD has the fencing policy ${policy.value}, but no fence-peer handler${qualifier}.`,
+    consequence: 'It cannot mark a lost peer as outdated, so it refuses the promotion or blocks all writes.',
+    remedy: manager === 'keepalived' ? keepalivedRemedy : `Add the handler ${suitableHandler(protection)}.`,
+    about: resourcesOf(configuration, 'drbd').flatMap(({ id, type }) => [id, type]),
+    set: twinSettings(
+      protection,
+      'fence-peer=/usr/lib/drbd/crm-fence-peer.sh',
+      'unfence-peer=/usr/lib/drbd/crm-unfence-peer.sh',
+    ),
+  });
+}
+
+/** dopd runs only under heartbeat. Without it, the handler reports the peer as unreachable, and DRBD carries on. */
+function handlerWithoutDopd(protection: Protection): AuditFinding | undefined {
+  const { policy, handler } = protection;
+  if (policy === undefined || handler?.value.includes('drbd-peer-outdater') !== true) return undefined;
+  if (!lacksDopd(protection)) return undefined;
+  return finding('stale-takeover', 'serious', handler.at, {
+    message: 'This handler needs dopd, which the cluster does not start.',
+    consequence: staleTakeover,
+    remedy: remedyWithoutDopd(protection),
+  });
+}
+
+function lacksDopd({ configuration: { haCf, corosync }, manager }: Protection): boolean {
+  if (haCf === undefined) return corosync !== undefined || manager === 'keepalived';
+  return !haCf.some(({ name, value }) => name === 'respawn' && value.includes('dopd'));
+}
+
+function remedyWithoutDopd(protection: Protection): string {
+  if (protection.configuration.haCf !== undefined)
+    return "Add 'respawn hacluster /usr/lib/heartbeat/dopd' and 'apiauth dopd gid=haclient uid=hacluster' to ha.cf.";
+  return protection.manager === 'keepalived'
+    ? keepalivedRemedy
+    : `Use the handler ${suitableHandler(protection)}.`;
+}
+
+function neverUnfenced(protection: Protection): AuditFinding | undefined {
+  const { options, policy, handler, hasAllFiles } = protection;
+  if (policy === undefined || handler?.value.includes('crm-fence-peer') !== true) return undefined;
+  const onResync = ['unfence-peer', 'after-resync-target'].flatMap((name) => valueOf(options, name) ?? []);
+  if (onResync.some((each) => each.includes('crm-unfence-peer'))) return undefined;
+  const ownScript = onResync.find((each) => !each.startsWith('/usr/lib/drbd/'));
+  const exception = ownScript ? `, unless ${ownScript} does` : unlessMissing(protection);
+  return finding('never-unfenced', seriousIf(hasAllFiles && !ownScript), handler.at, {
+    message: `This handler bans the peer when replication fails, and no handler lifts the ban${exception}.`,
+    consequence: ownScript
+      ? 'At the next failure the takeover may be blocked, even if the replicas are in sync again.'
+      : 'At the next failure nothing takes over, even if the replicas are in sync again.',
+    remedy: 'Add the handler unfence-peer, with crm-unfence-peer.sh (crm-unfence-peer.9.sh for DRBD 9).',
+    set: twinSettings(protection, 'unfence-peer=/usr/lib/drbd/crm-unfence-peer.sh'),
+  });
+}
+
+function handlerNeverCalled(protection: Protection): AuditFinding | undefined {
+  const { manager, policy, handler, quorum, hasAllFiles } = protection;
+  if (policy !== undefined || handler === undefined) return undefined;
+  const exception = hasAllFiles ? '' : ', unless a missing file sets a policy';
+  const message = `DRBD has a fence-peer handler, but no fencing policy, so the handler is never called${exception}.`;
+  const set = twinSettings(protection, 'fencing=resource-only');
+  if (quorum !== undefined)
+    return finding('handler-never-called', 'note', handler.at, {
+      message,
+      consequence: 'DRBD quorum protects the data anyway.',
+      remedy: 'Remove the handler.',
+      set,
+    });
+  // With a policy, the handlers that come with DRBD would fail under keepalived.
+  const isUseless = manager === 'keepalived' && /crm-fence-peer|drbd-peer-outdater/.test(handler.value);
+  return finding('handler-never-called', seriousIf(hasAllFiles), handler.at, {
+    message,
+    consequence: staleTakeover,
+    remedy: isUseless ? 'Remove the handler, which does not work with keepalived.' : addPolicy,
+    set,
+  });
+}
+
+function noProtection(protection: Protection): AuditFinding | undefined {
+  const { manager, resource, policy, quorum, hasAllFiles } = protection;
+  if (resource === undefined || policy !== undefined || quorum !== undefined) return undefined;
+  // There is no fence-peer handler for keepalived; the finding no-fencing covers that case.
+  if (manager === 'keepalived') return undefined;
+  return finding('stale-takeover', seriousIf(hasAllFiles && manager !== undefined), resource.at, {
+    message: `${resource.name} has neither a fencing policy nor quorum${unlessMissing(protection)}.`,
+    consequence:
+      'If replication fails first, a standby with old data can take over, and acknowledged writes are lost.',
+    remedy: `${addPolicy} Use the handler ${suitableHandler(protection)}.`,
+    set: twinSettings(protection, 'fencing=resource-only'),
+  });
+}
