@@ -2,7 +2,7 @@ import { isRunOf, type NightCell } from '../../results/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 import type { Settings } from '../../stack.ts';
 import { counted } from '../../util/counted.ts';
-import type { Durations } from '../../util/durations.ts';
+import type { Durations } from '../../util/step-durations.ts';
 import { median } from '../../util/statistics.ts';
 
 export interface MeasuredTimes {

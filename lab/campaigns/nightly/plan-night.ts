@@ -6,7 +6,7 @@ import type { BuiltInFailure } from '../../results/known-failure.ts';
 import { isRunOf, sameSettings, type NightCell } from '../../results/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 import { emptyBaseline, readBaseline } from '../../results/store/baseline-file.ts';
-import { durationsIn, type Durations } from '../../util/durations.ts';
+import { durationsIn, type Durations } from '../../util/step-durations.ts';
 import { freeOnHost, jobsThatFit, type FreeResources } from '../workers/room.ts';
 import { estimateOf, type MeasuredTimes } from './estimate.ts';
 import { labNameOf } from './lab-name.ts';

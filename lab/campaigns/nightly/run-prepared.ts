@@ -23,7 +23,7 @@ import { down } from '../../run/run.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import type { Stack } from '../../stack.ts';
 import { earlierRuns } from '../../results/store/earlier-runs.ts';
-import type { Durations } from '../../util/durations.ts';
+import type { Durations } from '../../util/step-durations.ts';
 import { messageOf } from '../../util/errors.ts';
 import { durationKeys } from './estimate.ts';
 import type { PlannedCell } from './matrix.ts';

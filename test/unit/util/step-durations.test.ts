@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { durationsIn } from '../../../lab/util/durations.ts';
+import { durationsIn } from '../../../lab/util/step-durations.ts';
 import { inFolder } from '../cli/run-lab.ts';
 
 describe('remembered durations', () => {
