@@ -71,14 +71,12 @@ describe('a machine of VirtualBox, through the real VBoxManage', () => {
     await hypervisor.powerOn(id);
     await counted(machine, 5);
     await hypervisor.reset(id);
+    // A reset in the middle of a line garbles the count 0 that follows, so any step back shows the new beginning.
+    const hasGoneBack = (): boolean => countsOf(machine).some((count, n, all) => count < (all[n - 1] ?? 0));
     await waitFor(
       'a second beginning',
       () =>
-        Promise.resolve(
-          countsOf(machine).lastIndexOf(0) > 0
-            ? { done: true, value: true }
-            : { done: false, state: 'it counts on' },
-        ),
+        Promise.resolve(hasGoneBack() ? { done: true, value: true } : { done: false, state: 'it counts on' }),
       { timeoutMs: 60_000, everyMs: 100 },
     );
     expect(await hypervisor.state(id)).to.equal('running');
