@@ -125,7 +125,8 @@ function compareMoving(
   topic: Topic,
   { healthy, now, serviceAddresses }: Comparison,
 ): Difference[] {
-  const [before, answers] = [healthy.machines[machine], now.machines[machine]];
+  const before = healthy.machines[machine];
+  const answers = now.machines[machine];
   const servers = serversIn(healthy);
   const lines = answers?.[topic];
   const own = compare(machine, topic, before?.[topic], lines);

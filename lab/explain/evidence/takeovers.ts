@@ -89,7 +89,8 @@ function unansweredDeath(stall: Stall, [first]: readonly TimelineEvent[]): Timel
 }
 
 function isRolledBack(stall: Stall, { to, last }: Attempt, next: TimelineEvent): boolean {
-  const [was, is] = [serverAt(stall, to, last.atMs + 0.001), serverAt(stall, to, next.atMs)];
+  const was = serverAt(stall, to, last.atMs + 0.001);
+  const is = serverAt(stall, to, next.atMs);
   const isDemoted = was !== undefined && is !== undefined && isPrimary(was) && !isPrimary(is);
   return isDemoted || nextDownMs(stall, to, last.atMs) < next.atMs;
 }

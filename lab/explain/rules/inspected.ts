@@ -216,7 +216,8 @@ export const changedExport = ruleFor((look, { client }) => {
     return isInNetwork(clientAddress, clients) || ['*', client].includes(clients);
   };
   // A parent of another export is only the root of NFSv4. If several others remain, it is not known which one the client uses.
-  const [missing, added] = [linesOf(look, server, 'export', 'missing'), linesOf(look, server, 'export')];
+  const missing = linesOf(look, server, 'export', 'missing');
+  const added = linesOf(look, server, 'export');
   const before = [...missing, ...exports.filter((line) => !added.includes(line))].filter(isForClient);
   const isParent = (line: string): boolean =>
     before.some((each) => each.startsWith(`${exportOf(line).path}/`));
