@@ -46,7 +46,7 @@ export interface Claim {
   phase?: PhaseName | (string & {}) | undefined;
   server?: string | undefined;
   resource?: string | undefined;
-  /** The event that shows it. If the story has a row for that event, the claim is told there. */
+  /** The event that shows it. If the story has a row for that event, the claim appears in that row. */
   event?: TimelineEvent | undefined;
   quotes?: readonly Quote[];
   /** The setting that decided the action or the length of the wait, with its place in the user's files. */

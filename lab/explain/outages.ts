@@ -112,7 +112,7 @@ function outageOf(gap: Gap, all: readonly Gap[], record: RunRecord): Outage {
   const isInterrupted = actions.some(
     ({ category, atMs }) => category === 'trigger' && atMs > gap.startMs + shortestMs && atMs < gap.endMs,
   );
-  // It is not known which outage has lost writes, so the first one is told.
+  // It is not known which outage has lost writes, so the first one gets a story.
   const hasLostWrites = neighbours[0] === gap && hasLoss(record.clients);
   const unexplainedMs = sum(
     unexplainedSpans(divided).map(({ fromMs, toMs }) => overlapMs(ownTime, fromMs, toMs)),

@@ -37,7 +37,7 @@ import {
   verdictSentences,
 } from './verdict.ts';
 
-/** The target height of the report. With the four lines that are printed after it, a failed run fits on a screen of 30 lines. */
+/** The target height of the report. With the four lines after it, that fills a screen of 30 lines. A long story may exceed it. */
 const screenLines = 26;
 const maxDifferences = 4;
 

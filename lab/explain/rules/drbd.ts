@@ -126,7 +126,7 @@ export function handlerEndMs(called: TimelineEvent, run: Run): number {
   return endedMs <= nextDownMs(run, node, atMs) ? endedMs : Infinity;
 }
 
-/** DRBD waits for a slow handler, and the service goes on as soon as the handler has returned. */
+/** DRBD waits for a slow handler, and the service resumes as soon as the handler has returned. */
 export function slowHandler(stall: Stall): Claim[] {
   return between(stall, stall.startMs - longWaitMs, stall.endMs, { shows: 'handler-called' }).flatMap(
     (event) => {

@@ -33,7 +33,7 @@ const faultLifted: Describer = ({ node, subject, shows, atMs, text }, run) => {
   // Several faults of one kind can be active, e.g. on two cables. The text of a repair begins with the title of its fault.
   const injected = { kind: 'fault-injected', node, subject } as const;
   const healed = before(run, atMs, (each) => each.kind === injected.kind && text === `${each.text} ends`);
-  // A flapping link reports each time that it comes back. Only the last time is told.
+  // A flapping link reports each time that it comes back. The story only shows the last time.
   const isStillFlapping =
     healed === undefined &&
     after(run, atMs, { node, subject, kind: ['fault-lifted', 'fault-injected'] })?.kind === 'fault-lifted';
