@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createHistogram } from 'node:perf_hooks';
 import { startFabric, stopFabric } from '../lab/machines/fabric/start.ts';
-import { waitFor, within } from '../lab/util/wait.ts';
+import { waitFor, within } from '../lab/util/time/wait.ts';
 import type { BenchRow } from './row.ts';
 
 /** Two clients that speak QEMU's framing, in this process; what joins them is a process of its own. */

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { $ } from 'zx';
-import { hostClock } from '../lab/util/lab-clock.ts';
+import { hostClock } from '../lab/util/time/lab-clock.ts';
 import { debian12 } from '../lab/machines/platforms/debian-12.ts';
 import { silent } from '../lab/util/progress.ts';
 import { ensureImage } from '../lab/providers/qemu/image.ts';

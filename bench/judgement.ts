@@ -1,4 +1,4 @@
-import { Rules } from '../lab/results/judgement.ts';
+import { Rules } from '../lab/results/nights/judgement.ts';
 import { ratesOf, usualSystem, type SimulatedSystem } from '../test/fixtures/simulated-nights.ts';
 import type { BenchRow } from './row.ts';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
-import { hostClock } from '../lab/util/lab-clock.ts';
+import { hostClock } from '../lab/util/time/lab-clock.ts';
 import type { Progress } from '../lab/util/progress.ts';
 import { silent } from '../lab/util/progress.ts';
 import { qemuProvider } from '../lab/providers/qemu.ts';

@@ -1,5 +1,5 @@
 import { LabError, exitCode } from '../lab/util/errors.ts';
-import type { NightReport } from '../lab/results/night-report.ts';
+import type { NightReport } from '../lab/results/nights/night-report.ts';
 import { renderNightCsv } from '../reports/night/csv.ts';
 import { renderNightHtml } from '../reports/night/html.ts';
 import { renderNightJson } from '../reports/night/json.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { stringify } from 'yaml';
 import { z } from 'zod';
-import { NightCell } from '../lab/results/night.ts';
+import { NightCell } from '../lab/results/nights/night.ts';
 import { NightDocument } from '../reports/night/json.ts';
 import { builtIn, examples, seed, writeResults } from './results-page.ts';
 import { isDue, notMeasured, resultsIn, resultsOf, withoutFigures } from './results-tables.ts';

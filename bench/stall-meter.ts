@@ -1,12 +1,12 @@
-import { labClock } from '../lab/util/lab-clock.ts';
+import { labClock } from '../lab/util/time/lab-clock.ts';
 import { InfrastructureError } from '../lab/util/errors.ts';
 import type { RunningWriter } from '../lab/probe.ts';
 import { startWriter } from '../lab/run/writers/start-writer.ts';
 import type { Lab } from '../lab/provider.ts';
 import type { Settings, Stack } from '../lab/stack.ts';
-import { longestStall } from '../lab/results/stall.ts';
+import { longestStall } from '../lab/results/clients/stall.ts';
 import { clientsOf } from '../lab/machines/topology.ts';
-import { pause, waitFor } from '../lab/util/wait.ts';
+import { pause, waitFor } from '../lab/util/time/wait.ts';
 
 export interface MeasuredFreeze {
   /** How long the server really stood still, by the lab's clock around QMP's stop and cont. */

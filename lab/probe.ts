@@ -1,6 +1,6 @@
 import type { Lab } from './provider.ts';
 import type { Workload } from './stack.ts';
-import type { Sample } from './results/stall.ts';
+import type { Sample } from './results/clients/stall.ts';
 
 /** A record (the data of one write) that was acknowledged, and so must be there when the data is read back. */
 export interface LedgerEntry {

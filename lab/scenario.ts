@@ -3,8 +3,8 @@ import type { Check } from './check.ts';
 import type { Fault } from './fault.ts';
 import type { Capability, Lab } from './provider.ts';
 import type { Edition } from './stack/plans/plan.ts';
-import type { EventLabel } from './results/event-details.ts';
-import type { EventKind } from './results/event-kinds.ts';
+import type { EventLabel } from './results/events/event-details.ts';
+import type { EventKind } from './results/events/event-kinds.ts';
 import type { ClusterState } from './results/state/cluster-state.ts';
 import type { Timeouts, Settings, Stack } from './stack.ts';
 

@@ -6,10 +6,10 @@ import type { Timing } from './stack/prediction.ts';
 import type { WriterData } from './probe.ts';
 import type { Capability, Lab } from './provider.ts';
 import type { Phase, Advice, FinalState, Window } from './results/record.ts';
-import type { TimelineEvent } from './results/timeline.ts';
-import type { ClusterFacts } from './results/cluster-facts.ts';
+import type { TimelineEvent } from './results/events/timeline.ts';
+import type { ClusterFacts } from './results/cluster/cluster-facts.ts';
 import type { Topology } from './machines/topology.ts';
-import type { Script, TwinFacts } from './results/twin-facts.ts';
+import type { Script, TwinFacts } from './results/cluster/twin-facts.ts';
 
 export type Settings = Readonly<Record<string, SettingValue>>;
 

@@ -1,5 +1,5 @@
 import { largeFrames } from '../lab/faults/large-frames.ts';
-import { named } from '../lab/util/did-you-mean.ts';
+import { named } from '../lab/util/input/did-you-mean.ts';
 import { skipIfNoReplicatedWrites } from './parts/skip-reasons.ts';
 import { blockWritesToStandby } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';

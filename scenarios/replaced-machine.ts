@@ -1,5 +1,5 @@
 import { powerOff } from '../lab/faults/power-off.ts';
-import { shellQuote } from '../lab/util/shell-quote.ts';
+import { shellQuote } from '../lab/util/programs/shell-quote.ts';
 import { serverReturns } from './parts/recovery.ts';
 import { usualScenario } from './parts/usual-checks.ts';
 

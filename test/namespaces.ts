@@ -1,7 +1,7 @@
 import { constants } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { diesWithParent } from '../lab/util/run-program.ts';
+import { diesWithParent } from '../lab/util/programs/run-program.ts';
 import { sweptFolder } from './swept-folder.js';
 
 const project = join(import.meta.dirname, '..');

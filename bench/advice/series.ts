@@ -2,10 +2,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { mean, sum } from 'simple-statistics';
 import { z } from 'zod';
-import { longestLockWait } from '../../lab/results/lock-wait.ts';
-import { migratePhase } from '../../lab/results/older-details.ts';
+import { longestLockWait } from '../../lab/results/clients/lock-wait.ts';
+import { migratePhase } from '../../lab/results/migrations/older-details.ts';
 import { ClientResult, RunRecord } from '../../lab/results/record.ts';
-import type { Trial } from '../../lab/results/trials.ts';
+import type { Trial } from '../../lab/results/advice/trials.ts';
 
 /** What advice needs of a record. */
 const SmallRecord = z.object({

@@ -1,5 +1,5 @@
 import { combineJudgements, type Check, type Judgement } from '../check.ts';
-import { independentReads } from '../results/missing-writes.ts';
+import { independentReads } from '../results/clients/missing-writes.ts';
 import type { ClientResult } from '../results/record.ts';
 
 /**

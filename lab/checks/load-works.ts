@@ -1,6 +1,6 @@
 import type { Check } from '../check.ts';
-import { isInCall, throughputOf } from '../results/applications.ts';
-import { count } from '../util/counted.ts';
+import { isInCall, throughputOf } from '../results/clients/applications.ts';
+import { count } from '../util/text/counted.ts';
 import { judgeCalls } from './parts/judge-calls.ts';
 
 /** Checks that no call of the background load failed, except for lack of space on a disk that the scenario filled. The message includes the throughput. */

@@ -1,5 +1,5 @@
 import type { Check } from '../check.ts';
-import { hasUntestedLocks } from '../results/lock-wait.ts';
+import { hasUntestedLocks } from '../results/clients/lock-wait.ts';
 
 /** Checks that the client that locked a file kept its lock for the whole run, and that no other client obtained it. */
 export const locksKept: Check = {

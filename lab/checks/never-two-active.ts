@@ -1,5 +1,5 @@
 import type { Check } from '../check.ts';
-import { overlapsOf, overlapToleranceMs as toleranceMs, type Overlap } from '../results/overlaps.ts';
+import { overlapsOf, overlapToleranceMs as toleranceMs, type Overlap } from '../results/cluster/overlaps.ts';
 import type { HoldingPeriod } from '../results/record.ts';
 import { inSeconds } from '../results/figures.ts';
 import { groupBy } from '../util/group-by.ts';

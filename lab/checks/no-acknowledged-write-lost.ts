@@ -4,7 +4,7 @@ import {
   listMissingWrites,
   unreadReplicas,
   whyUnchecked,
-} from '../results/missing-writes.ts';
+} from '../results/clients/missing-writes.ts';
 import type { ClientResult, ReadBack } from '../results/record.ts';
 import { groupBy } from '../util/group-by.ts';
 

@@ -1,5 +1,5 @@
 import type { Check } from '../check.ts';
-import { harmfulErrors } from '../results/client-errors.ts';
+import { harmfulErrors } from '../results/clients/client-errors.ts';
 import type { ClientResult, RunRecord } from '../results/record.ts';
 import { sumByName } from '../util/statistics.ts';
 

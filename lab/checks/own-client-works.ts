@@ -1,5 +1,5 @@
 import type { Check, Judgement } from '../check.ts';
-import { callInWords } from '../results/applications.ts';
+import { callInWords } from '../results/clients/applications.ts';
 import { judgeCalls } from './parts/judge-calls.ts';
 
 /** Checks that the user's own client kept working throughout the run, and that its data is correct. */

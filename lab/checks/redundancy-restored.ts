@@ -1,5 +1,5 @@
 import type { Check } from '../check.ts';
-import { problemsOf, toleratedProblemsOf } from '../results/health.ts';
+import { problemsOf, toleratedProblemsOf } from '../results/cluster/health.ts';
 
 /** Checks that the cluster is healthy again at the end of the run, so that it would survive the next fault. */
 export const redundancyRestored: Check = {

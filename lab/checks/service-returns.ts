@@ -1,5 +1,5 @@
 import type { Check } from '../check.ts';
-import { stallsUntilRepair } from '../results/final-repair.ts';
+import { stallsUntilRepair } from '../results/clients/final-repair.ts';
 import { isCurrent, runningServers, serversInWords } from '../results/state/cluster-state.ts';
 import { historyOf, periodsOf } from '../results/state/history.ts';
 import { loopUntilRepair } from '../results/state/loop-at-repair.ts';

@@ -1,5 +1,5 @@
 import type { Check } from '../check.ts';
-import { movesOf } from '../results/overlaps.ts';
+import { movesOf } from '../results/cluster/overlaps.ts';
 
 /** Checks that no other server took over. The final state cannot show that, because a failback may have undone the takeover. */
 export const serviceStays: Check = {

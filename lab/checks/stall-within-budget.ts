@@ -1,6 +1,10 @@
 import { combineJudgements, type Check, type Judgement } from '../check.ts';
 import type { RunRecord, Window } from '../results/record.ts';
-import { limitOutsideWindows, stallsOutside, type OutsideStall } from '../results/stalls-outside-windows.ts';
+import {
+  limitOutsideWindows,
+  stallsOutside,
+  type OutsideStall,
+} from '../results/clients/stalls-outside-windows.ts';
 import { becauseIn } from '../explain/outages.ts';
 import { highest } from '../results/figures.ts';
 

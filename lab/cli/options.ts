@@ -1,7 +1,7 @@
 import { Argument, Option, type Command, type OptionValues } from '@commander-js/extra-typings';
 import { randomInt } from 'node:crypto';
 import { UsageError, inQuotes } from '../util/errors.ts';
-import { didYouMean } from '../util/did-you-mean.ts';
+import { didYouMean } from '../util/input/did-you-mean.ts';
 import type { GlobalOptions, Subcommand } from './program.ts';
 
 export const stackOption = new Option(

@@ -1,7 +1,7 @@
 import { styleText } from 'node:util';
-import { problemOf } from '../results/health.ts';
+import { problemOf } from '../results/cluster/health.ts';
 import type { Health } from '../stack.ts';
-import { printable, printableLines } from '../util/printable.ts';
+import { printable, printableLines } from '../util/text/printable.ts';
 import type { CliContext, GlobalOptions, OutputStream } from './program.ts';
 import { jsonEscape } from '../../reports/shared/html.ts';
 import type { Layout, Paint } from '../../reports/shared/terminal-text.ts';

@@ -50,7 +50,7 @@ import { staleStandby } from '../../scenarios/stale-standby.ts';
 import { standbyDiskStall } from '../../scenarios/standby-disk-stall.ts';
 import { standbyLoss } from '../../scenarios/standby-loss.ts';
 import { UsageError } from '../util/errors.ts';
-import { named } from '../util/did-you-mean.ts';
+import { named } from '../util/input/did-you-mean.ts';
 import type { Provider, ProviderName } from '../provider.ts';
 import type { Scenario } from '../scenario.ts';
 import type { Stack } from '../stack.ts';

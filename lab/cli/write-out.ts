@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
 import { UsageError, hostFailure } from '../util/errors.ts';
-import { readIfExists, replaceFile } from '../util/files.ts';
-import { makeFolder } from '../util/make-folder.ts';
+import { readIfExists, replaceFile } from '../util/files/files.ts';
+import { makeFolder } from '../util/files/make-folder.ts';
 
 /** A file for a folder that the user named with --out. */
 export interface OutFile {

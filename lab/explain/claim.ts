@@ -1,7 +1,7 @@
-import type { Step } from '../results/cluster-facts.ts';
-import type { Quote } from '../results/log-lines.ts';
+import type { Step } from '../results/cluster/cluster-facts.ts';
+import type { Quote } from '../results/events/log-lines.ts';
 import type { PhaseName } from '../results/phases.ts';
-import type { TimelineEvent } from '../results/timeline.ts';
+import type { TimelineEvent } from '../results/events/timeline.ts';
 
 /** The kinds of evidence, from the strongest to the weakest. */
 export const strengths = [

@@ -1,6 +1,6 @@
-import type { Stall } from '../results/stall.ts';
-import { eventsDuring, type TimelineEvent } from '../results/timeline.ts';
-import { retriesBy } from '../results/client-timers.ts';
+import type { Stall } from '../results/clients/stall.ts';
+import { eventsDuring, type TimelineEvent } from '../results/events/timeline.ts';
+import { retriesBy } from '../results/clients/client-timers.ts';
 
 /** TCP segments that follow each other within this time belong to the same retry. */
 const sameRetryMs = 100;

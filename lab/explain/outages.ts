@@ -1,8 +1,13 @@
 import { highest, sum } from '../results/figures.ts';
-import { secondsUntilRepair } from '../results/final-repair.ts';
+import { secondsUntilRepair } from '../results/clients/final-repair.ts';
 import { hasLoss, type RunRecord, type Window } from '../results/record.ts';
-import { gapsOf, gapsOfRun, limitOutsideWindows, type Gap } from '../results/stalls-outside-windows.ts';
-import type { Period } from '../results/timeline.ts';
+import {
+  gapsOf,
+  gapsOfRun,
+  limitOutsideWindows,
+  type Gap,
+} from '../results/clients/stalls-outside-windows.ts';
+import type { Period } from '../results/events/timeline.ts';
 import { groupBy } from '../util/group-by.ts';
 import { divideStall, type Cause, type DividedStall } from './divide-stall.ts';
 import { othersWrite } from './evidence/attempts.ts';

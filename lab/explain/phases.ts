@@ -1,7 +1,7 @@
 import { highest } from '../results/figures.ts';
 import type { Phase, RunRecord, Window } from '../results/record.ts';
-import { gapsOfRun, toleratedSeconds } from '../results/stalls-outside-windows.ts';
-import type { TimelineEvent } from '../results/timeline.ts';
+import { gapsOfRun, toleratedSeconds } from '../results/clients/stalls-outside-windows.ts';
+import type { TimelineEvent } from '../results/events/timeline.ts';
 import { retriesOf } from './client-retries.ts';
 import { divideStall, type Cause, type DividedStall, type StallPart } from './divide-stall.ts';
 import { lengthOf } from './evidence/states.ts';

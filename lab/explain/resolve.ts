@@ -1,5 +1,5 @@
 import { isClientPhase } from '../results/phases.ts';
-import type { Period } from '../results/timeline.ts';
+import type { Period } from '../results/events/timeline.ts';
 import { strengths, type Claim } from './claim.ts';
 
 /** A time in which the same claim is the strongest. */

@@ -1,5 +1,5 @@
 import type { Fault, FaultContext, FaultTimeLimits } from '../fault.ts';
-import { shellQuote } from '../util/shell-quote.ts';
+import { shellQuote } from '../util/programs/shell-quote.ts';
 import { guestFault } from './parts/guest-fault.ts';
 import { faultFolder } from './parts/reversible-command.ts';
 

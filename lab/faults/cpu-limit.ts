@@ -1,5 +1,5 @@
 import type { Fault, FaultTimeLimits } from '../fault.ts';
-import { perlCommand } from '../util/guest-program.ts';
+import { perlCommand } from '../util/programs/guest-program.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
 const slice = '/sys/fs/cgroup/system.slice';

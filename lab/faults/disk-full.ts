@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
 import { crc32 } from 'node:zlib';
 import type { Fault, FaultTimeLimits } from '../fault.ts';
-import { shellQuote } from '../util/shell-quote.ts';
+import { shellQuote } from '../util/programs/shell-quote.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
 const fileName = '.lab-disk-full';

@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import { fenceAgentPath, fenceBehaviourLine, type FenceBehaviour } from '../machines/fabric/fencing.ts';
 import type { Fault, FaultTimeLimits } from '../fault.ts';
-import { shellQuote } from '../util/shell-quote.ts';
+import { shellQuote } from '../util/programs/shell-quote.ts';
 import { guestFault } from './parts/guest-fault.ts';
 
 /**

@@ -1,7 +1,7 @@
-import { labClock } from '../util/lab-clock.ts';
+import { labClock } from '../util/time/lab-clock.ts';
 import type { Fault, FaultContext } from '../fault.ts';
 import { messageOf, InfrastructureError } from '../util/errors.ts';
-import { pause, waitFor } from '../util/wait.ts';
+import { pause, waitFor } from '../util/time/wait.ts';
 import { nicSysfsPath, untilCarrier } from './parts/node-polling.ts';
 import { guestNicName, providerNicName } from '../machines/topology.ts';
 

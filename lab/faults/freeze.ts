@@ -1,5 +1,5 @@
 import type { Fault } from '../fault.ts';
-import { waitFor } from '../util/wait.ts';
+import { waitFor } from '../util/time/wait.ts';
 import { runsAgain, untilPowerState, type ProofTimeLimit } from './parts/power-fault.ts';
 import { untilSilent } from './parts/node-polling.ts';
 

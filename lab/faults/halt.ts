@@ -1,4 +1,4 @@
-import { labClock } from '../util/lab-clock.ts';
+import { labClock } from '../util/time/lab-clock.ts';
 import type { Fault } from '../fault.ts';
 import { powerFault, untilKernelStops } from './parts/power-fault.ts';
 

@@ -1,6 +1,6 @@
 import type { Daemon } from '../stack/fault-targets.ts';
 import type { Fault, FaultTimeLimits } from '../fault.ts';
-import { shellQuote } from '../util/shell-quote.ts';
+import { shellQuote } from '../util/programs/shell-quote.ts';
 import { guestFault } from './parts/guest-fault.ts';
 import { faultFolder } from './parts/reversible-command.ts';
 

@@ -1,5 +1,5 @@
 import type { Fault, FaultTimeLimits } from '../fault.ts';
-import { guestProgram, perlCommand } from '../util/guest-program.ts';
+import { guestProgram, perlCommand } from '../util/programs/guest-program.ts';
 import { guestFault } from './parts/guest-fault.ts';
 import { faultFolder } from './parts/reversible-command.ts';
 

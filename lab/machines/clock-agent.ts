@@ -1,9 +1,9 @@
-import { labClock } from '../util/lab-clock.ts';
+import { labClock } from '../util/time/lab-clock.ts';
 import { InfrastructureError } from '../util/errors.ts';
 import type { Machine } from './machine.ts';
-import { guestProgram, perlCommand } from '../util/guest-program.ts';
+import { guestProgram, perlCommand } from '../util/programs/guest-program.ts';
 import { withResolvers } from '../util/concurrent.ts';
-import { within } from '../util/wait.ts';
+import { within } from '../util/time/wait.ts';
 
 /** A small program on a node that reports its clocks on request. Discard it after a timeout, because the answer may still come. */
 export interface ClockAgent {

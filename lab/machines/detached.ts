@@ -1,5 +1,5 @@
 import { spawn, type ChildProcess, type SpawnOptions } from 'node:child_process';
-import { nodeArguments } from '../util/node-arguments.ts';
+import { nodeArguments } from '../util/programs/node-arguments.ts';
 
 /** Starts a program of lab in a process that can outlive this one. */
 export function spawnDetached(main: URL, argument: string, options: SpawnOptions): ChildProcess {

@@ -2,10 +2,10 @@ import { EventEmitter, once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { z } from 'zod';
 import { InfrastructureError, TimeoutError, messageOf } from '../util/errors.ts';
-import { lineSplitter } from '../util/line-splitter.ts';
-import { hostClock, hostWork } from '../util/lab-clock.ts';
-import { within } from '../util/wait.ts';
-import { validJson } from '../util/strict-schema.ts';
+import { lineSplitter } from '../util/programs/line-splitter.ts';
+import { hostClock, hostWork } from '../util/time/lab-clock.ts';
+import { within } from '../util/time/wait.ts';
+import { validJson } from '../util/input/strict-schema.ts';
 
 const Message = z.union([
   z.looseObject({ QMP: z.unknown() }),

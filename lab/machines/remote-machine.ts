@@ -1,14 +1,14 @@
 import type { Duplex, Readable, Writable } from 'node:stream';
-import { labClock } from '../util/lab-clock.ts';
+import { labClock } from '../util/time/lab-clock.ts';
 import { ClockTrack } from './clock.ts';
 import { CommandError, InterruptedError, InfrastructureError, TimeoutError } from '../util/errors.ts';
 import type { ExecOptions, ExecResult, Machine, RunningCommand } from './machine.ts';
-import { shellQuote } from '../util/shell-quote.ts';
+import { shellQuote } from '../util/programs/shell-quote.ts';
 import { startClockAgent, type ClockAgent } from './clock-agent.ts';
-import { lineSplitter } from '../util/line-splitter.ts';
+import { lineSplitter } from '../util/programs/line-splitter.ts';
 import { WallClock } from './wall-clock.ts';
 import { withResolvers } from '../util/concurrent.ts';
-import { within } from '../util/wait.ts';
+import { within } from '../util/time/wait.ts';
 
 /** The input and output of a running command. It emits `exit` with the status, and then `close`. */
 export interface CommandChannel extends Duplex {

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { UsageError } from '../util/errors.ts';
-import { didYouMean } from '../util/did-you-mean.ts';
-import { oneOf, strictShape } from '../util/strict-schema.ts';
+import { didYouMean } from '../util/input/did-you-mean.ts';
+import { oneOf, strictShape } from '../util/input/strict-schema.ts';
 
 const name = z
   .string()

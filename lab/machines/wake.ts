@@ -1,9 +1,9 @@
-import { hasVirtualTime, labClock } from '../util/lab-clock.ts';
-import { hexToken } from '../util/lab-token.ts';
+import { hasVirtualTime, labClock } from '../util/time/lab-clock.ts';
+import { hexToken } from '../util/ids/lab-token.ts';
 import type { Machine } from './machine.ts';
-import { guestProgram, perlCommand } from '../util/guest-program.ts';
-import { shellQuote } from '../util/shell-quote.ts';
-import { waitFor, type WaitOptions } from '../util/wait.ts';
+import { guestProgram, perlCommand } from '../util/programs/guest-program.ts';
+import { shellQuote } from '../util/programs/shell-quote.ts';
+import { waitFor, type WaitOptions } from '../util/time/wait.ts';
 
 const commandTimeoutMs = 20_000;
 

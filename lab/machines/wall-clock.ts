@@ -1,5 +1,5 @@
 import { ClockTrack, type ClockReading } from './clock.ts';
-import { labClock } from '../util/lab-clock.ts';
+import { labClock } from '../util/time/lab-clock.ts';
 
 /** A period during which the clock was not set. */
 interface Stretch {

@@ -21,7 +21,7 @@ import type { Collected } from './input/collect.ts';
 import { pacemakerKinds, type Kind } from './input/file-kinds.ts';
 import { withoutPlaceholders } from './input/placeholders.ts';
 import { groupBy } from '../util/group-by.ts';
-import { asSentence } from '../util/sentence.ts';
+import { asSentence } from '../util/text/sentence.ts';
 import { UnreadableError, nameOf, firstLineOf, unreadable, type Line, type Source } from './source.ts';
 import type { Tools } from './tools/sandbox.ts';
 import { isOlderThan } from './versions.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { strictShape } from '../util/strict-schema.ts';
+import { strictShape } from '../util/input/strict-schema.ts';
 
 /** The section `twin` in lab.yaml: settings that cannot be derived from the cluster's files. */
 export const TwinOptions = strictShape({

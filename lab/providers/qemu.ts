@@ -25,7 +25,7 @@ import {
 } from './qemu/kept-machines.ts';
 import { machineSpec, type LabPlace, type Machines } from './qemu/place.ts';
 import { endRuntime, prepareRuntime } from './qemu/runtime.ts';
-import { removeKilledBuilds } from '../util/cached-build.ts';
+import { removeKilledBuilds } from '../util/files/cached-build.ts';
 import { continueLoaded, createOverlay, startMachine } from './qemu/machine.ts';
 import {
   cacheDirectory,
@@ -37,7 +37,7 @@ import {
 } from './qemu/paths.ts';
 import { endMachine, runningMachinePid } from './qemu/process.ts';
 import { qemuVersion } from '../machines/host/qemu-versions.ts';
-import { makeFolder } from '../util/make-folder.ts';
+import { makeFolder } from '../util/files/make-folder.ts';
 import { blamingTheHost } from './restore-failure.ts';
 import { cpuFacts } from '../machines/host/processor.ts';
 

@@ -5,7 +5,7 @@ import { InfrastructureError } from '../util/errors.ts';
 import type { Platform } from '../machines/platforms/platform.ts';
 import type { Progress } from '../util/progress.ts';
 import { providerCapabilities, type Lab, type LabRequest, type Provider } from '../provider.ts';
-import { makeFolder } from '../util/make-folder.ts';
+import { makeFolder } from '../util/files/make-folder.ts';
 import { together } from '../util/concurrent.ts';
 import type { PackageSource } from '../machines/platforms/package-source.ts';
 import { blamingTheHost } from './restore-failure.ts';

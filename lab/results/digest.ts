@@ -1,6 +1,6 @@
-import { shortHash } from '../util/short-hash.ts';
+import { shortHash } from '../util/ids/short-hash.ts';
 import type { RunRecord } from './record.ts';
-import type { TimelineEvent } from './timeline.ts';
+import type { TimelineEvent } from './events/timeline.ts';
 
 /**
  * Hashes every event, write, lock request and stall of a run, to the microsecond, to check whether two runs were identical.

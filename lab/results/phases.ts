@@ -1,4 +1,4 @@
-import type { EventKind } from './event-kinds.ts';
+import type { EventKind } from './events/event-kinds.ts';
 
 /** An event that ends a phase. If `subject` is given, the event must be about that resource or device. */
 export type Ending = readonly [kind: EventKind, subject?: string];

@@ -1,9 +1,9 @@
 import { z } from 'zod';
 import { InfrastructureError } from '../util/errors.ts';
-import { reasonOf } from '../util/strict-schema.ts';
-import { withNewerDetails } from './older-details.ts';
-import { withGuessedFacts } from './older-facts.ts';
-import { withNewerFields } from './record-migrations.ts';
+import { reasonOf } from '../util/input/strict-schema.ts';
+import { withNewerDetails } from './migrations/older-details.ts';
+import { withGuessedFacts } from './migrations/older-facts.ts';
+import { withNewerFields } from './migrations/record-migrations.ts';
 import { recordSchema, RunRecord } from './record.ts';
 
 /** Reads a record from parsed JSON. @throws InfrastructureError if its schema is newer, or it is not valid */

@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { Application } from './applications.ts';
-import { Advice, ClusterFacts, phaseTimerFields } from './cluster-facts.ts';
-import { Inspections } from './inspection.ts';
-import { Samples } from './stall.ts';
-import { TimelineEvent } from './timeline.ts';
-import { TwinFacts } from './twin-facts.ts';
+import { Application } from './clients/applications.ts';
+import { Advice, ClusterFacts, phaseTimerFields } from './cluster/cluster-facts.ts';
+import { Inspections } from './cluster/inspection.ts';
+import { Samples } from './clients/stall.ts';
+import { TimelineEvent } from './events/timeline.ts';
+import { TwinFacts } from './cluster/twin-facts.ts';
 import { highest } from './figures.ts';
 
 export { Advice, Samples };

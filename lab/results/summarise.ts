@@ -1,12 +1,12 @@
 import { summedByName } from './phases.ts';
-import { shortHash } from '../util/short-hash.ts';
+import { shortHash } from '../util/ids/short-hash.ts';
 import { hostClassOf } from './host-class.ts';
-import { overlapsOf, overlapToleranceMs } from './overlaps.ts';
+import { overlapsOf, overlapToleranceMs } from './cluster/overlaps.ts';
 import type { ClientResult, RunRecord } from './record.ts';
 import type { PhaseSummary, RunSummary } from './run-summary.ts';
 import { sumByName } from '../util/statistics.ts';
 import { sum } from './figures.ts';
-import { windowsOfAllServices } from './service-windows.ts';
+import { windowsOfAllServices } from './clients/service-windows.ts';
 
 /** Messages are truncated to this length, because guest output can be arbitrarily long. */
 const maxTextLength = 600;

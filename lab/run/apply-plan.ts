@@ -1,14 +1,14 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { hasVirtualTime, labClock } from '../util/lab-clock.ts';
+import { hasVirtualTime, labClock } from '../util/time/lab-clock.ts';
 import type { ExecResult, Machine } from '../machines/machine.ts';
 import type { Plan, PlanStep, WaitStep } from '../stack/plans/plan.ts';
 import type { Progress } from '../util/progress.ts';
 import type { Lab } from '../provider.ts';
-import { shellQuote } from '../util/shell-quote.ts';
+import { shellQuote } from '../util/programs/shell-quote.ts';
 import type { Secrets } from '../stack.ts';
 import { together } from '../util/concurrent.ts';
 import { InfrastructureError, StartError, TimeoutError, messageOf } from '../util/errors.ts';
-import { waitFor, type PollResult } from '../util/wait.ts';
+import { waitFor, type PollResult } from '../util/time/wait.ts';
 import type { StartWatch } from './failed-start.ts';
 
 const secretBytes = 16;

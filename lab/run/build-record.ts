@@ -1,24 +1,24 @@
 import { randomBytes } from 'node:crypto';
 import { withPhases } from '../explain/phases.ts';
-import { isLog, runLogsOf } from '../results/run-logs.ts';
+import { isLog, runLogsOf } from '../results/events/run-logs.ts';
 import { readBacksOf } from './writers/written-records.ts';
 import type { WriterData } from '../probe.ts';
 import type { Lab } from '../provider.ts';
 import { recordSchema, type ClientResult, type RunRecord, type Window } from '../results/record.ts';
 import { scenarioFiles, type Scenario } from '../scenario.ts';
 import type { ReadBackResult } from '../stack.ts';
-import { failingStretches, longestStall } from '../results/stall.ts';
+import { failingStretches, longestStall } from '../results/clients/stall.ts';
 import { holdingPeriodsOf, withUncertainty } from './analysis/service-holders.ts';
-import { eventsDuring, type TimelineEvent } from '../results/timeline.ts';
-import { idTime } from '../util/id-time.ts';
-import { noClusterFacts } from '../results/cluster-facts.ts';
+import { eventsDuring, type TimelineEvent } from '../results/events/timeline.ts';
+import { idTime } from '../util/ids/id-time.ts';
+import { noClusterFacts } from '../results/cluster/cluster-facts.ts';
 import { clusterFactsOf } from './cluster-facts.ts';
 import { round, type Journal } from './journal.ts';
 import { predictWindow } from './predict-window.ts';
 import type { LabSpec } from './spec.ts';
 import type { OpenedWindow, StageResult } from './stage.ts';
 import { budgetOf, additionalServiceBudget } from './window-budget.ts';
-import type { EventKind } from '../results/event-kinds.ts';
+import type { EventKind } from '../results/events/event-kinds.ts';
 import { highest, inSeconds } from '../results/figures.ts';
 
 export interface RunMaterial extends Pick<

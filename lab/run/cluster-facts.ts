@@ -1,8 +1,14 @@
 import { addressOf, clientsOf, serversOf, type Topology } from '../machines/topology.ts';
-import type { ClusterFacts, ServiceFacts, Step, StepEnd, TakeoverSteps } from '../results/cluster-facts.ts';
+import type {
+  ClusterFacts,
+  ServiceFacts,
+  Step,
+  StepEnd,
+  TakeoverSteps,
+} from '../results/cluster/cluster-facts.ts';
 import { sum } from '../results/figures.ts';
 import { differsBetweenFiles } from '../results/implied-settings.ts';
-import type { TimelineEvent } from '../results/timeline.ts';
+import type { TimelineEvent } from '../results/events/timeline.ts';
 import type { Lab } from '../provider.ts';
 import type { PhaseMarker, Takeover } from '../stack.ts';
 import { groupBy } from '../util/group-by.ts';

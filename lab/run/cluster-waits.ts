@@ -1,7 +1,7 @@
 import type { ClusterState } from '../results/state/cluster-state.ts';
 import { loopInWords } from '../results/state/loops.ts';
 import { NotRecoveredError, TimeoutError } from '../util/errors.ts';
-import { pause, waitFor, type PollResult } from '../util/wait.ts';
+import { pause, waitFor, type PollResult } from '../util/time/wait.ts';
 import type { ClusterWatch } from './cluster-watch.ts';
 
 /** The context that all waits of a run share. */

@@ -1,4 +1,4 @@
-import type { TimelineEvent } from '../results/timeline.ts';
+import type { TimelineEvent } from '../results/events/timeline.ts';
 import type { Waits } from '../stack.ts';
 import {
   hasAddress,
@@ -12,7 +12,7 @@ import {
 } from '../results/state/cluster-state.ts';
 import { isLabAction, loopInWords, rebootsServer, type Loop } from '../results/state/loops.ts';
 import { nextState } from '../results/state/next-state.ts';
-import { pause } from '../util/wait.ts';
+import { pause } from '../util/time/wait.ts';
 import type { Journal } from './journal.ts';
 import { watchForLoops } from './loop-watch.ts';
 

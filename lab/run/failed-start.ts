@@ -7,13 +7,13 @@ import {
   reportsTrouble,
   syslogLine,
   type LogLine,
-} from '../results/log-lines.ts';
+} from '../results/events/log-lines.ts';
 import { loopInWords, resetsInLoop } from '../results/state/loops.ts';
 import { withResolvers } from '../util/concurrent.ts';
 import { StartError, TimeoutError, type LabError } from '../util/errors.ts';
-import { labClock } from '../util/lab-clock.ts';
-import { withoutSecrets } from '../util/secrets.ts';
-import { pause } from '../util/wait.ts';
+import { labClock } from '../util/time/lab-clock.ts';
+import { withoutSecrets } from '../util/text/secrets.ts';
+import { pause } from '../util/time/wait.ts';
 import { loopFinder, type LogReading } from './start-loop.ts';
 
 const statusFile = 'last-status.txt';

@@ -1,7 +1,7 @@
 import { seededRandom } from '../util/seeded-random.ts';
 import type { FaultDelay } from '../results/record.ts';
 import type { Stage } from '../scenario.ts';
-import { pause } from '../util/wait.ts';
+import { pause } from '../util/time/wait.ts';
 import type { Journal } from './journal.ts';
 import type { LabSpec } from './spec.ts';
 

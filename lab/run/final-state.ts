@@ -1,10 +1,10 @@
 import { NotRecoveredError, messageOf, ignoring } from '../util/errors.ts';
 import type { Lab } from '../provider.ts';
-import { lacksReplicas } from '../results/twin-facts.ts';
-import { problemsOf } from '../results/health.ts';
+import { lacksReplicas } from '../results/cluster/twin-facts.ts';
+import { problemsOf } from '../results/cluster/health.ts';
 import type { FinalState, RunRecord } from '../results/record.ts';
-import { shellQuote } from '../util/shell-quote.ts';
-import type { PollResult } from '../util/wait.ts';
+import { shellQuote } from '../util/programs/shell-quote.ts';
+import type { PollResult } from '../util/time/wait.ts';
 import type { Health, ReadBackResult } from '../stack.ts';
 import { waitForCluster, type WaitContext } from './cluster-waits.ts';
 import { isRedundant } from '../results/state/cluster-state.ts';

@@ -1,6 +1,6 @@
 import { arch, cpus, loadavg, release, totalmem, type as osType } from 'node:os';
 import type { Lab } from '../provider.ts';
-import { readOrEmpty } from '../util/files.ts';
+import { readOrEmpty } from '../util/files/files.ts';
 
 /**
  * Increase this number whenever `lab` changes the commands that it runs in the guests during a scenario, or changes all plans. In virtual

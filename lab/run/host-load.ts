@@ -3,7 +3,7 @@ import type { Load } from '../results/record.ts';
 import { processorTimes } from './host-facts.ts';
 import { round, type Journal } from './journal.ts';
 import { thousandths } from '../util/statistics.ts';
-import { readOrEmpty } from '../util/files.ts';
+import { readOrEmpty } from '../util/files/files.ts';
 
 const everyMs = 5000;
 

@@ -1,6 +1,6 @@
-import { labClock } from '../util/lab-clock.ts';
-import { withDetails } from '../results/event-details.ts';
-import type { TimelineEvent } from '../results/timeline.ts';
+import { labClock } from '../util/time/lab-clock.ts';
+import { withDetails } from '../results/events/event-details.ts';
+import type { TimelineEvent } from '../results/events/timeline.ts';
 
 type Undated = Omit<TimelineEvent, 'atMs' | 'uncertaintyMs'>;
 

@@ -3,9 +3,9 @@ import { readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { HostError, messageOf } from '../util/errors.ts';
-import { holdLock, lockPurpose } from '../util/file-lock.ts';
-import { makeFolder } from '../util/make-folder.ts';
-import { readJson } from '../util/strict-schema.ts';
+import { holdLock, lockPurpose } from '../util/files/file-lock.ts';
+import { makeFolder } from '../util/files/make-folder.ts';
+import { readJson } from '../util/input/strict-schema.ts';
 
 /** Names become folders that may be deleted recursively, so lab.json must not be able to name any other path. */
 const folderName = z.string().regex(/^[a-z0-9][a-z0-9-]{0,30}$/);

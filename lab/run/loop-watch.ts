@@ -1,5 +1,5 @@
 import { hasEnded, isClusterAction, loopIn, type Loop, type RetryLimits } from '../results/state/loops.ts';
-import type { TimelineEvent } from '../results/timeline.ts';
+import type { TimelineEvent } from '../results/events/timeline.ts';
 
 /** Recognises a cluster that repeats itself, from its events as they arrive. */
 export interface LoopWatch {

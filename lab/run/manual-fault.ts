@@ -3,7 +3,7 @@ import { HostError, InfrastructureError, messageOf, TimeoutError, ignoring } fro
 import type { Fault, FaultContext } from '../fault.ts';
 import type { Progress } from '../util/progress.ts';
 import type { Lab, Provider } from '../provider.ts';
-import { pause, waitFor } from '../util/wait.ts';
+import { pause, waitFor } from '../util/time/wait.ts';
 
 export interface ManualFaultOptions {
   /** Heals the fault after this time; without it, the fault stays. */

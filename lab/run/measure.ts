@@ -4,7 +4,7 @@ import type { RunRecord } from '../results/record.ts';
 import type { Scenario } from '../scenario.ts';
 import { unlessBroken } from '../util/concurrent.ts';
 import { InterruptedError, LabError, NotRecoveredError, messageOf } from '../util/errors.ts';
-import { hostWork, labClock } from '../util/lab-clock.ts';
+import { hostWork, labClock } from '../util/time/lab-clock.ts';
 import type { Progress } from '../util/progress.ts';
 import { takeFinalReadings, waitForClients, type FinalReadings } from './after-scenario.ts';
 import { recordOfFacts, withExpectations, type RunMaterial } from './build-record.ts';

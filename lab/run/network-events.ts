@@ -2,9 +2,9 @@ import type { NetworkEvent } from '../machines/fabric/network-event.ts';
 import type { Lab } from '../provider.ts';
 import { clientsOf, addressOf } from '../machines/topology.ts';
 import type { Journal } from './journal.ts';
-import type { EventKind } from '../results/event-kinds.ts';
+import type { EventKind } from '../results/events/event-kinds.ts';
 import { inSeconds } from '../results/figures.ts';
-import type { TimelineEvent } from '../results/timeline.ts';
+import type { TimelineEvent } from '../results/events/timeline.ts';
 
 /** Within this time, identical segments count as one. */
 const repeatedWithinMs = 1000;

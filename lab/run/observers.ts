@@ -1,5 +1,5 @@
 import { bootTimeoutMs } from '../fault.ts';
-import { labClock } from '../util/lab-clock.ts';
+import { labClock } from '../util/time/lab-clock.ts';
 import { messageOf } from '../util/errors.ts';
 import type { Machine, RunningCommand } from '../machines/machine.ts';
 import type { Lab } from '../provider.ts';
@@ -10,7 +10,7 @@ import { addressWatch } from '../stack/address-watch.ts';
 import type { Journal } from './journal.ts';
 import { arrivalUncertaintyMs, networkEventRecorder } from './network-events.ts';
 import type { LabSpec } from './spec.ts';
-import type { EventKind } from '../results/event-kinds.ts';
+import type { EventKind } from '../results/events/event-kinds.ts';
 import { watchSelfResets } from './consoles.ts';
 
 /** Observes a run: the network, the monitors that the stack runs inside the nodes, and the clocks of the nodes. */

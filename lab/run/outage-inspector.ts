@@ -1,6 +1,6 @@
 import type { RunningWriter } from '../probe.ts';
-import { blockedMs } from '../results/final-repair.ts';
-import type { OutageInspection } from '../results/inspection.ts';
+import { blockedMs } from '../results/clients/final-repair.ts';
+import type { OutageInspection } from '../results/cluster/inspection.ts';
 import {
   hasFault,
   runningServers,

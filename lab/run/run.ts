@@ -16,7 +16,7 @@ import { injectManually, ensureSupported, type ManualFaultOptions } from './manu
 import type { LabSpec, UpOutcome } from './spec.ts';
 import { letSettle } from './settle.ts';
 import { bringUp, labRequestOf } from './up.ts';
-import { shellQuote } from '../util/shell-quote.ts';
+import { shellQuote } from '../util/programs/shell-quote.ts';
 import { InfrastructureError, UsageError } from '../util/errors.ts';
 
 const directoryOf = ({ home, name }: LabSpec): string => labDirectory(home, name);

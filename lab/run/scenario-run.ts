@@ -6,7 +6,7 @@ import { openStore } from '../results/store/open-store.ts';
 import type { Scenario } from '../scenario.ts';
 import { whyUnsupported } from '../stack/provider-support.ts';
 import { InfrastructureError } from '../util/errors.ts';
-import { shellQuote } from '../util/shell-quote.ts';
+import { shellQuote } from '../util/programs/shell-quote.ts';
 import { emptyRecord } from './build-record.ts';
 import { readHealthyInspection } from './inspection/inspect-lab.ts';
 import { labDirectory, markDirty, readLabJson } from './lab-folder.ts';

@@ -1,9 +1,9 @@
 import type { Lab } from '../provider.ts';
 import type { LabSpec } from './spec.ts';
 import type { Progress } from '../util/progress.ts';
-import { hasVirtualTime, labClock } from '../util/lab-clock.ts';
+import { hasVirtualTime, labClock } from '../util/time/lab-clock.ts';
 import { messageOf } from '../util/errors.ts';
-import { waitFor, type PollResult } from '../util/wait.ts';
+import { waitFor, type PollResult } from '../util/time/wait.ts';
 
 /** Added to the detection time, to cover the slowest start script of a service. */
 const quietMs = 20_000;

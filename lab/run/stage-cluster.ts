@@ -5,7 +5,7 @@ import type { Lab } from '../provider.ts';
 import type { Stage } from '../scenario.ts';
 import { faultTargetsOf } from '../stack/fault-targets.ts';
 import { linkOf, nodeNamed } from '../machines/topology.ts';
-import { waitFor, type PollResult } from '../util/wait.ts';
+import { waitFor, type PollResult } from '../util/time/wait.ts';
 import type { LabSpec } from './spec.ts';
 import type { StageLog } from './stage-log.ts';
 import { withResolvers } from '../util/concurrent.ts';

@@ -1,5 +1,5 @@
 import { bootTimeoutMs, type Fault, type FaultContext } from '../fault.ts';
-import { labClock } from '../util/lab-clock.ts';
+import { labClock } from '../util/time/lab-clock.ts';
 import type { RunningWriter } from '../probe.ts';
 import type { Lab } from '../provider.ts';
 import type { FaultResult } from '../results/record.ts';

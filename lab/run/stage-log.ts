@@ -1,6 +1,6 @@
-import { labClock } from '../util/lab-clock.ts';
-import type { Details, EventLabel } from '../results/event-details.ts';
-import type { EventKind } from '../results/event-kinds.ts';
+import { labClock } from '../util/time/lab-clock.ts';
+import type { Details, EventLabel } from '../results/events/event-details.ts';
+import type { EventKind } from '../results/events/event-kinds.ts';
 import { InterruptedError } from '../util/errors.ts';
 import type { Progress } from '../util/progress.ts';
 import type { Journal } from './journal.ts';

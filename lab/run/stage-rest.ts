@@ -6,7 +6,7 @@ import {
   type ClusterState,
 } from '../results/state/cluster-state.ts';
 import { historyOf } from '../results/state/history.ts';
-import type { TimelineEvent } from '../results/timeline.ts';
+import type { TimelineEvent } from '../results/events/timeline.ts';
 import type { WaitContext } from './cluster-waits.ts';
 import type { StageFaults } from './stage-faults.ts';
 

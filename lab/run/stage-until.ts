@@ -1,8 +1,8 @@
-import type { TimelineEvent } from '../results/timeline.ts';
+import type { TimelineEvent } from '../results/events/timeline.ts';
 import type { AwaitedEvent, AwaitedState, Stage } from '../scenario.ts';
 import { serversInWords, type ClusterState } from '../results/state/cluster-state.ts';
 import { EventMissedError, NotRecoveredError, TimeoutError } from '../util/errors.ts';
-import { pause } from '../util/wait.ts';
+import { pause } from '../util/time/wait.ts';
 import { abandonedWaitError, type WaitContext } from './cluster-waits.ts';
 import type { Journal } from './journal.ts';
 import type { StageLog } from './stage-log.ts';

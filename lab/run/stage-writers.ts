@@ -3,7 +3,7 @@ import type { Stage } from '../scenario.ts';
 import type { Timeouts } from '../stack.ts';
 import { serversInWords } from '../results/state/cluster-state.ts';
 import { ClientsBlockedError, UsageError } from '../util/errors.ts';
-import { pause } from '../util/wait.ts';
+import { pause } from '../util/time/wait.ts';
 import { abandonedWaitError, timeoutAsNotRecovered, type WaitContext } from './cluster-waits.ts';
 import type { StageLog } from './stage-log.ts';
 import { caughtUp, untilOnSchedule, untilAllWrite, type WriterWaitOptions } from './writers.ts';

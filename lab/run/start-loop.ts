@@ -1,8 +1,8 @@
-import { withDetails } from '../results/event-details.ts';
-import type { EventKind } from '../results/event-kinds.ts';
-import { parseLog } from '../results/log-lines.ts';
+import { withDetails } from '../results/events/event-details.ts';
+import type { EventKind } from '../results/events/event-kinds.ts';
+import { parseLog } from '../results/events/log-lines.ts';
 import { hasEnded, loopIn, type Loop, type RetryLimits } from '../results/state/loops.ts';
-import type { TimelineEvent } from '../results/timeline.ts';
+import type { TimelineEvent } from '../results/events/timeline.ts';
 import type { Monitor } from '../stack.ts';
 import { unlessThrows } from '../util/errors.ts';
 

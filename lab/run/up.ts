@@ -3,7 +3,7 @@ import { buildSettingsOf, platformOf } from '../stack/application-settings.ts';
 import { ensureProviderSupports } from '../stack/provider-support.ts';
 import { fenceAgentPath } from '../machines/fabric/fencing.ts';
 import type { Plan } from '../stack/plans/plan.ts';
-import { hostClock, labClock } from '../util/lab-clock.ts';
+import { hostClock, labClock } from '../util/time/lab-clock.ts';
 import { HostError, LabError, InfrastructureError, messageOf } from '../util/errors.ts';
 import {
   failedLogsDirectory,
@@ -18,11 +18,11 @@ import {
 } from './lab-folder.ts';
 import type { Progress } from '../util/progress.ts';
 import type { Lab, LabRequest } from '../provider.ts';
-import { problemsOf } from '../results/health.ts';
+import { problemsOf } from '../results/cluster/health.ts';
 import type { Health } from '../stack.ts';
 import { unlessBroken } from '../util/concurrent.ts';
-import { shortHash } from '../util/short-hash.ts';
-import { waitFor } from '../util/wait.ts';
+import { shortHash } from '../util/ids/short-hash.ts';
+import { waitFor } from '../util/time/wait.ts';
 import { withLogQuotes, watchStart, type StartWatch } from './failed-start.ts';
 import { collectLogs } from './final-state.ts';
 import { inspectedClusterOf } from './cluster-facts.ts';
@@ -33,9 +33,9 @@ import {
 } from './inspection/inspect-lab.ts';
 import { tryRestore } from './restore.ts';
 import { applyPlan, secretsOf, usualWaitMs } from './apply-plan.ts';
-import { writeFiles } from '../util/files.ts';
+import { writeFiles } from '../util/files/files.ts';
 import type { LabSpec, UpOutcome } from './spec.ts';
-import { sameSettings } from '../results/night.ts';
+import { sameSettings } from '../results/nights/night.ts';
 
 const healthySnapshot = 'healthy';
 const syncLimitMs = 120_000;

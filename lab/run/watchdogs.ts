@@ -1,6 +1,6 @@
 import type { Machine, RunningCommand } from '../machines/machine.ts';
 import type { Lab } from '../provider.ts';
-import { guestProgram, perlCommand } from '../util/guest-program.ts';
+import { guestProgram, perlCommand } from '../util/programs/guest-program.ts';
 import type { Load } from '../results/record.ts';
 import { startHostLoad } from './host-load.ts';
 import { round, type Journal } from './journal.ts';

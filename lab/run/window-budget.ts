@@ -1,7 +1,7 @@
 import { noTakeoverBudget } from './analysis/no-takeover-budget.ts';
 import { tightBudget } from './analysis/tight-budget.ts';
 import type { Window } from '../results/record.ts';
-import type { TimelineEvent } from '../results/timeline.ts';
+import type { TimelineEvent } from '../results/events/timeline.ts';
 import type { Budget, MeasuredService } from '../stack.ts';
 import { timingOf } from './predict-window.ts';
 import type { LabSpec } from './spec.ts';

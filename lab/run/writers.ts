@@ -1,7 +1,7 @@
-import { labClock } from '../util/lab-clock.ts';
+import { labClock } from '../util/time/lab-clock.ts';
 import { InfrastructureError, TimeoutError } from '../util/errors.ts';
 import type { RunningWriter } from '../probe.ts';
-import { pause, waitFor, type PollResult } from '../util/wait.ts';
+import { pause, waitFor, type PollResult } from '../util/time/wait.ts';
 
 /** A client counts as writing again once this many more of its writes have been acknowledged. */
 const requiredWrites = 20;

@@ -1,6 +1,6 @@
-import { shellQuote } from '../util/shell-quote.ts';
+import { shellQuote } from '../util/programs/shell-quote.ts';
 import type { Monitor, MonitorEvent } from '../stack.ts';
-import type { EventKind } from '../results/event-kinds.ts';
+import type { EventKind } from '../results/events/event-kinds.ts';
 
 /**
  * Reports when a server gets or loses an address of the service, even if it never sends a frame from that address. Needs iproute2 3.14, the

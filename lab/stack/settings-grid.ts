@@ -3,7 +3,7 @@ import type { SettingValue, Edition } from './plans/plan.ts';
 import { allSettingsOf } from './application-settings.ts';
 import { resolveSettings, settingsHint } from './settings.ts';
 import type { Settings, Stack } from '../stack.ts';
-import { namedValues } from '../util/counted.ts';
+import { namedValues } from '../util/text/counted.ts';
 
 /** A setting and the values that a sweep gives it. */
 export interface Axis {

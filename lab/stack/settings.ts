@@ -2,11 +2,11 @@ import { z } from 'zod';
 import type { Edition } from './plans/plan.ts';
 import { withoutImplied } from '../results/implied-settings.ts';
 import type { Setting, Settings, Stack } from '../stack.ts';
-import { didYouMean } from '../util/did-you-mean.ts';
+import { didYouMean } from '../util/input/did-you-mean.ts';
 import { UsageError, inQuotes } from '../util/errors.ts';
-import type { LineOf, YamlPath } from '../util/yaml.ts';
+import type { LineOf, YamlPath } from '../util/input/yaml.ts';
 import { allSettingsOf, unusedSettingMessages } from './application-settings.ts';
-import { shellQuote } from '../util/shell-quote.ts';
+import { shellQuote } from '../util/programs/shell-quote.ts';
 
 /**
  * Returns the edition's default settings, overridden by `--set name=value` arguments or by YAML values, where

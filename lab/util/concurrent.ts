@@ -1,5 +1,5 @@
-import { hostClock } from './lab-clock.ts';
-import { within } from './wait.ts';
+import { hostClock } from './time/lab-clock.ts';
+import { within } from './time/wait.ts';
 
 /** How long `unlessBroken` waits for aborted work to end before it throws anyway. */
 const settleMs = 10_000;

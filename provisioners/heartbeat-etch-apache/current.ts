@@ -2,7 +2,7 @@ import { addressOn } from '../../lab/machines/topology.ts';
 import type { PlanSection } from '../../lab/stack/plans/plan.ts';
 import type { Secrets, Settings } from '../../lab/stack.ts';
 import { textSetting } from '../../lab/stack/settings.ts';
-import { guestProgram } from '../../lab/util/guest-program.ts';
+import { guestProgram } from '../../lab/util/programs/guest-program.ts';
 import type { PlanContent } from '../model/plan.ts';
 import { drbdResourceStep, firstStart, whileMounted } from '../parts/cluster/drbd-steps.ts';
 import { dataDisk, loopDiskSteps } from '../parts/cluster/loop-disk.ts';

@@ -1,4 +1,4 @@
-import { shellQuote } from '../../lab/util/shell-quote.ts';
+import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import type { Part } from './cluster-model.ts';
 
 /** Describes a part of a service, such as its address or mount. A server has the part if the output of `command` matches `pattern`. */

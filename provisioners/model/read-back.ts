@@ -1,8 +1,8 @@
 import { clientsOf } from '../../lab/machines/topology.ts';
 import type { WriterData } from '../../lab/probe.ts';
-import { clientReader } from '../../lab/results/missing-writes.ts';
+import { clientReader } from '../../lab/results/clients/missing-writes.ts';
 import type { ReadBackResult } from '../../lab/stack.ts';
-import { shellQuote } from '../../lab/util/shell-quote.ts';
+import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import type { Clients, ClusterModel, Reachable, ServiceModel, Volume } from './cluster-model.ts';
 import { compareReplicas } from './compare-replicas.ts';
 import { parseEncoded, type FileContents } from './replicas.ts';

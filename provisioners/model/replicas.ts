@@ -1,7 +1,7 @@
 import type { WriterData } from '../../lab/probe.ts';
 import type { ReadBackResult } from '../../lab/stack.ts';
 import { LabError, messageOf } from '../../lab/util/errors.ts';
-import { shellQuote } from '../../lab/util/shell-quote.ts';
+import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { parseProcDrbd } from '../parts/cluster/drbd.ts';
 import type { Reachable, ReplicaReader } from './cluster-model.ts';
 import { serverNames } from './server-state.ts';

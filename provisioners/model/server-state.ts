@@ -1,5 +1,5 @@
 import { serversOf } from '../../lab/machines/topology.ts';
-import { problemsOf } from '../../lab/results/health.ts';
+import { problemsOf } from '../../lab/results/cluster/health.ts';
 import type { Health, Stack } from '../../lab/stack.ts';
 import { messageOf } from '../../lab/util/errors.ts';
 import { describeDrbd, drbdProblems, parseProcDrbd } from '../parts/cluster/drbd.ts';

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Erratum } from '../../lab/stack/plans/plan.ts';
-import { readPackagedFile } from '../../lab/util/guest-program.ts';
-import { readYaml, yamlErrorOf } from '../../lab/util/yaml.ts';
+import { readPackagedFile } from '../../lab/util/programs/guest-program.ts';
+import { readYaml, yamlErrorOf } from '../../lab/util/input/yaml.ts';
 
 const text = z
   .string({ error: ({ input }) => (input === undefined ? 'missing' : 'must be text') })

@@ -1,4 +1,4 @@
-import type { BuiltInFailure } from '../../lab/results/known-failure.ts';
+import type { BuiltInFailure } from '../../lab/results/nights/known-failure.ts';
 
 const longStall = 'stall-within-budget';
 const twoActive = 'never-two-active';

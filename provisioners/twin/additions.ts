@@ -1,6 +1,6 @@
 import { metaAttributes, words } from '../../lab/own-cluster/audit/known-options.ts';
 import type { Configuration, Resource } from '../../lab/own-cluster/cluster.ts';
-import { withoutSecrets } from '../../lab/util/secrets.ts';
+import { withoutSecrets } from '../../lab/util/text/secrets.ts';
 import { isPromotable, kindOf } from '../../lab/own-cluster/resources.ts';
 import { optionOf, valueOf, type Option } from '../../lab/own-cluster/source.ts';
 import { differsBetweenFiles } from '../../lab/results/implied-settings.ts';

@@ -1,7 +1,7 @@
 import { managerOf, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import type { PlanStep } from '../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
-import { shellQuote } from '../../lab/util/shell-quote.ts';
+import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { allEditions, oneOf } from '../parts/guest/setting-values.ts';
 import { run } from '../parts/guest/steps.ts';
 import { fencePeerStep } from '../parts/pacemaker/pacemaker-steps.ts';

@@ -4,7 +4,7 @@ import { keepsFromStarting } from '../../lab/own-cluster/audit/finding.ts';
 import type { Topology } from '../../lab/machines/topology.ts';
 import type { OwnCluster } from '../../lab/own-cluster/cluster.ts';
 import { collectHint, reactorWarning } from '../../lab/own-cluster/input/collect.ts';
-import { secretStandIn } from '../../lab/util/secrets.ts';
+import { secretStandIn } from '../../lab/util/text/secrets.ts';
 import { managerOf, membersOf, isPromotable, resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { linesOf, valueOf, firstLineOf } from '../../lab/own-cluster/source.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';

@@ -3,7 +3,7 @@ import { Topology } from '../../lab/machines/topology.ts';
 import { resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../lab/own-cluster/source.ts';
 import type { PlanSection } from '../../lab/stack/plans/plan.ts';
-import { schemaProblems } from '../../lab/util/strict-schema.ts';
+import { schemaProblems } from '../../lab/util/input/strict-schema.ts';
 import { node } from '../parts/cluster/machines.ts';
 import { bootScriptSteps } from './boot-script.ts';
 import type { Client } from './client.ts';

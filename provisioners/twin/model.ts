@@ -18,7 +18,7 @@ import { serverNamed } from './servers.ts';
 import { storageHelper } from './shared-disks.ts';
 import { backingDisk, minorsOf, drbdResourcesFor, imageOf, type Storage } from './storage.ts';
 import { posix } from 'node:path';
-import { shellQuote } from '../../lab/util/shell-quote.ts';
+import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { replicaReader } from '../model/replicas.ts';
 import type { Records } from './services/service.ts';
 

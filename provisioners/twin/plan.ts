@@ -2,7 +2,7 @@ import { resourcesOf } from '../../lab/own-cluster/resources.ts';
 import { valueOf } from '../../lab/own-cluster/source.ts';
 import type { PlanSection } from '../../lab/stack/plans/plan.ts';
 import type { Secrets, Settings } from '../../lab/stack.ts';
-import { shellQuote } from '../../lab/util/shell-quote.ts';
+import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { listensCommand } from '../model/parts.ts';
 import { timeSection } from '../parts/guest/clock.ts';
 import { file, wait } from '../parts/guest/steps.ts';

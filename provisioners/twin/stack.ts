@@ -8,7 +8,7 @@ import type { Tools } from '../../lab/own-cluster/tools/sandbox.ts';
 import type { TwinOptions } from '../../lab/own-cluster/twin-options.ts';
 import type { OwnPackages } from '../../lab/machines/platforms/platform.ts';
 import { differsBetweenFiles } from '../../lab/results/implied-settings.ts';
-import { standInText, type StandIn, type TwinFacts } from '../../lab/results/twin-facts.ts';
+import { standInText, type StandIn, type TwinFacts } from '../../lab/results/cluster/twin-facts.ts';
 import type { PhaseMarker, Setting, Settings, Stack } from '../../lab/stack.ts';
 import { stackOf } from '../model/stack-of.ts';
 import { writeIntervalSetting, sizeSetting } from '../parts/cluster/cluster-settings.ts';

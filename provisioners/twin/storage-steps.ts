@@ -5,7 +5,7 @@ import type { DrbdResource } from '../../lab/own-cluster/formats/drbd.ts';
 import type { PlanSection, PlanStep } from '../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { numberSetting } from '../../lab/stack/settings.ts';
-import { shellQuote } from '../../lab/util/shell-quote.ts';
+import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { file, run, wait } from '../parts/guest/steps.ts';
 import { bootScriptSteps } from './boot-script.ts';
 import type { Layout } from './layout.ts';

@@ -7,7 +7,7 @@ import { isOlderThan } from '../../lab/own-cluster/versions.ts';
 import type { SettingValue } from '../../lab/stack/plans/plan.ts';
 import { differsBetweenFiles } from '../../lab/results/implied-settings.ts';
 import type { Setting, Settings } from '../../lab/stack.ts';
-import { secretStandIn } from '../../lab/util/secrets.ts';
+import { secretStandIn } from '../../lab/util/text/secrets.ts';
 import {
   allEditions,
   millisecondsBetween,

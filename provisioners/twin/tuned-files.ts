@@ -9,7 +9,7 @@ import {
   type Source,
 } from '../../lab/own-cluster/source.ts';
 import { differsBetweenFiles } from '../../lab/results/implied-settings.ts';
-import type { SettingLine, Statement } from '../../lab/results/twin-facts.ts';
+import type { SettingLine, Statement } from '../../lab/results/cluster/twin-facts.ts';
 import type { Settings } from '../../lab/stack.ts';
 import { addedOptions, corosyncSections, drbdSections, sectionOf } from './additions.ts';
 import { hasSeveralValues, tunablesOf, type Tunable } from './tunables.ts';

@@ -1,6 +1,6 @@
 import { catalogue, type FindingId } from '../../lab/own-cluster/audit/catalogue.ts';
 import { isGap, severities, type AuditFinding } from '../../lab/own-cluster/audit/finding.ts';
-import { counted } from '../../lab/util/counted.ts';
+import { counted } from '../../lab/util/text/counted.ts';
 import { hanging } from '../shared/terminal-text.ts';
 import type { Row } from '../../lab/own-cluster/audit/summary.ts';
 import { isOpen } from './for-ci.ts';

@@ -1,5 +1,5 @@
 import { digestOf, eventKey, observedIn } from '../../lab/results/digest.ts';
-import { tryName } from '../../lab/results/hunt.ts';
+import { tryName } from '../../lab/results/hunts/hunt.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 
 /** The first difference between the events of two runs in virtual time. Their writes may differ earlier. */

@@ -1,5 +1,5 @@
 import { withImplied } from '../../lab/results/implied-settings.ts';
-import { measuredRuns, type Night } from '../../lab/results/night.ts';
+import { measuredRuns, type Night } from '../../lab/results/nights/night.ts';
 import type { RunRecord, Verdict } from '../../lab/results/record.ts';
 import type { RunSummary } from '../../lab/results/run-summary.ts';
 import {

@@ -1,4 +1,4 @@
-import { withStallsUntilRepair } from '../../lab/results/final-repair.ts';
+import { withStallsUntilRepair } from '../../lab/results/clients/final-repair.ts';
 import { digestOf } from '../../lab/results/digest.ts';
 import { withImplied } from '../../lab/results/implied-settings.ts';
 import type { RunRecord, Window } from '../../lab/results/record.ts';

@@ -1,8 +1,8 @@
 import type { CellComparison, CellCounts, NightComparison } from './nights.ts';
 import type { Difference, RunComparison, RunSide, SecondsPair, WindowComparison } from './runs.ts';
-import { printable } from '../../lab/util/printable.ts';
+import { printable } from '../../lab/util/text/printable.ts';
 import { shortSeconds, signedPercent, signedSeconds } from '../shared/figures.ts';
-import { counted } from '../../lab/util/counted.ts';
+import { counted } from '../../lab/util/text/counted.ts';
 import type { PhaseChange } from '../night/phases.ts';
 import { phaseLabel } from '../../lab/results/phases.ts';
 import {

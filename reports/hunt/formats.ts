@@ -1,7 +1,13 @@
 import { join } from 'node:path';
-import { stepInWords } from '../../lab/results/hunt-steps.ts';
-import { findingName, huntVerdict, type HuntFinding, type Hunt, type Try } from '../../lab/results/hunt.ts';
-import { shellQuote } from '../../lab/util/shell-quote.ts';
+import { stepInWords } from '../../lab/results/hunts/hunt-steps.ts';
+import {
+  findingName,
+  huntVerdict,
+  type HuntFinding,
+  type Hunt,
+  type Try,
+} from '../../lab/results/hunts/hunt.ts';
+import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { hanging } from '../shared/terminal-text.ts';
 import { detailsOf, inconclusiveTries, gapsOf, headlineOf, summaryOf } from './words.ts';
 import { h, type Html } from '../shared/html.ts';

@@ -1,7 +1,7 @@
-import type { Situation } from '../../lab/results/hunt-ids.ts';
-import type { HuntFinding, Violation, Hunt } from '../../lab/results/hunt.ts';
-import { counted } from '../../lab/util/counted.ts';
-import { formatDuration } from '../../lab/util/duration.ts';
+import type { Situation } from '../../lab/results/hunts/hunt-ids.ts';
+import type { HuntFinding, Violation, Hunt } from '../../lab/results/hunts/hunt.ts';
+import { counted } from '../../lab/util/text/counted.ts';
+import { formatDuration } from '../../lab/util/time/duration.ts';
 
 const labels: Record<Violation['kind'], string> = {
   'lost-writes': 'Acknowledged writes are lost',

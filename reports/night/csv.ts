@@ -1,7 +1,7 @@
-import type { NightReport } from '../../lab/results/night-report.ts';
+import type { NightReport } from '../../lab/results/nights/night-report.ts';
 import { nightView, whyNotMeasured, type CellView, type RunView } from './view.ts';
 import { csvOf, summaryColumns, type Column } from '../shared/csv.ts';
-import { namedValues } from '../../lab/util/counted.ts';
+import { namedValues } from '../../lab/util/text/counted.ts';
 
 type Row = CellView & { run: RunView | null; night: NightReport['night'] };
 

@@ -1,8 +1,8 @@
-import type { CellJudgement } from '../../lab/results/judgement.ts';
-import type { Night } from '../../lab/results/night.ts';
-import type { NightPoint, NightReport } from '../../lab/results/night-report.ts';
-import { count, counted, namedValues } from '../../lab/util/counted.ts';
-import { formatDuration } from '../../lab/util/duration.ts';
+import type { CellJudgement } from '../../lab/results/nights/judgement.ts';
+import type { Night } from '../../lab/results/nights/night.ts';
+import type { NightPoint, NightReport } from '../../lab/results/nights/night-report.ts';
+import { count, counted, namedValues } from '../../lab/util/text/counted.ts';
+import { formatDuration } from '../../lab/util/time/duration.ts';
 import { h, type Content, type Html } from '../shared/html.ts';
 import { noticeSection, regressionSection, runList } from './page/findings.ts';
 import { knownFailureSection } from './page/known-failures.ts';

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { CellJudgement, Judgement } from '../../lab/results/judgement.ts';
-import { KnownFailure } from '../../lab/results/known-failure.ts';
-import { Night, NightCell } from '../../lab/results/night.ts';
-import { NightPoint, type NightReport } from '../../lab/results/night-report.ts';
+import { CellJudgement, Judgement } from '../../lab/results/nights/judgement.ts';
+import { KnownFailure } from '../../lab/results/nights/known-failure.ts';
+import { Night, NightCell } from '../../lab/results/nights/night.ts';
+import { NightPoint, type NightReport } from '../../lab/results/nights/night-report.ts';
 import { Verdict } from '../../lab/results/record.ts';
 import { RunSummary } from '../../lab/results/run-summary.ts';
 import { nightView } from './view.ts';

@@ -1,5 +1,5 @@
-import type { NightReport } from '../../lab/results/night-report.ts';
-import { counted } from '../../lab/util/counted.ts';
+import type { NightReport } from '../../lab/results/nights/night-report.ts';
+import { counted } from '../../lab/util/text/counted.ts';
 import { sum } from '../../lab/results/figures.ts';
 import { shortSeconds } from '../shared/figures.ts';
 import { errorList } from '../run/verdict.ts';

@@ -1,7 +1,7 @@
-import type { NightReport } from '../../lab/results/night-report.ts';
+import type { NightReport } from '../../lab/results/nights/night-report.ts';
 import { shortSeconds, signedPercent } from '../shared/figures.ts';
 import { escapeMarkdown, tableLine } from '../shared/markdown.ts';
-import { counted } from '../../lab/util/counted.ts';
+import { counted } from '../../lab/util/text/counted.ts';
 import { verdictWords, detailsOf, nightView, stallChange, type CellView, type NightView } from './view.ts';
 
 /** Limits each section, because GitHub accepts at most 1 MiB for a job summary. */

@@ -1,5 +1,5 @@
-import type { NightReport } from '../../lab/results/night-report.ts';
-import { printable } from '../../lab/util/printable.ts';
+import type { NightReport } from '../../lab/results/nights/night-report.ts';
+import { printable } from '../../lab/util/text/printable.ts';
 import { shortSeconds, signedPercent } from '../shared/figures.ts';
 import {
   aligned,

@@ -1,9 +1,9 @@
-import type { CellJudgement, Judgement, NightFinding } from '../../lab/results/judgement.ts';
-import type { Attempt, NightCell } from '../../lab/results/night.ts';
-import type { NightReport } from '../../lab/results/night-report.ts';
+import type { CellJudgement, Judgement, NightFinding } from '../../lab/results/nights/judgement.ts';
+import type { Attempt, NightCell } from '../../lab/results/nights/night.ts';
+import type { NightReport } from '../../lab/results/nights/night-report.ts';
 import type { Verdict } from '../../lab/results/record.ts';
 import type { RunSummary } from '../../lab/results/run-summary.ts';
-import { counted } from '../../lab/util/counted.ts';
+import { counted } from '../../lab/util/text/counted.ts';
 import { distributionOf } from '../../lab/util/statistics.ts';
 import { shownVerdict } from '../run/verdict.ts';
 import { shortSeconds, signedPercent, signedSeconds } from '../shared/figures.ts';

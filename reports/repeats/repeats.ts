@@ -4,8 +4,8 @@ import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { isSurprising } from '../run/explain/prediction.ts';
 import { distributionOf, type Distribution } from '../../lab/util/statistics.ts';
 import { countVerdicts, shownVerdict, isStallUnfinished } from '../run/verdict.ts';
-import { withStallsUntilRepair } from '../../lab/results/final-repair.ts';
-import { windowsOfAllServices } from '../../lab/results/service-windows.ts';
+import { withStallsUntilRepair } from '../../lab/results/clients/final-repair.ts';
+import { windowsOfAllServices } from '../../lab/results/clients/service-windows.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 
 /** Runs of one scenario on one stack with the same settings, as a distribution. */

@@ -1,9 +1,9 @@
 import { withImplied } from '../../lab/results/implied-settings.ts';
 import { phaseLabel } from '../../lab/results/phases.ts';
 import type { RepeatSummary, WindowSummary } from './repeats.ts';
-import { printable } from '../../lab/util/printable.ts';
+import { printable } from '../../lab/util/text/printable.ts';
 import { shortSeconds } from '../shared/figures.ts';
-import { counted } from '../../lab/util/counted.ts';
+import { counted } from '../../lab/util/text/counted.ts';
 import type { Distribution } from '../../lab/util/statistics.ts';
 import { aligned, paragraphs, screenOf, wrap, type Layout, type Paint } from '../shared/terminal-text.ts';
 

@@ -1,7 +1,7 @@
-import { longestLockWait, type LockWait } from '../../lab/results/lock-wait.ts';
+import { longestLockWait, type LockWait } from '../../lab/results/clients/lock-wait.ts';
 import { phaseLabel } from '../../lab/results/phases.ts';
 import { hasLoss, type Losses, type Phase, type RunRecord, type Window } from '../../lab/results/record.ts';
-import { trialOf, type Trial } from '../../lab/results/trials.ts';
+import { trialOf, type Trial } from '../../lab/results/advice/trials.ts';
 import {
   addressLast,
   newerNfs,
@@ -10,15 +10,15 @@ import {
   shorterGrace,
   timeoTuning,
   type Tuning,
-} from '../../lab/results/tuning.ts';
-import { shellQuote } from '../../lab/util/shell-quote.ts';
+} from '../../lab/results/advice/tuning.ts';
+import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
 import { highest, sum } from '../../lab/results/figures.ts';
 import { shortSeconds } from '../shared/figures.ts';
 import { savedByDetection } from './estimated-stall.ts';
 import { expectsNoTakeover } from './explain/parts.ts';
 import { isStallUnfinished } from './verdict.ts';
-import { overlapsOf } from '../../lab/results/overlaps.ts';
-import { changedLines } from '../../lab/results/twin-facts.ts';
+import { overlapsOf } from '../../lab/results/cluster/overlaps.ts';
+import { changedLines } from '../../lab/results/cluster/twin-facts.ts';
 
 /** A change of a setting that would have shortened a wait. */
 export interface Change extends Pick<Tuning, 'reason' | 'risk' | 'source'> {

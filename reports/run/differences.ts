@@ -1,10 +1,15 @@
 import { differencesAt, inspectionsDuring, type Difference } from '../../lab/explain/evidence/inspections.ts';
 import { twoActiveOf } from '../../lab/explain/harms/two-active.ts';
-import { Topic, type Answers, type Inspection, type OutageInspection } from '../../lab/results/inspection.ts';
+import {
+  Topic,
+  type Answers,
+  type Inspection,
+  type OutageInspection,
+} from '../../lab/results/cluster/inspection.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
-import { listed } from '../../lab/util/counted.ts';
+import { listed } from '../../lab/util/text/counted.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
-import { printable } from '../../lab/util/printable.ts';
+import { printable } from '../../lab/util/text/printable.ts';
 import { moment } from '../shared/figures.ts';
 import { hanging, type Screen } from '../shared/terminal-text.ts';
 import { mainOutage } from './stall-sentences.ts';

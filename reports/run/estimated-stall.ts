@@ -1,6 +1,6 @@
-import { isClientTimer, retriesBy } from '../../lab/results/client-timers.ts';
+import { isClientTimer, retriesBy } from '../../lab/results/clients/client-timers.ts';
 import type { Phase, RunRecord, Window } from '../../lab/results/record.ts';
-import type { Detection } from '../../lab/results/tuning.ts';
+import type { Detection } from '../../lab/results/advice/tuning.ts';
 import { sum } from '../../lab/results/figures.ts';
 
 /** Returns the retry times of the client that stalled longest, in seconds since its stall began. */

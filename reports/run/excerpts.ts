@@ -3,8 +3,8 @@ import type { RunRecord } from '../../lab/results/record.ts';
 import { runOf } from '../../lab/explain/evidence/run.ts';
 import { happeningsOf } from '../../lab/explain/story/happenings.ts';
 import type { StoryLine } from '../../lab/explain/story/story-line.ts';
-import type { Script, Statement } from '../../lab/results/twin-facts.ts';
-import { withoutTokens } from '../../lab/util/secrets.ts';
+import type { Script, Statement } from '../../lab/results/cluster/twin-facts.ts';
+import { withoutTokens } from '../../lab/util/text/secrets.ts';
 import { packed, wrap } from '../shared/terminal-text.ts';
 import { mainOutage } from './stall-sentences.ts';
 

@@ -1,6 +1,6 @@
-import { isClientTimer } from '../../lab/results/client-timers.ts';
-import { timeoOf } from '../../lab/results/tuning.ts';
-import { longestLockWait } from '../../lab/results/lock-wait.ts';
+import { isClientTimer } from '../../lab/results/clients/client-timers.ts';
+import { timeoOf } from '../../lab/results/advice/tuning.ts';
+import { longestLockWait } from '../../lab/results/clients/lock-wait.ts';
 import type { RunRecord, Window } from '../../lab/results/record.ts';
 import { confirmedFindings, splitBrainAdvice, type ConfirmedFinding } from './findings.ts';
 import { includesRepairSentence } from './repair-sentences.ts';
@@ -29,7 +29,7 @@ import {
   isStallUnfinished,
   verdictSentence,
 } from './verdict.ts';
-import { counted } from '../../lab/util/counted.ts';
+import { counted } from '../../lab/util/text/counted.ts';
 
 /** A run in sentences, derived only from its record. It contains unescaped text from guests, so escape it before showing it. */
 export interface Explanation extends Pick<RunRecord, 'startedAt' | 'stack' | 'scenario' | 'verdict'> {

@@ -1,6 +1,6 @@
 import type { FindingId } from '../../lab/own-cluster/audit/catalogue.ts';
-import type { EventKind } from '../../lab/results/event-kinds.ts';
-import { movesOf, overlapsOf } from '../../lab/results/overlaps.ts';
+import type { EventKind } from '../../lab/results/events/event-kinds.ts';
+import { movesOf, overlapsOf } from '../../lab/results/cluster/overlaps.ts';
 import type { RunRecord, HoldingPeriod } from '../../lab/results/record.ts';
 import { isPrimary, reachesData, runningServers } from '../../lab/results/state/cluster-state.ts';
 import { periodsOf } from '../../lab/results/state/history.ts';

@@ -1,4 +1,4 @@
-import { faultsWindow } from '../../lab/results/final-repair.ts';
+import { faultsWindow } from '../../lab/results/clients/final-repair.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 
 /** Returns true for a scenario in YAML, or for a try of a hunt. */

@@ -1,4 +1,4 @@
-import { withStallsUntilRepair } from '../../lab/results/final-repair.ts';
+import { withStallsUntilRepair } from '../../lab/results/clients/final-repair.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
 import { h, raw, type Html } from '../shared/html.ts';
 import * as facts from './html/facts.ts';

@@ -1,8 +1,8 @@
 import type { RunRecord } from '../../lab/results/record.ts';
-import { gapsOf } from '../../lab/results/stalls-outside-windows.ts';
-import { counted } from '../../lab/util/counted.ts';
-import { printable } from '../../lab/util/printable.ts';
-import { withoutSecrets } from '../../lab/util/secrets.ts';
+import { gapsOf } from '../../lab/results/clients/stalls-outside-windows.ts';
+import { counted } from '../../lab/util/text/counted.ts';
+import { printable } from '../../lab/util/text/printable.ts';
+import { withoutSecrets } from '../../lab/util/text/secrets.ts';
 import { moment, shortSeconds } from '../shared/figures.ts';
 import { paragraphs, screenOf, titled, wrap, type Layout } from '../shared/terminal-text.ts';
 

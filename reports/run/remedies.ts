@@ -1,6 +1,6 @@
 import { twoActiveOf } from '../../lab/explain/harms/two-active.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
-import { printable } from '../../lab/util/printable.ts';
+import { printable } from '../../lab/util/text/printable.ts';
 import { wrap } from '../shared/terminal-text.ts';
 import { commandToTry } from './command-to-try.ts';
 import { mainOutage } from './stall-sentences.ts';

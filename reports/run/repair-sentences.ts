@@ -1,6 +1,10 @@
-import { finalRepairMs, secondsUntilRepair, stallsUntilRepair } from '../../lab/results/final-repair.ts';
+import {
+  finalRepairMs,
+  secondsUntilRepair,
+  stallsUntilRepair,
+} from '../../lab/results/clients/final-repair.ts';
 import type { RunRecord, Window } from '../../lab/results/record.ts';
-import { gapsOfRun } from '../../lab/results/stalls-outside-windows.ts';
+import { gapsOfRun } from '../../lab/results/clients/stalls-outside-windows.ts';
 import { loopUntilRepair } from '../../lab/results/state/loop-at-repair.ts';
 import { shortSeconds } from '../shared/figures.ts';
 

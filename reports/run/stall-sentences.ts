@@ -1,15 +1,15 @@
 import { highest, sum } from '../../lab/results/figures.ts';
-import { secondsUntilRepair } from '../../lab/results/final-repair.ts';
+import { secondsUntilRepair } from '../../lab/results/clients/final-repair.ts';
 import { phaseLabel } from '../../lab/results/phases.ts';
 import { maxStallIn, worstOf, type RunRecord, type Window } from '../../lab/results/record.ts';
-import { limitOutsideWindows, toleratedSeconds } from '../../lab/results/stalls-outside-windows.ts';
+import { limitOutsideWindows, toleratedSeconds } from '../../lab/results/clients/stalls-outside-windows.ts';
 import { historyOf } from '../../lab/results/state/history.ts';
 import { secondsWithoutSafeServer } from '../../lab/results/state/owed-service.ts';
 import { becauseOf, causeKey, outagesOf, type Outage } from '../../lab/explain/outages.ts';
 import { phaseNameOf } from '../../lab/explain/phases.ts';
 import type { StallPart } from '../../lab/explain/divide-stall.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
-import { counted } from '../../lab/util/counted.ts';
+import { counted } from '../../lab/util/text/counted.ts';
 import { listed, moment, shortSeconds } from '../shared/figures.ts';
 
 /** The checks that limit a stall. `stall-when-owed` does not count the time in which no server could have served safely. */

@@ -1,5 +1,5 @@
-import { secondsUntilRepair } from '../../lab/results/final-repair.ts';
-import { withoutNumbers, type Quote } from '../../lab/results/log-lines.ts';
+import { secondsUntilRepair } from '../../lab/results/clients/final-repair.ts';
+import { withoutNumbers, type Quote } from '../../lab/results/events/log-lines.ts';
 import { hasLoss, type RunRecord } from '../../lab/results/record.ts';
 import { longWaitMs } from '../../lab/explain/evidence/events.ts';
 import { runOf } from '../../lab/explain/evidence/run.ts';
@@ -8,7 +8,7 @@ import { happeningsOf } from '../../lab/explain/story/happenings.ts';
 import { withNeededSteps } from '../../lab/explain/story/outage-story.ts';
 import { isTrouble, topicOf, type StoryLine } from '../../lab/explain/story/story-line.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
-import { printable } from '../../lab/util/printable.ts';
+import { printable } from '../../lab/util/text/printable.ts';
 import { moment } from '../shared/figures.ts';
 import { hanging, type Screen } from '../shared/terminal-text.ts';
 import { failedStallCheck, lengthOf, mainOutage } from './stall-sentences.ts';

@@ -1,9 +1,9 @@
-import { withStallsUntilRepair } from '../../lab/results/final-repair.ts';
+import { withStallsUntilRepair } from '../../lab/results/clients/final-repair.ts';
 import { phaseColour } from '../../lab/results/phases.ts';
 import { hasLoss, worstOf, type RunRecord } from '../../lab/results/record.ts';
-import type { Script } from '../../lab/results/twin-facts.ts';
-import { count } from '../../lab/util/counted.ts';
-import { printable } from '../../lab/util/printable.ts';
+import type { Script } from '../../lab/results/cluster/twin-facts.ts';
+import { count } from '../../lab/util/text/counted.ts';
+import { printable } from '../../lab/util/text/printable.ts';
 import { sum } from '../../lab/results/figures.ts';
 import { aboutSeconds, listed, shortSeconds } from '../shared/figures.ts';
 import {

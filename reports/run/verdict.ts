@@ -1,6 +1,6 @@
-import { toleratedProblemsOf } from '../../lab/results/health.ts';
-import { unreadReplicas, whyUnchecked } from '../../lab/results/missing-writes.ts';
-import { hasUntestedLocks, longestLockWait } from '../../lab/results/lock-wait.ts';
+import { toleratedProblemsOf } from '../../lab/results/cluster/health.ts';
+import { unreadReplicas, whyUnchecked } from '../../lab/results/clients/missing-writes.ts';
+import { hasUntestedLocks, longestLockWait } from '../../lab/results/clients/lock-wait.ts';
 import {
   hasLoss,
   worstOf,
@@ -18,7 +18,7 @@ import { happeningsOf } from '../../lab/explain/story/happenings.ts';
 import { isTrouble, topicOf, type StoryLine } from '../../lab/explain/story/story-line.ts';
 import { sum } from '../../lab/results/figures.ts';
 import { listed, shortSeconds } from '../shared/figures.ts';
-import { counted } from '../../lab/util/counted.ts';
+import { counted } from '../../lab/util/text/counted.ts';
 import { sumByName } from '../../lab/util/statistics.ts';
 import { loopSentences, steppedInSentence } from './repair-sentences.ts';
 import { storiesOf } from './story.ts';

@@ -14,7 +14,7 @@ import { shownVerdict, verdictSentence } from '../run/verdict.ts';
 import { escapeMarkdown, tableLine } from '../shared/markdown.ts';
 import { sum } from '../../lab/results/figures.ts';
 import { verdictSigns } from '../shared/figures.ts';
-import { namedValues } from '../../lab/util/counted.ts';
+import { namedValues } from '../../lab/util/text/counted.ts';
 
 /** The CSV columns. They have the same names as in the CSV that `lab nightly` writes. */
 const columns: readonly Column<RunSummary>[] = [

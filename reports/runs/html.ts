@@ -1,6 +1,6 @@
 import { worstOf } from '../../lab/results/record.ts';
 import { phaseLabel } from '../../lab/results/phases.ts';
-import { count, counted } from '../../lab/util/counted.ts';
+import { count, counted } from '../../lab/util/text/counted.ts';
 import type { Distribution } from '../../lab/util/statistics.ts';
 import { summariseRepeats, type RepeatSummary } from '../repeats/repeats.ts';
 import { changesOf, testedOnSentence } from '../run/changes.ts';

@@ -1,8 +1,8 @@
-import { repairWindow, withStallsUntilRepair } from '../../lab/results/final-repair.ts';
+import { repairWindow, withStallsUntilRepair } from '../../lab/results/clients/final-repair.ts';
 import { worstOf, type RunRecord, type Window, type Verdict } from '../../lab/results/record.ts';
-import { windowsOfAllServices } from '../../lab/results/service-windows.ts';
-import { stallsOutside } from '../../lab/results/stalls-outside-windows.ts';
-import { counted } from '../../lab/util/counted.ts';
+import { windowsOfAllServices } from '../../lab/results/clients/service-windows.ts';
+import { stallsOutside } from '../../lab/results/clients/stalls-outside-windows.ts';
+import { counted } from '../../lab/util/text/counted.ts';
 import { shortSeconds } from '../shared/figures.ts';
 import { countVerdicts, isStallUnfinished } from '../run/verdict.ts';
 

@@ -1,5 +1,5 @@
 import type { RunSummary } from '../../lab/results/run-summary.ts';
-import { namedValues } from '../../lab/util/counted.ts';
+import { namedValues } from '../../lab/util/text/counted.ts';
 
 type Value = string | number | null;
 export type Column<Item> = readonly [name: string, value: (item: Item) => Value];

@@ -1,4 +1,4 @@
-import { printable } from '../../lab/util/printable.ts';
+import { printable } from '../../lab/util/text/printable.ts';
 
 /** A row of a table; the cells are Markdown. */
 export function tableLine(cells: readonly string[]): string {

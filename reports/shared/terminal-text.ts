@@ -1,6 +1,6 @@
 import { styleText } from 'node:util';
 import type { Verdict } from '../../lab/results/record.ts';
-import { printable } from '../../lab/util/printable.ts';
+import { printable } from '../../lab/util/text/printable.ts';
 
 export type Style = Parameters<typeof styleText>[0];
 

@@ -1,4 +1,4 @@
-import { count, counted, namedValues } from '../../lab/util/counted.ts';
+import { count, counted, namedValues } from '../../lab/util/text/counted.ts';
 import { isUnexpected } from '../run/explain/prediction.ts';
 import { sweepTitle, type Sweep, type SweptCell, type SweptWindow } from './sweep.ts';
 import { figureCells } from './text.ts';

@@ -1,11 +1,11 @@
-import { withStallsUntilRepair } from '../../lab/results/final-repair.ts';
+import { withStallsUntilRepair } from '../../lab/results/clients/final-repair.ts';
 import { withImplied } from '../../lab/results/implied-settings.ts';
 import type { RunRecord, Verdict, Window } from '../../lab/results/record.ts';
 import { standingOf, type Standing } from '../run/explain/prediction.ts';
 import { UsageError } from '../../lab/util/errors.ts';
 import { distributionOf, type Distribution } from '../../lab/util/statistics.ts';
 import { countVerdicts, shownVerdict, isStallUnfinished } from '../run/verdict.ts';
-import { windowsOfAllServices } from '../../lab/results/service-windows.ts';
+import { windowsOfAllServices } from '../../lab/results/clients/service-windows.ts';
 import { groupBy } from '../../lab/util/group-by.ts';
 import { seedsOf } from '../repeats/repeats.ts';
 

@@ -1,11 +1,11 @@
-import { printable } from '../../lab/util/printable.ts';
+import { printable } from '../../lab/util/text/printable.ts';
 import { sum } from '../../lab/results/figures.ts';
 import { shortSeconds } from '../shared/figures.ts';
 import { isUnexpected } from '../run/explain/prediction.ts';
 import { sweepTitle, type Sweep, type SweptWindow } from './sweep.ts';
 import { aligned, paragraphs, screenOf, wrap, type Layout, type Paint } from '../shared/terminal-text.ts';
 import { seriesTitle } from '../repeats/text.ts';
-import { namedValues } from '../../lab/util/counted.ts';
+import { namedValues } from '../../lab/util/text/counted.ts';
 
 /** Renders a sweep for a terminal: a table for each window, with a row for each combination of settings. */
 export function renderSweep(sweep: Sweep, options: Layout): string {

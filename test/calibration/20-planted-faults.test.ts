@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { overlapsOf } from '../../lab/results/overlaps.ts';
+import { overlapsOf } from '../../lab/results/cluster/overlaps.ts';
 import type { ClientResult, RunRecord } from '../../lab/results/record.ts';
 import { verdictSentence } from '../../reports/run/verdict.ts';
 import { example } from '../own-clusters/files.ts';

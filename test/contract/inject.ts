@@ -1,8 +1,8 @@
 // A runner that injects one fault and then waits to be killed: inject.ts HOME CASES INDEX TTL injected|proven
 import type { FaultCase } from './fault-case.ts';
 import { attach } from '../../lab/run/run.ts';
-import { hostClock, hostWork } from '../../lab/util/lab-clock.ts';
-import { pause } from '../../lab/util/wait.ts';
+import { hostClock, hostWork } from '../../lab/util/time/lab-clock.ts';
+import { pause } from '../../lab/util/time/wait.ts';
 import { specIn } from './spec.ts';
 
 const [home = '', file = '', index = '0', ttlMs = '0', until = ''] = process.argv.slice(2);

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { diskFull } from '../../lab/faults/disk-full.ts';
-import { waitFor } from '../../lab/util/wait.ts';
+import { waitFor } from '../../lab/util/time/wait.ts';
 import { runOnReplicaCopy } from '../../provisioners/model/replicas.ts';
 import { lab, restoreLab } from './rig.ts';
 

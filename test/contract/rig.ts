@@ -9,7 +9,7 @@ import { labDirectory, markDirty } from '../../lab/run/lab-folder.ts';
 import type { Progress } from '../../lab/util/progress.ts';
 import type { Lab } from '../../lab/provider.ts';
 import { attach, down, up } from '../../lab/run/run.ts';
-import { waitFor } from '../../lab/util/wait.ts';
+import { waitFor } from '../../lab/util/time/wait.ts';
 import { compileScript } from '../compiled.ts';
 import { usePrivateRuntime } from '../private-runtime.ts';
 import { borrow } from '../frozen-clusters.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { Night } from '../../lab/results/night.ts';
+import { Night } from '../../lab/results/nights/night.ts';
 import { borrow, quickCluster, setOptions } from '../frozen-clusters.ts';
 import { lab, labWhen, workFolder } from './rig.ts';
 

@@ -1,5 +1,5 @@
 import type { ServerChannel } from 'ssh2';
-import { hostClock } from '../../lab/util/lab-clock.ts';
+import { hostClock } from '../../lab/util/time/lab-clock.ts';
 
 /**
  * Answers for the program that reports a node's clocks.

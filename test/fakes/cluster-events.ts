@@ -1,6 +1,6 @@
-import { withDetails } from '../../lab/results/event-details.ts';
-import type { EventKind } from '../../lab/results/event-kinds.ts';
-import type { TimelineEvent } from '../../lab/results/timeline.ts';
+import { withDetails } from '../../lab/results/events/event-details.ts';
+import type { EventKind } from '../../lab/results/events/event-kinds.ts';
+import type { TimelineEvent } from '../../lab/results/events/timeline.ts';
 import { parseDrbdEvent } from '../../provisioners/parts/cluster/drbd-events.ts';
 
 export function event(

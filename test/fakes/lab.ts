@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { ClockTrack } from '../../lab/machines/clock.ts';
-import { hostClock } from '../../lab/util/lab-clock.ts';
+import { hostClock } from '../../lab/util/time/lab-clock.ts';
 import { CommandError, InterruptedError, InfrastructureError } from '../../lab/util/errors.ts';
 import type { Fabric, FabricPort } from '../../lab/machines/fabric/fabric.ts';
 import type { Fencing } from '../../lab/machines/fabric/fencing.ts';

@@ -1,6 +1,6 @@
-import type { ClusterFacts } from '../../lab/results/cluster-facts.ts';
+import type { ClusterFacts } from '../../lab/results/cluster/cluster-facts.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
-import type { TimelineEvent } from '../../lab/results/timeline.ts';
+import type { TimelineEvent } from '../../lab/results/events/timeline.ts';
 import { exampleRecord } from '../fixtures/record.ts';
 import { event, healthy } from './cluster-events.ts';
 

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { hostClock } from '../../lab/util/lab-clock.ts';
+import { hostClock } from '../../lab/util/time/lab-clock.ts';
 import type { NetworkEvent, NetworkEventFilter } from '../../lab/machines/fabric/network-event.ts';
 import { addressOfNode, eventually, macOf, startRig } from './rig.ts';
 import type { Name, Rig } from './rig.ts';

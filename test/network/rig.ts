@@ -5,12 +5,12 @@ import { readFile } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import { execa } from 'execa';
 import { ClockTrack } from '../../lab/machines/clock.ts';
-import { hostClock } from '../../lab/util/lab-clock.ts';
+import { hostClock } from '../../lab/util/time/lab-clock.ts';
 import { CommandError } from '../../lab/util/errors.ts';
 import type { Machine, RunningCommand } from '../../lab/machines/machine.ts';
 import { guestNetwork } from '../../lab/providers/vagrant/guest-network.ts';
 import type { Topology } from '../../lab/machines/topology.ts';
-import { waitFor, within } from '../../lab/util/wait.ts';
+import { waitFor, within } from '../../lab/util/time/wait.ts';
 import { WallClock } from '../../lab/machines/wall-clock.ts';
 
 const names = ['sv01', 'sv02', 'nfs01', 'nfs02'] as const;

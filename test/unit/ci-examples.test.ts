@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { parse } from 'yaml';
 import { z } from 'zod';
 import { ciJobs, gitlabPipeline } from '../../lab/campaigns/nightly/ci-matrix.ts';
-import { durationSeconds } from '../../lab/util/duration.ts';
+import { durationSeconds } from '../../lab/util/time/duration.ts';
 import { examples, jobsOf, Pipeline, read, runsOf, Workflow, type Files } from '../fixtures/ci-files.ts';
 import { exampleCell } from '../fixtures/night-plans.ts';
 import { accepted } from './cli/accepted.ts';

@@ -60,7 +60,7 @@ describe('the rules of the house', () => {
   });
 
   const violations: [file: string, source: string, rule: string, says: string][] = [
-    ['lab/new-file.ts', importing('./util/wait.ts'), 'house/folders', 'may not import lab/util'],
+    ['lab/new-file.ts', importing('./util/time/wait.ts'), 'house/folders', 'may not import lab/util'],
     ['lab/machines/clock.ts', importing('ssh2'), 'no-restricted-imports', 'only lab/machines/ssh.ts'],
     ['lab/cli/main.ts', importing('ssh2'), 'no-restricted-imports', 'only lab/machines/ssh.ts'],
     ['lab/faults/halt.ts', importing('node:process'), 'no-restricted-imports', 'use the global process'],

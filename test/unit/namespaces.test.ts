@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { execa } from 'execa';
-import { waitFor } from '../../lab/util/wait.ts';
+import { waitFor } from '../../lab/util/time/wait.ts';
 
 const module = join(import.meta.dirname, '..', 'namespaces.ts');
 

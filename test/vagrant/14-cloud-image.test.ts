@@ -5,7 +5,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { strayProcesses } from '../../lab/providers/qemu/process.ts';
-import { waitFor } from '../../lab/util/wait.ts';
+import { waitFor } from '../../lab/util/time/wait.ts';
 import { heartbeatSarge } from '../../provisioners/heartbeat-sarge.ts';
 import { vagrantfile } from '../../Vagrantfile.ts';
 import { stackRequest } from '../fixtures/vagrant-labs.ts';

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { join } from 'node:path';
 import { hasFenceServerIfNeeded } from '../../lab/providers/vagrant/fencing/client.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
-import { waitFor } from '../../lab/util/wait.ts';
+import { waitFor } from '../../lab/util/time/wait.ts';
 import { lab, tool, workFolder } from './lab.ts';
 import { expectPass, runScenario } from './scenario.ts';
 

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { execa } from 'execa';
-import { waitFor } from '../../lab/util/wait.ts';
+import { waitFor } from '../../lab/util/time/wait.ts';
 import { isActive, isInSync, standaloneCluster, writingThrough, type Cluster } from './standalone-cluster.ts';
 
 /** Each stack also tries other options, because a cluster takes minutes to build. */

@@ -3,8 +3,8 @@ import { existsSync } from 'node:fs';
 import { chmod, copyFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { execa, execaSync } from 'execa';
-import { diesWithParent } from '../../lab/util/run-program.ts';
-import { waitFor } from '../../lab/util/wait.ts';
+import { diesWithParent } from '../../lab/util/programs/run-program.ts';
+import { waitFor } from '../../lab/util/time/wait.ts';
 
 /** A machine that was started from a disk alone, as a hypervisor without any help from `lab` would. */
 export interface Booted {

@@ -8,7 +8,7 @@ import { thisHost } from '../../lab/machines/host/programs.ts';
 import type { Platform } from '../../lab/machines/platforms/platform.ts';
 import { unsharePrefix } from '../../lab/providers/qemu/namespaces.ts';
 import { packageArchive } from '../../lab/providers/qemu/package-archive.ts';
-import { cachedBuild } from '../../lab/util/cached-build.ts';
+import { cachedBuild } from '../../lab/util/files/cached-build.ts';
 import { silent } from '../../lab/util/progress.ts';
 
 const script = join(import.meta.dirname, 'cloud-image.sh');

@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execaSync } from 'execa';
 import { execa } from 'execa';
-import { waitFor } from '../../lab/util/wait.ts';
+import { waitFor } from '../../lab/util/time/wait.ts';
 
 /** Settings of a libvirt that runs as root in a container: nothing there separates it from its guests but the test's namespaces. */
 const qemuConf = [

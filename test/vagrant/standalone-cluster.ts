@@ -10,10 +10,10 @@ import { ensureImage } from '../../lab/providers/qemu/image.ts';
 import { rubyString } from '../../lab/providers/vagrantfile/ruby.ts';
 import { addPackedBox } from '../../lab/providers/vagrant/source-box.ts';
 import { resolveSettings } from '../../lab/stack/settings.ts';
-import { guestProgram, perlCommand } from '../../lab/util/guest-program.ts';
+import { guestProgram, perlCommand } from '../../lab/util/programs/guest-program.ts';
 import { silent } from '../../lab/util/progress.ts';
-import { shellQuote } from '../../lab/util/shell-quote.ts';
-import { waitFor } from '../../lab/util/wait.ts';
+import { shellQuote } from '../../lab/util/programs/shell-quote.ts';
+import { waitFor } from '../../lab/util/time/wait.ts';
 import { lab, workFolder } from './lab.ts';
 
 export type Cluster = Awaited<ReturnType<typeof standaloneCluster>>;

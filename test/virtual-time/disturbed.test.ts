@@ -2,9 +2,9 @@ import { expect } from 'chai';
 import { readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { RunRecord } from '../../lab/results/record.ts';
-import { hostClock } from '../../lab/util/lab-clock.ts';
+import { hostClock } from '../../lab/util/time/lab-clock.ts';
 import { seededRandom } from '../../lab/util/seeded-random.ts';
-import { pause, waitFor } from '../../lab/util/wait.ts';
+import { pause, waitFor } from '../../lab/util/time/wait.ts';
 import { lab, processesLeft, startLab, workFolder } from '../e2e/rig.ts';
 import { expectUnchanged, onShared, shortCut, undisturbedRuns } from './shared-cluster.ts';
 

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import type { Hunt } from '../../lab/results/hunt.ts';
+import type { Hunt } from '../../lab/results/hunts/hunt.ts';
 import { lab, processesLeft } from '../e2e/rig.ts';
 import { onShared, sharedName } from './shared-cluster.ts';
 

@@ -4,8 +4,8 @@ import { expect } from 'chai';
 import { execa } from 'execa';
 import { digestOf } from '../../lab/results/digest.ts';
 import type { RunRecord } from '../../lab/results/record.ts';
-import { hostClock } from '../../lab/util/lab-clock.ts';
-import { waitFor } from '../../lab/util/wait.ts';
+import { hostClock } from '../../lab/util/time/lab-clock.ts';
+import { waitFor } from '../../lab/util/time/wait.ts';
 import { lab, labWhen, processesLeft, workFolder } from '../e2e/rig.ts';
 import { expectUnchanged, recordsIn, twice, undisturbedRuns } from './shared-cluster.ts';
 

@@ -7,7 +7,7 @@ import { virtualboxHypervisor } from '../../lab/providers/virtualbox/hypervisor.
 import { requireInfo } from '../../lab/providers/virtualbox/machines.ts';
 import { VBoxManageRefusal } from '../../lab/providers/virtualbox/refusal.ts';
 import { installedTools } from '../../lab/providers/virtualbox/tools.ts';
-import { waitFor } from '../../lab/util/wait.ts';
+import { waitFor } from '../../lab/util/time/wait.ts';
 import { failureOf } from '../fakes/failure.ts';
 import { openCableEnd, type CableEnd } from './harness/frames.ts';
 import { counted, countsOf, makeMachine, placeOf, saveState, type TestMachine } from './harness/machine.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect } from 'chai';
 import { virtualboxHypervisor } from '../../lab/providers/virtualbox/hypervisor.ts';
 import { installedTools } from '../../lab/providers/virtualbox/tools.ts';
-import { waitFor } from '../../lab/util/wait.ts';
+import { waitFor } from '../../lab/util/time/wait.ts';
 import { makeMachine, placeOf } from './harness/machine.ts';
 
 describe('the serial line between two machines of VirtualBox', () => {

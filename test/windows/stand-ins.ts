@@ -4,7 +4,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { join, win32 } from 'node:path';
 import type { ServerChannel } from 'ssh2';
 import { messageOf } from '../../lab/util/errors.ts';
-import { waitFor, within } from '../../lab/util/wait.ts';
+import { waitFor, within } from '../../lab/util/time/wait.ts';
 import { tellsClocks } from '../fakes/clock-agent.ts';
 import { startSshServer } from '../fakes/ssh-server.ts';
 import { fakeVirtualBox, type FakeMachine } from '../unit/providers/virtualbox/fake-virtualbox.ts';

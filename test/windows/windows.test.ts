@@ -127,7 +127,7 @@ describe('on Windows', () => {
   it('a lock is kept by its holder, but not by a later process with the same id', async () => {
     const output = await script(`
       import { writeFileSync } from 'node:fs';
-      import { holdLock, lockPurpose } from 'failover-lab/lab/util/file-lock.ts';
+      import { holdLock, lockPurpose } from 'failover-lab/lab/util/files/file-lock.ts';
       writeFileSync('lock.' + process.pid + '--0123abcd', 'long ago');
       const lock = await holdLock('lock', 'testing');
       console.log(await lockPurpose('lock'));
@@ -140,7 +140,7 @@ describe('on Windows', () => {
     await write('busy.txt', 'old');
     const output = await script(`
       import { closeSync, openSync, readFileSync } from 'node:fs';
-      import { replaceFile } from 'failover-lab/lab/util/files.ts';
+      import { replaceFile } from 'failover-lab/lab/util/files/files.ts';
       setTimeout(closeSync, 1000, openSync('busy.txt'));
       await replaceFile('busy.txt', 'new');
       console.log(readFileSync('busy.txt', 'utf8'));`);
@@ -154,7 +154,7 @@ describe('on Windows', () => {
       require('child_process').spawn(process.execPath, ['-e', 'setTimeout(() => {}, 3600000)'], options);`,
     );
     const output = await script(`
-      import { runProgram } from 'failover-lab/lab/util/run-program.ts';
+      import { runProgram } from 'failover-lab/lab/util/programs/run-program.ts';
       console.log((await runProgram(process.execPath, ['launcher.cjs'], { timeoutMs: 3000, graceMs: 100 })).how);`);
     expect(output).to.equal('did not end within 3 s\n');
   });

@@ -1,5 +1,5 @@
-import type { Role, Step } from '../../results/hunt-steps.ts';
-import type { Moment } from '../../results/hunt.ts';
+import type { Role, Step } from '../../results/hunts/hunt-steps.ts';
+import type { Moment } from '../../results/hunts/hunt.ts';
 import { hasReplicas, type FaultTargets } from '../../stack/fault-targets.ts';
 
 /**

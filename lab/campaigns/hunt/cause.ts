@@ -3,8 +3,8 @@ import { runOf } from '../../explain/evidence/run.ts';
 import { lossCauseOf } from '../../explain/harms/lost-writes.ts';
 import { outageIn } from '../../explain/outages.ts';
 import type { CauseId as StallCauseId } from '../../explain/rules.ts';
-import { causeIds, type CauseId } from '../../results/hunt-ids.ts';
-import type { Violation } from '../../results/hunt.ts';
+import { causeIds, type CauseId } from '../../results/hunts/hunt-ids.ts';
+import type { Violation } from '../../results/hunts/hunt.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { isRedundant } from '../../results/state/cluster-state.ts';
 

@@ -1,5 +1,5 @@
 import type { Check } from '../../check.ts';
-import { blockedMs, faultsWindow, stepsEndedMs } from '../../results/final-repair.ts';
+import { blockedMs, faultsWindow, stepsEndedMs } from '../../results/clients/final-repair.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { isCurrent, serversInWords, runningServers } from '../../results/state/cluster-state.ts';
 import { historyOf, periodsOf } from '../../results/state/history.ts';

@@ -1,4 +1,4 @@
-import type { Step } from '../../results/hunt-steps.ts';
+import type { Step } from '../../results/hunts/hunt-steps.ts';
 import {
   causeKey,
   violationKinds,
@@ -6,8 +6,8 @@ import {
   type Violation,
   type Outcome,
   type Try,
-} from '../../results/hunt.ts';
-import type { CauseId } from '../../results/hunt-ids.ts';
+} from '../../results/hunts/hunt.ts';
+import type { CauseId } from '../../results/hunts/hunt-ids.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { groupBy } from '../../util/group-by.ts';
 

@@ -1,6 +1,6 @@
 import { catalogue, isFindingId } from '../../own-cluster/audit/catalogue.ts';
-import type { Situation } from '../../results/hunt-ids.ts';
-import type { Step } from '../../results/hunt-steps.ts';
+import type { Situation } from '../../results/hunts/hunt-ids.ts';
+import type { Step } from '../../results/hunts/hunt-steps.ts';
 
 /** An opening is a predefined sequence of steps. A hunt runs its openings first, before it searches for sequences of its own. */
 interface Opening {

@@ -1,10 +1,10 @@
 import { faultsProven } from '../../checks/faults-proven.ts';
 import { serviceReturns } from '../../checks/service-returns.ts';
 import { digestOf } from '../../results/digest.ts';
-import { faultsWindow, stepsEndedMs } from '../../results/final-repair.ts';
-import { Situation, causes } from '../../results/hunt-ids.ts';
-import { roles, type Role, type Step } from '../../results/hunt-steps.ts';
-import { violationKinds, type Violation, type Moment, type Outcome } from '../../results/hunt.ts';
+import { faultsWindow, stepsEndedMs } from '../../results/clients/final-repair.ts';
+import { Situation, causes } from '../../results/hunts/hunt-ids.ts';
+import { roles, type Role, type Step } from '../../results/hunts/hunt-steps.ts';
+import { violationKinds, type Violation, type Moment, type Outcome } from '../../results/hunts/hunt.ts';
 import { lossOf, type RunRecord } from '../../results/record.ts';
 import {
   defectOf,

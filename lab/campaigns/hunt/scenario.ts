@@ -7,13 +7,13 @@ import { faultNamed, namedFaults } from '../../faults/parts/catalogue.ts';
 import type { FaultSite } from '../../faults/parts/fault-site.ts';
 import { powerOff } from '../../faults/power-off.ts';
 import { reset } from '../../faults/reset.ts';
-import type { EventKind } from '../../results/event-kinds.ts';
-import { stepInWords, type OwnStep as Step, type Role } from '../../results/hunt-steps.ts';
+import type { EventKind } from '../../results/events/event-kinds.ts';
+import { stepInWords, type OwnStep as Step, type Role } from '../../results/hunts/hunt-steps.ts';
 import { rethrowAsClusterFailure, runWithRetries } from '../../stack/repair-commands.ts';
 import type { Scenario, Stage } from '../../scenario.ts';
 import { noFaultTargetsMessage, type FaultTargets } from '../../stack/fault-targets.ts';
 import { lacksDisk, runningServers, type ClusterState } from '../../results/state/cluster-state.ts';
-import { named } from '../../util/did-you-mean.ts';
+import { named } from '../../util/input/did-you-mean.ts';
 import {
   NotRecoveredError,
   InfrastructureError,
@@ -24,7 +24,7 @@ import {
 import { measurementSound } from '../../checks/measurement-sound.ts';
 import { stallWhenOwed } from '../../checks/stall-when-owed.ts';
 import { serviceReturns } from '../../checks/service-returns.ts';
-import { faultsWindow, repairWindow } from '../../results/final-repair.ts';
+import { faultsWindow, repairWindow } from '../../results/clients/final-repair.ts';
 import { allowingOutage, servedWhenOwed, stepsTaken } from './checks.ts';
 import { slowStart } from './slow-start.ts';
 

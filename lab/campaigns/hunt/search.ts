@@ -1,5 +1,5 @@
-import type { Step } from '../../results/hunt-steps.ts';
-import { healthyStart, type Hunt, type Moment, type Outcome, type Try } from '../../results/hunt.ts';
+import type { Step } from '../../results/hunts/hunt-steps.ts';
+import { healthyStart, type Hunt, type Moment, type Outcome, type Try } from '../../results/hunts/hunt.ts';
 import { seededRandom } from '../../util/seeded-random.ts';
 import { actions, canBeNextStep } from './actions.ts';
 import { openingsFor } from './openings.ts';

@@ -1,6 +1,6 @@
 import type { Fault } from '../../fault.ts';
 import { lastingFaultFolder } from '../../faults/parts/reversible-command.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 
 /** The start of the service hangs while this file exists. It contains the command that heals the fault, for `lab heal`. */
 const marker = `${lastingFaultFolder}/slow-start.undo`;

@@ -2,13 +2,13 @@ import { basename, dirname } from 'node:path';
 import { Document, isSeq, type YAMLMap } from 'yaml';
 import { z } from 'zod';
 import { actionNames, scenarioOf } from './scenario.ts';
-import { OwnStep, stepInWords, type Step } from '../../results/hunt-steps.ts';
+import { OwnStep, stepInWords, type Step } from '../../results/hunts/hunt-steps.ts';
 import type { Scenario } from '../../scenario.ts';
-import { readConfigFile } from '../../util/config-file.ts';
-import { didYouMean } from '../../util/did-you-mean.ts';
+import { readConfigFile } from '../../util/input/config-file.ts';
+import { didYouMean } from '../../util/input/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
-import { oneOf, strictShape } from '../../util/strict-schema.ts';
-import { readYaml, yamlErrorOf } from '../../util/yaml.ts';
+import { oneOf, strictShape } from '../../util/input/strict-schema.ts';
+import { readYaml, yamlErrorOf } from '../../util/input/yaml.ts';
 
 const StepsFile = strictShape({
   title: z.string().min(1).optional(),

@@ -1,11 +1,11 @@
-import { harmfulErrors } from '../../results/client-errors.ts';
+import { harmfulErrors } from '../../results/clients/client-errors.ts';
 import { sum } from '../../results/figures.ts';
-import type { Violation } from '../../results/hunt.ts';
+import type { Violation } from '../../results/hunts/hunt.ts';
 import type { ClientResult, RunRecord } from '../../results/record.ts';
-import { gapsOf } from '../../results/stalls-outside-windows.ts';
+import { gapsOf } from '../../results/clients/stalls-outside-windows.ts';
 import { periodsOf, type StateChange } from '../../results/state/history.ts';
 import { serversThatCouldServe, takenDownByCluster } from '../../results/state/owed-service.ts';
-import type { Period } from '../../results/timeline.ts';
+import type { Period } from '../../results/events/timeline.ts';
 
 /** A failed write or a lost lock: when it was noticed, and the times in which the clients had been waiting for a server. */
 interface Harm {

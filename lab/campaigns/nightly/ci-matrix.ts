@@ -1,6 +1,6 @@
 import { stringify } from 'yaml';
-import { variantNameOf, type NightCell } from '../../results/night.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import { variantNameOf, type NightCell } from '../../results/nights/night.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { shardSeconds, splitCells } from './shard.ts';
 
 /** The CI job that runs one shard (part) of a night. */

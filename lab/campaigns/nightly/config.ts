@@ -1,11 +1,11 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
-import { Rules } from '../../results/judgement.ts';
+import { Rules } from '../../results/nights/judgement.ts';
 import { UsageError } from '../../util/errors.ts';
-import { readYaml, yamlErrorOf, type LineOf, type YamlPath } from '../../util/yaml.ts';
-import { durationPattern } from '../../util/duration.ts';
-import { readConfigFile } from '../../util/config-file.ts';
-import { MaxStall } from '../../util/strict-schema.ts';
+import { readYaml, yamlErrorOf, type LineOf, type YamlPath } from '../../util/input/yaml.ts';
+import { durationPattern } from '../../util/time/duration.ts';
+import { readConfigFile } from '../../util/input/config-file.ts';
+import { MaxStall } from '../../util/input/strict-schema.ts';
 
 export const nightlyFile = 'nightly.yaml';
 

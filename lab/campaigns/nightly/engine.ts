@@ -1,5 +1,5 @@
 import { InterruptedError } from '../../util/errors.ts';
-import type { Attempt, Night } from '../../results/night.ts';
+import type { Attempt, Night } from '../../results/nights/night.ts';
 import type { Verdict } from '../../results/record.ts';
 import type { Task } from './order.ts';
 import { maxAttempts, nextAttempt } from './outcome.ts';

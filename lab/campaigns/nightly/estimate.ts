@@ -1,8 +1,8 @@
-import { isRunOf, type NightCell } from '../../results/night.ts';
+import { isRunOf, type NightCell } from '../../results/nights/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 import type { Settings } from '../../stack.ts';
-import { counted } from '../../util/counted.ts';
-import type { Durations } from '../../util/step-durations.ts';
+import { counted } from '../../util/text/counted.ts';
+import type { Durations } from '../../util/time/step-durations.ts';
 import { median } from '../../util/statistics.ts';
 
 export interface MeasuredTimes {

@@ -1,5 +1,5 @@
-import { variantNameOf, type NightCell } from '../../results/night.ts';
-import { didYouMean } from '../../util/did-you-mean.ts';
+import { variantNameOf, type NightCell } from '../../results/nights/night.ts';
+import { didYouMean } from '../../util/input/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import type { LoadedNightConfig } from './config.ts';
 

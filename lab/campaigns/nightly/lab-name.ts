@@ -1,5 +1,5 @@
-import type { NightCell } from '../../results/night.ts';
-import { shortHash } from '../../util/short-hash.ts';
+import type { NightCell } from '../../results/nights/night.ts';
+import { shortHash } from '../../util/ids/short-hash.ts';
 
 /** Cells with the same stack, edition and label share a lab. */
 type LabOfCell = Pick<NightCell, 'stack' | 'edition' | 'label'>;

@@ -3,14 +3,14 @@ import { allSettingsOf, whyNoLoad } from '../../stack/application-settings.ts';
 import { ensureRunsOnArch } from '../../stack/arm-support.ts';
 import { ensureProviderSupports, whyUnsupported } from '../../stack/provider-support.ts';
 import { HostError, LabError, UsageError, inQuotes } from '../../util/errors.ts';
-import { didYouMean, named } from '../../util/did-you-mean.ts';
-import { cellKey, variantNameOf, type NightCell } from '../../results/night.ts';
+import { didYouMean, named } from '../../util/input/did-you-mean.ts';
+import { cellKey, variantNameOf, type NightCell } from '../../results/nights/night.ts';
 import type { Edition } from '../../stack/plans/plan.ts';
 import type { Provider } from '../../provider.ts';
 import type { Scenario } from '../../scenario.ts';
 import { checkedSettings, flattenSettings, resolveSettings } from '../../stack/settings.ts';
 import type { Settings, Stack } from '../../stack.ts';
-import type { YamlPath } from '../../util/yaml.ts';
+import type { YamlPath } from '../../util/input/yaml.ts';
 import type { LoadedNightConfig, StackEntry } from './config.ts';
 import { excludes, exclusionsOf, type Exclusion } from './exclusions.ts';
 

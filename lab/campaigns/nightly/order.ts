@@ -1,4 +1,4 @@
-import type { NightCell } from '../../results/night.ts';
+import type { NightCell } from '../../results/nights/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 import { labNameOf } from './lab-name.ts';
 import { lossOf } from '../../results/record.ts';

@@ -1,4 +1,4 @@
-import type { Attempt, Night } from '../../results/night.ts';
+import type { Attempt, Night } from '../../results/nights/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 
 /**

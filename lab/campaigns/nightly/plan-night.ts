@@ -2,11 +2,11 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { Provider } from '../../provider.ts';
 import { hostClassOf, isVirtual as isVirtualHost } from '../../results/host-class.ts';
-import type { BuiltInFailure } from '../../results/known-failure.ts';
-import { isRunOf, sameSettings, type NightCell } from '../../results/night.ts';
+import type { BuiltInFailure } from '../../results/nights/known-failure.ts';
+import { isRunOf, sameSettings, type NightCell } from '../../results/nights/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 import { emptyBaseline, readBaseline } from '../../results/store/baseline-file.ts';
-import { durationsIn, type Durations } from '../../util/step-durations.ts';
+import { durationsIn, type Durations } from '../../util/time/step-durations.ts';
 import { freeOnHost, jobsThatFit, type FreeResources } from '../workers/room.ts';
 import { estimateOf, type MeasuredTimes } from './estimate.ts';
 import { labNameOf } from './lab-name.ts';
@@ -15,8 +15,8 @@ import { needsAttention, tasksInOrder, type CellHistory, type Task } from './ord
 import type { HasCapacity } from './schedule.ts';
 import type { RunHost } from '../../run/run-once.ts';
 import type { KnownLab, OwnStack } from '../../run/lab-folder.ts';
-import { validJson } from '../../util/strict-schema.ts';
-import { readOrEmpty } from '../../util/files.ts';
+import { validJson } from '../../util/input/strict-schema.ts';
+import { readOrEmpty } from '../../util/files/files.ts';
 import { cpuFacts } from '../../machines/host/processor.ts';
 
 /** Folders and functions that the command line provides to a night. */

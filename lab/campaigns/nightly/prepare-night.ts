@@ -1,14 +1,14 @@
 import { randomInt } from 'node:crypto';
 import type { Provider } from '../../provider.ts';
 import { isVirtual } from '../../results/host-class.ts';
-import { isRunOf, type Night, type NightCell } from '../../results/night.ts';
+import { isRunOf, type Night, type NightCell } from '../../results/nights/night.ts';
 import type { RunSummary } from '../../results/run-summary.ts';
 import { resolveSettings } from '../../stack/settings.ts';
 import { nightNamed, readNights } from '../../results/store/night-files.ts';
 import { openStore } from '../../results/store/open-store.ts';
-import { named } from '../../util/did-you-mean.ts';
+import { named } from '../../util/input/did-you-mean.ts';
 import { HostError, UsageError } from '../../util/errors.ts';
-import { idTime } from '../../util/id-time.ts';
+import { idTime } from '../../util/ids/id-time.ts';
 import type { LoadedNightConfig } from './config.ts';
 import { nightMatrix, type Matrix, type NightOverrides, type PlannedCell } from './matrix.ts';
 import { planNight, type NightHost, type NightPlan } from './plan-night.ts';

@@ -1,5 +1,5 @@
-import type { Night } from '../../results/night.ts';
-import { formatDuration } from '../../util/duration.ts';
+import type { Night } from '../../results/nights/night.ts';
+import { formatDuration } from '../../util/time/duration.ts';
 import type { Task } from './order.ts';
 import { groupBy } from '../../util/group-by.ts';
 

@@ -1,5 +1,5 @@
 import { UsageError, inQuotes } from '../../util/errors.ts';
-import { maxShards, variantNameOf, type Night, type NightCell } from '../../results/night.ts';
+import { maxShards, variantNameOf, type Night, type NightCell } from '../../results/nights/night.ts';
 import { typicalSeconds, type Times } from './estimate.ts';
 import { sum } from '../../results/figures.ts';
 import { groupBy } from '../../util/group-by.ts';

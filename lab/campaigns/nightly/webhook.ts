@@ -1,8 +1,8 @@
-import { counted } from '../../util/counted.ts';
+import { counted } from '../../util/text/counted.ts';
 import { messageOf } from '../../util/errors.ts';
-import { pause } from '../../util/wait.ts';
-import type { Judgement } from '../../results/judgement.ts';
-import type { Night } from '../../results/night.ts';
+import { pause } from '../../util/time/wait.ts';
+import type { Judgement } from '../../results/nights/judgement.ts';
+import type { Night } from '../../results/nights/night.ts';
 
 export type Notification = ReturnType<typeof notificationOf>;
 

@@ -6,8 +6,8 @@ import { qemuProvider } from '../../providers/qemu.ts';
 import { healthyFile } from '../../run/inspection/inspect-lab.ts';
 import { labDirectory } from '../../run/lab-folder.ts';
 import { hostFailure } from '../../util/errors.ts';
-import { holdLock, lockPurpose } from '../../util/file-lock.ts';
-import { makeFolder } from '../../util/make-folder.ts';
+import { holdLock, lockPurpose } from '../../util/files/file-lock.ts';
+import { makeFolder } from '../../util/files/make-folder.ts';
 
 const prefix = '.workers-';
 

@@ -1,5 +1,5 @@
 import type { Provider } from '../../provider.ts';
-import type { TwinFacts } from '../../results/twin-facts.ts';
+import type { TwinFacts } from '../../results/cluster/twin-facts.ts';
 import type { FinishedRun, RunOptions } from '../../run/run-once.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import type { ExitCode } from '../../util/errors.ts';

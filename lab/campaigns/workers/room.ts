@@ -1,6 +1,6 @@
 import { capacityOf, freeCores, labSpaceMib, neededMemoryMib } from '../../machines/host/capacity.ts';
 import type { Topology } from '../../machines/topology.ts';
-import { counted } from '../../util/counted.ts';
+import { counted } from '../../util/text/counted.ts';
 
 /** The resources that are free on the host before any run begins. */
 export interface FreeResources {

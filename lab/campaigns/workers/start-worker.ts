@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import type { FinishedRun } from '../../run/run-once.ts';
 import { HostError, InterruptedError, InfrastructureError, UsageError, exitCode } from '../../util/errors.ts';
-import { nodeArguments } from '../../util/node-arguments.ts';
+import { nodeArguments } from '../../util/programs/node-arguments.ts';
 import type { Progress } from '../../util/progress.ts';
 import { stopLimitMs, type Job, type Report, type SentError } from './job.ts';
 

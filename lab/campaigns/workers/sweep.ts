@@ -5,7 +5,7 @@ import type { RunRecord } from '../../results/record.ts';
 import type { Repeat } from '../../run/fault-delay.ts';
 import { cannotComeUp } from '../../run/run-once.ts';
 import { runInParallel } from './side-by-side.ts';
-import { namedValues } from '../../util/counted.ts';
+import { namedValues } from '../../util/text/counted.ts';
 
 /** The parameters and callbacks of a sweep. A "cell" is one combination of settings. */
 export interface SweepWork {

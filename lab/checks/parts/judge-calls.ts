@@ -1,7 +1,7 @@
 import { combineJudgements, type Judgement } from '../../check.ts';
-import { callInWords, longestGapMs, type Application } from '../../results/applications.ts';
+import { callInWords, longestGapMs, type Application } from '../../results/clients/applications.ts';
 import { maxStallIn, type RunRecord } from '../../results/record.ts';
-import { count, counted } from '../../util/counted.ts';
+import { count, counted } from '../../util/text/counted.ts';
 
 /** Judges the calls of an application on all clients. The message lists the problems, the longest stall, then `extraFacts`. */
 export function judgeCalls(

@@ -6,11 +6,11 @@ import { compareSecrets } from '../../own-cluster/input/compare-secrets.ts';
 import { folderOfServer, readServer, type ServerFile } from '../../own-cluster/input/read-server.ts';
 import { placeText } from '../../own-cluster/source.ts';
 import { HostError, UsageError, hostFailure } from '../../util/errors.ts';
-import { makeFolder } from '../../util/make-folder.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import { makeFolder } from '../../util/files/make-folder.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { printResult } from '../output.ts';
-import { writeFiles } from '../../util/files.ts';
+import { writeFiles } from '../../util/files/files.ts';
 
 export const examples: Examples = [
   ['lab collect root@nfs1 root@nfs2', 'then: lab audit ./my-cluster'],

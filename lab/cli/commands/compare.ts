@@ -1,6 +1,6 @@
 import { basename, resolve } from 'node:path';
 import { UsageError, inQuotes } from '../../util/errors.ts';
-import type { Night } from '../../results/night.ts';
+import type { Night } from '../../results/nights/night.ts';
 import { readNights } from '../../results/store/night-files.ts';
 import { openStore } from '../../results/store/open-store.ts';
 import { summaryOf } from '../../results/summarise.ts';

@@ -1,5 +1,5 @@
 import { UsageError } from '../../util/errors.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { explain, type Explanation } from '../../../reports/run/explain.ts';
 import { renderPlainFacts } from '../../../reports/run/plain-facts.ts';

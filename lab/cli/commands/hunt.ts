@@ -5,13 +5,13 @@ import { actionsFor } from '../../campaigns/hunt/actions.ts';
 import { remediesFor } from '../../campaigns/hunt/findings.ts';
 import { scenariosExpectedToFail } from '../../campaigns/hunt/openings.ts';
 import { parseShard } from '../../campaigns/nightly/shard.ts';
-import { huntVerdict, type Violation, type Hunt } from '../../results/hunt.ts';
+import { huntVerdict, type Violation, type Hunt } from '../../results/hunts/hunt.ts';
 import { down } from '../../run/run.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import { faultTargetsOf } from '../../stack/fault-targets.ts';
-import { durationSeconds } from '../../util/duration.ts';
+import { durationSeconds } from '../../util/time/duration.ts';
 import { HostError, UsageError, exitCode } from '../../util/errors.ts';
-import { holdLock } from '../../util/file-lock.ts';
+import { holdLock } from '../../util/files/file-lock.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import {
   clusterHash,

@@ -5,7 +5,7 @@ import { labsHome } from '../../run/lab-folder.ts';
 import { providerCapabilities } from '../../provider.ts';
 import type { Stack } from '../../stack.ts';
 import { applicationSettings } from '../../stack/application-settings.ts';
-import { repairWindow } from '../../results/final-repair.ts';
+import { repairWindow } from '../../results/clients/final-repair.ts';
 import { openStore } from '../../results/store/open-store.ts';
 import type { CliContext, Examples, Subcommand } from '../program.ts';
 import { namedFaults, type NamedFault } from '../../faults/parts/catalogue.ts';

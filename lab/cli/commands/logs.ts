@@ -1,7 +1,7 @@
 import { labsHome } from '../../run/lab-folder.ts';
 import { messageOf } from '../../util/errors.ts';
 import type { Lab } from '../../provider.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { attach } from '../../run/run.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { choiceOf, countOf } from '../options.ts';

@@ -11,10 +11,10 @@ import {
 } from '../../campaigns/nightly/prepare-night.ts';
 import { runPrepared } from '../../campaigns/nightly/run-prepared.ts';
 import { isVirtual } from '../../results/host-class.ts';
-import type { Night } from '../../results/night.ts';
+import type { Night } from '../../results/nights/night.ts';
 import { labsHome } from '../../run/lab-folder.ts';
 import { UsageError } from '../../util/errors.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { listLabs } from '../labs/known-labs.ts';
 import { builtInFailureOf } from '../nights/built-in-failure.ts';

@@ -8,7 +8,7 @@ import { choiceOf, oneStack, withStackArgument } from '../options.ts';
 import { print, printJson } from '../output.ts';
 import { planRequest } from '../labs/request.ts';
 import { writeOut, type OutFile } from '../write-out.ts';
-import { validJson } from '../../util/strict-schema.ts';
+import { validJson } from '../../util/input/strict-schema.ts';
 
 const formats = ['md', 'sh', 'json'] as const;
 type Format = (typeof formats)[number];

@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { knownVagrantLabs } from '../../providers/vagrant/all-labs.ts';
-import { counted } from '../../util/counted.ts';
-import { sizeInWords, spaceOf } from '../../util/disk-usage.ts';
+import { counted } from '../../util/text/counted.ts';
+import { sizeInWords, spaceOf } from '../../util/files/disk-usage.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import type { Pruning, Retention } from '../../results/store.ts';
 import { openStore } from '../../results/store/open-store.ts';

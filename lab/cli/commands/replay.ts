@@ -22,7 +22,7 @@ import type { Repeat } from '../../run/fault-delay.ts';
 import { labDirectory, labsHome, readLabJson } from '../../run/lab-folder.ts';
 import type { Scenario } from '../../scenario.ts';
 import { platformOf } from '../../stack/application-settings.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { providerSettings, readConfig } from '../labs/config.ts';
 import type { RequestedLab } from '../labs/request.ts';
 import { openProvider, scenarios, stacks } from '../registry.ts';

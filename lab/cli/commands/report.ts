@@ -2,8 +2,8 @@ import { Option } from '@commander-js/extra-typings';
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import { UsageError, inQuotes } from '../../util/errors.ts';
-import { didYouMean } from '../../util/did-you-mean.ts';
-import { counted } from '../../util/counted.ts';
+import { didYouMean } from '../../util/input/did-you-mean.ts';
+import { counted } from '../../util/text/counted.ts';
 import type { CliContext, Examples, GlobalOptions, Subcommand } from '../program.ts';
 import { notifyOption, outOption, reportsOption } from '../options.ts';
 import { printNote } from '../output.ts';
@@ -13,8 +13,8 @@ import { isNonRunEntry, latestRun, readRuns, runsIn, noRuns, judgedAgain } from 
 import { writeSweepReports, printSweep, writeReports } from '../results/run-reports.ts';
 import { regenerateNightReports, mergeAndPrint } from '../nights/print-night.ts';
 import { checkedUrl, readNightConfig } from '../../campaigns/nightly/config.ts';
-import { readOrEmpty } from '../../util/files.ts';
-import { validJson } from '../../util/strict-schema.ts';
+import { readOrEmpty } from '../../util/files/files.ts';
+import { validJson } from '../../util/input/strict-schema.ts';
 import { examplesText } from '../help.ts';
 import type { FinishedRun } from '../../run/run-once.ts';
 

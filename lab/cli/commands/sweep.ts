@@ -37,9 +37,9 @@ import { writeSweepReports, printSweep } from '../results/run-reports.ts';
 import { jobsOf, withRunner, type Runner } from '../workers/runner.ts';
 import { progressOfRuns } from '../workers/view.ts';
 import { estimateOf } from '../../campaigns/nightly/estimate.ts';
-import { formatDuration } from '../../util/duration.ts';
+import { formatDuration } from '../../util/time/duration.ts';
 import { summaryOf } from '../../results/summarise.ts';
-import { counted } from '../../util/counted.ts';
+import { counted } from '../../util/text/counted.ts';
 
 export const examples: Examples = [
   ['lab sweep hard-halt --stack heartbeat-sarge --set deadtime=5,10,30', 'three combinations'],

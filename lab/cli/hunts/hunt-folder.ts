@@ -2,15 +2,15 @@ import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { huntHtml, huntJunit } from '../../../reports/hunt/formats.ts';
 import { headlineOf } from '../../../reports/hunt/words.ts';
-import { Hunt, findingName } from '../../results/hunt.ts';
+import { Hunt, findingName } from '../../results/hunts/hunt.ts';
 import { UsageError } from '../../util/errors.ts';
-import { readIfExists, replaceFile } from '../../util/files.ts';
-import { idTime } from '../../util/id-time.ts';
-import { reasonOf } from '../../util/strict-schema.ts';
+import { readIfExists, replaceFile } from '../../util/files/files.ts';
+import { idTime } from '../../util/ids/id-time.ts';
+import { reasonOf } from '../../util/input/strict-schema.ts';
 import { stepsFileText } from '../../campaigns/hunt/steps-file.ts';
 import { mergeByCause } from '../../campaigns/hunt/findings.ts';
 import type { LabSpec } from '../../run/spec.ts';
-import { shortHash } from '../../util/short-hash.ts';
+import { shortHash } from '../../util/ids/short-hash.ts';
 
 export async function newHuntFolder(results: string, { name, shard }: Hunt): Promise<string> {
   const suffix = shard.of === 1 ? '' : `-${shard.index}of${shard.of}`;

@@ -4,7 +4,7 @@ import { headlineOf } from '../../../reports/hunt/words.ts';
 import { findingsIn, mergeByCause, minimiseFinding } from '../../campaigns/hunt/findings.ts';
 import { outcomeOf } from '../../campaigns/hunt/outcome.ts';
 import { search } from '../../campaigns/hunt/search.ts';
-import { stepInWords, type Step } from '../../results/hunt-steps.ts';
+import { stepInWords, type Step } from '../../results/hunts/hunt-steps.ts';
 import {
   findingName,
   tryName,
@@ -13,7 +13,7 @@ import {
   type HuntFinding,
   type Outcome,
   type Try,
-} from '../../results/hunt.ts';
+} from '../../results/hunts/hunt.ts';
 import { cannotComeUp } from '../../run/run-once.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import { InfrastructureError } from '../../util/errors.ts';
@@ -23,7 +23,7 @@ import { stepsFileText } from '../../campaigns/hunt/steps-file.ts';
 import { saveHunt, writeFindings } from './hunt-folder.ts';
 import type { Runner } from '../workers/runner.ts';
 import { awaitAll } from '../../util/concurrent.ts';
-import { shortHash } from '../../util/short-hash.ts';
+import { shortHash } from '../../util/ids/short-hash.ts';
 
 interface HuntedCluster {
   spec: LabSpec;

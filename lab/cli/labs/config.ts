@@ -1,11 +1,17 @@
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { Box, parseBox } from '../../machines/platforms/box.ts';
-import { readConfigFile } from '../../util/config-file.ts';
+import { readConfigFile } from '../../util/input/config-file.ts';
 import { choiceOf } from '../options.ts';
 import { PackageSource } from '../../machines/platforms/package-source.ts';
 import { VirtualHardware } from '../../providers/qemu/virtual-time/hardware.ts';
-import { readYaml, yamlErrorOf, type LineNumberOf, type LineOf, type YamlPath } from '../../util/yaml.ts';
+import {
+  readYaml,
+  yamlErrorOf,
+  type LineNumberOf,
+  type LineOf,
+  type YamlPath,
+} from '../../util/input/yaml.ts';
 import { currentSystems } from '../../machines/platforms/current-systems.ts';
 import { stacks, type ProviderOptions } from '../registry.ts';
 import { isPath } from '../load/own-file.ts';
@@ -13,7 +19,7 @@ import { TwinOptions } from '../../own-cluster/twin-options.ts';
 import { Acceptance } from '../../own-cluster/audit/accept.ts';
 import type { ProviderChoice } from '../../machines/host/candidates.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
-import { MaxStall } from '../../util/strict-schema.ts';
+import { MaxStall } from '../../util/input/strict-schema.ts';
 
 export const configFile = 'lab.yaml';
 

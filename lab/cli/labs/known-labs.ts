@@ -12,10 +12,10 @@ import {
 import type { ProviderName } from '../../provider.ts';
 import { runsOnQemu } from '../../providers/qemu/process.ts';
 import { stateFolder } from '../../machines/host/folders.ts';
-import { replaceFile } from '../../util/files.ts';
-import { makeFolder } from '../../util/make-folder.ts';
+import { replaceFile } from '../../util/files/files.ts';
+import { makeFolder } from '../../util/files/make-folder.ts';
 import type { CliContext } from '../program.ts';
-import { shortHash } from '../../util/short-hash.ts';
+import { shortHash } from '../../util/ids/short-hash.ts';
 
 /** Returns the labs in `home`, a `.lab` folder, sorted by name and with their state. */
 export async function listLabs(home: string): Promise<KnownLab[]> {

@@ -2,14 +2,14 @@ import { existsSync } from 'node:fs';
 import { readdir, realpath, rename, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { cacheFolder } from '../../machines/host/folders.ts';
-import { openFiles, spaceOf } from '../../util/disk-usage.ts';
+import { openFiles, spaceOf } from '../../util/files/disk-usage.ts';
 import type { CliContext } from '../program.ts';
 import { knownHomes, isRunning, providerOfLab } from './known-labs.ts';
 import { qemuProvider } from '../../providers/qemu.ts';
 import { failedLogsDirectory, labDirectory, withLock } from '../../run/lab-folder.ts';
-import { lockPurpose } from '../../util/file-lock.ts';
+import { lockPurpose } from '../../util/files/file-lock.ts';
 import { backingFiles } from '../../providers/qemu/disk-chain.ts';
-import { stateOfBuild } from '../../util/cached-build.ts';
+import { stateOfBuild } from '../../util/files/cached-build.ts';
 import { explainSystemError } from '../../util/errors.ts';
 
 interface DiskUsage {

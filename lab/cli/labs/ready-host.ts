@@ -14,7 +14,7 @@ import {
 import { namespaceRefusal } from '../../providers/qemu/namespaces.ts';
 import { imageIsBuilt } from '../../providers/qemu/image.ts';
 import { buildSettingsOf, platformOf } from '../../stack/application-settings.ts';
-import { sameSettings } from '../../results/night.ts';
+import { sameSettings } from '../../results/nights/night.ts';
 import { ensureQemuParts } from '../../machines/host/qemu-versions.ts';
 import { HostError } from '../../util/errors.ts';
 import { vagrantCandidates } from './candidates.ts';
@@ -26,7 +26,7 @@ import type { CliContext } from '../program.ts';
 import { ensureRunsOnArch } from '../../stack/arm-support.ts';
 import { ensureProviderSupports } from '../../stack/provider-support.ts';
 import { readClientFiles } from '../../run/writers/client-files.ts';
-import { standInText } from '../../results/twin-facts.ts';
+import { standInText } from '../../results/cluster/twin-facts.ts';
 
 /**
  * Checks that this host has the programs, memory and disk space for the lab, and installs missing programs if possible.

@@ -11,7 +11,7 @@ import {
   unfinishedNote,
 } from './known-labs.ts';
 import { descriptionFile, labsHome, type KnownLab, type LabDescription } from '../../run/lab-folder.ts';
-import { didYouMean } from '../../util/did-you-mean.ts';
+import { didYouMean } from '../../util/input/did-you-mean.ts';
 import type { Edition } from '../../stack/plans/plan.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import { allSettingsOf, isPerRun } from '../../stack/application-settings.ts';

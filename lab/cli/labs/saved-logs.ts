@@ -2,7 +2,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { failedLabs, failedLogsDirectory } from '../../run/lab-folder.ts';
 import { UsageError } from '../../util/errors.ts';
-import { readOrEmpty } from '../../util/files.ts';
+import { readOrEmpty } from '../../util/files/files.ts';
 
 export interface LogPart {
   node: string;

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { resolveSettings } from '../../stack/settings.ts';
 import type { Scenario, Stage } from '../../scenario.ts';
-import { didYouMean } from '../../util/did-you-mean.ts';
+import { didYouMean } from '../../util/input/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { scenarioNamed } from '../registry.ts';

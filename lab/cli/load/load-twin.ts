@@ -12,7 +12,7 @@ import { stacks } from '../registry.ts';
 import { openCluster, type OpenedCluster } from './open-cluster.ts';
 import { collect } from '../../own-cluster/input/collect.ts';
 import type { OwnPackages } from '../../machines/platforms/platform.ts';
-import { readConfigFile } from '../../util/config-file.ts';
+import { readConfigFile } from '../../util/input/config-file.ts';
 import { configFile, type LabConfig } from '../labs/config.ts';
 import { ensureTrusted } from './trusted-file.ts';
 

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { z } from 'zod';
 import { UsageError } from '../../util/errors.ts';
-import { schemaProblems } from '../../util/strict-schema.ts';
+import { schemaProblems } from '../../util/input/strict-schema.ts';
 import { importOwnModule } from './own-module.ts';
 import { scenarios, stacks } from '../registry.ts';
 

@@ -5,7 +5,7 @@ import { dirname, join, relative, resolve, sep } from 'node:path';
 import { pathToFileURL, fileURLToPath } from 'node:url';
 import type { BuildFailure, Loader, OutputFile, Plugin } from 'esbuild';
 import { UsageError, messageOf } from '../../util/errors.ts';
-import { didYouMean } from '../../util/did-you-mean.ts';
+import { didYouMean } from '../../util/input/did-you-mean.ts';
 
 /** Where the running code is: the project's folder, or dist/ in it. */
 const codeRoot = fileURLToPath(new URL('../../..', import.meta.url));

@@ -1,12 +1,12 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { z } from 'zod';
-import { nearest } from '../../util/did-you-mean.ts';
+import { nearest } from '../../util/input/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import { capabilities } from '../../provider.ts';
 import { scenarioFiles, type Scenario } from '../../scenario.ts';
 import { checkedExport, isPath, ownExports, type OwnExports } from './own-file.ts';
-import { oneOf, strictShape } from '../../util/strict-schema.ts';
+import { oneOf, strictShape } from '../../util/input/strict-schema.ts';
 import { scenarioNamed, scenarios, stacks } from '../registry.ts';
 import type { LabSpec } from '../../run/spec.ts';
 import { whyNoLoad } from '../../stack/application-settings.ts';

@@ -1,15 +1,15 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { z } from 'zod';
-import { ClusterFacts } from '../../results/cluster-facts.ts';
+import { ClusterFacts } from '../../results/cluster/cluster-facts.ts';
 import { serversOf, Topology } from '../../machines/topology.ts';
 import type { Edition, Plan } from '../../stack/plans/plan.ts';
 import type { OwnStack } from '../../run/lab-folder.ts';
 import type { Setting, Stack } from '../../stack.ts';
 import { rememberStackFile, resolveSettings } from '../../stack/settings.ts';
 import { LabError, messageOf } from '../../util/errors.ts';
-import { shortHash } from '../../util/short-hash.ts';
-import { schemaProblems, oneOf, strictShape } from '../../util/strict-schema.ts';
+import { shortHash } from '../../util/ids/short-hash.ts';
+import { schemaProblems, oneOf, strictShape } from '../../util/input/strict-schema.ts';
 import { stackNamed, stacks } from '../registry.ts';
 import { checkedExport, isPath, ownExports, invalidFile, type OwnExports } from './own-file.ts';
 import { placeOf } from './own-module.ts';

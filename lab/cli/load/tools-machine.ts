@@ -8,17 +8,17 @@ import { inNamespaces, toolsThrough, type Tools } from '../../own-cluster/tools/
 import { twinSystem } from '../../machines/platforms/twin-system.ts';
 import { withScratchMachine } from '../../providers/vagrant/scratch-machine.ts';
 import { removeProject } from '../../providers/vagrant/unmake.ts';
-import { holdLock } from '../../util/file-lock.ts';
-import { readIfExists, replaceFile } from '../../util/files.ts';
-import { makeFolder } from '../../util/make-folder.ts';
+import { holdLock } from '../../util/files/file-lock.ts';
+import { readIfExists, replaceFile } from '../../util/files/files.ts';
+import { makeFolder } from '../../util/files/make-folder.ts';
 import type { Progress } from '../../util/progress.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { CliContext } from '../program.ts';
 import { vagrantCandidates } from '../labs/candidates.ts';
 import { providerSettings, type LabConfig } from '../labs/config.ts';
 import { openProvider } from '../registry.ts';
 import { withProgress } from '../terminal/progress.ts';
-import { shortHash } from '../../util/short-hash.ts';
+import { shortHash } from '../../util/ids/short-hash.ts';
 
 const name = 'lab-audit';
 const cacheLifetimeMs = 30 * 86_400_000;

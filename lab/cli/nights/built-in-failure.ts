@@ -1,7 +1,7 @@
 import { knownFailures } from '../../../provisioners/parts/known-failures.ts';
 import type { PlannedCell } from '../../campaigns/nightly/matrix.ts';
-import type { BuiltInFailure } from '../../results/known-failure.ts';
-import { sameSettings } from '../../results/night.ts';
+import type { BuiltInFailure } from '../../results/nights/known-failure.ts';
+import { sameSettings } from '../../results/nights/night.ts';
 import { resolveSettings } from '../../stack/settings.ts';
 import { scenarios, stacks } from '../registry.ts';
 

@@ -1,14 +1,14 @@
 import { realpathSync } from 'node:fs';
 import { relative } from 'node:path';
 import { ciJobs, githubMatrix, gitlabPipeline } from '../../campaigns/nightly/ci-matrix.ts';
-import { formatDuration } from '../../util/duration.ts';
+import { formatDuration } from '../../util/time/duration.ts';
 import { labNameOf } from '../../campaigns/nightly/lab-name.ts';
 import { nextAttempt } from '../../campaigns/nightly/outcome.ts';
 import { forecast, countSkipped } from '../../campaigns/nightly/schedule.ts';
-import { maxShards } from '../../results/night.ts';
-import { counted } from '../../util/counted.ts';
+import { maxShards } from '../../results/nights/night.ts';
+import { counted } from '../../util/text/counted.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { CliContext } from '../program.ts';
 import type { PreparedNight } from '../../campaigns/nightly/prepare-night.ts';
 import type { NightRequest } from './night-request.ts';

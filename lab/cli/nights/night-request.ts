@@ -3,7 +3,7 @@ import { UsageError, inQuotes } from '../../util/errors.ts';
 import { bestProvider, type ProviderChoice } from '../../machines/host/candidates.ts';
 import { labsHome } from '../../run/lab-folder.ts';
 import { checkedUrl, defaultNight, nightlyFile, readNightConfig } from '../../campaigns/nightly/config.ts';
-import { durationSeconds } from '../../util/duration.ts';
+import { durationSeconds } from '../../util/time/duration.ts';
 import { parseShard } from '../../campaigns/nightly/shard.ts';
 import type { Provider } from '../../provider.ts';
 import { vagrantCandidates } from '../labs/candidates.ts';

@@ -1,10 +1,10 @@
-import { variantNameOf, type Night, type NightCell } from '../../results/night.ts';
-import { formatDuration } from '../../util/duration.ts';
+import { variantNameOf, type Night, type NightCell } from '../../results/nights/night.ts';
+import { formatDuration } from '../../util/time/duration.ts';
 import type { AttemptResult } from '../../campaigns/nightly/engine.ts';
 import type { NightDisplay } from '../../campaigns/nightly/run-prepared.ts';
 import type { Task } from '../../campaigns/nightly/order.ts';
 import { forecast, readyLabs, type HasCapacity } from '../../campaigns/nightly/schedule.ts';
-import { printable, printableLines } from '../../util/printable.ts';
+import { printable, printableLines } from '../../util/text/printable.ts';
 import { silent } from '../../util/progress.ts';
 import { openScreen, type Row, type ScreenOptions } from '../terminal/screen.ts';
 import { flatSteps } from '../terminal/progress.ts';

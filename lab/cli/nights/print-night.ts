@@ -9,7 +9,7 @@ import {
   type MergeRequest,
   type NightOutputs,
 } from '../../campaigns/nightly/conclude-night.ts';
-import type { NightReport } from '../../results/night-report.ts';
+import type { NightReport } from '../../results/nights/night-report.ts';
 import { nightDirectory } from '../../results/store/night-files.ts';
 import { UsageError, exitCode, messageOf } from '../../util/errors.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
@@ -25,9 +25,9 @@ import { renderNightMarkdown } from '../../../reports/night/markdown.ts';
 import { renderNightText } from '../../../reports/night/text.ts';
 import { nightsInOrder, readJudgement } from '../../campaigns/nightly/regressions/read-nights.ts';
 import { readNightConfig } from '../../campaigns/nightly/config.ts';
-import { Rules } from '../../results/judgement.ts';
+import { Rules } from '../../results/nights/judgement.ts';
 import { openStore } from '../../results/store/open-store.ts';
-import { counted } from '../../util/counted.ts';
+import { counted } from '../../util/text/counted.ts';
 import { missingShards } from '../../campaigns/nightly/regressions/gather-night.ts';
 
 export interface NightParts extends Pick<NightOutputs, 'writers' | 'notify'> {

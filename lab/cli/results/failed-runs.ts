@@ -7,7 +7,7 @@ import type { Store } from '../../results/store.ts';
 import type { Scenario } from '../../scenario.ts';
 import { openStore } from '../../results/store/open-store.ts';
 import { LabError, UsageError } from '../../util/errors.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { labRequest, type RequestedLab } from '../labs/request.ts';
 import { isPath } from '../load/own-file.ts';

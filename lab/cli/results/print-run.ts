@@ -1,10 +1,10 @@
 import { realpath } from 'node:fs/promises';
 import { basename, join, relative, resolve } from 'node:path';
 import { exitCode, messageOf } from '../../util/errors.ts';
-import { replaceOwnFile } from '../../util/files.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import { replaceOwnFile } from '../../util/files/files.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { RunRecord } from '../../results/record.ts';
-import type { Script } from '../../results/twin-facts.ts';
+import type { Script } from '../../results/cluster/twin-facts.ts';
 import { explain } from '../../../reports/run/explain.ts';
 import { renderExplanation } from '../../../reports/run/explain/text.ts';
 import { renderHtml } from '../../../reports/run/html.ts';

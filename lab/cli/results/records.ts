@@ -1,11 +1,11 @@
 import { stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
 import { InfrastructureError, UsageError, inQuotes } from '../../util/errors.ts';
-import { readOrEmpty } from '../../util/files.ts';
-import { didYouMean } from '../../util/did-you-mean.ts';
+import { readOrEmpty } from '../../util/files/files.ts';
+import { didYouMean } from '../../util/input/did-you-mean.ts';
 import type { RunRecord } from '../../results/record.ts';
-import { withDetails } from '../../results/event-details.ts';
-import { isLog, runLogsOf } from '../../results/run-logs.ts';
+import { withDetails } from '../../results/events/event-details.ts';
+import { isLog, runLogsOf } from '../../results/events/run-logs.ts';
 import { openStore } from '../../results/store/open-store.ts';
 import { latestLink } from '../../results/store/latest-link.ts';
 import { readRecordFile } from '../../results/store/record-files.ts';

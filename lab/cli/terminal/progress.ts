@@ -2,10 +2,10 @@ import { join } from 'node:path';
 import { cacheFolder } from '../../machines/host/folders.ts';
 import { silent, type Progress } from '../../util/progress.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
-import { durationsIn, type Durations } from '../../util/step-durations.ts';
+import { durationsIn, type Durations } from '../../util/time/step-durations.ts';
 import { openScreen, type ScreenOptions } from './screen.ts';
 import { allowsAnimation } from '../output.ts';
-import { printable, printableLines } from '../../util/printable.ts';
+import { printable, printableLines } from '../../util/text/printable.ts';
 import { inSeconds } from '../../results/figures.ts';
 
 /** A progress display on the terminal. `end` clears it and saves the durations of the steps. */

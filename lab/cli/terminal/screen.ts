@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from 'node:util';
-import { printable } from '../../util/printable.ts';
+import { printable } from '../../util/text/printable.ts';
 import { painter } from '../output.ts';
 import type { OutputStream } from '../program.ts';
 

@@ -1,5 +1,5 @@
-import { formatDuration } from '../../util/duration.ts';
-import { printable, printableLines } from '../../util/printable.ts';
+import { formatDuration } from '../../util/time/duration.ts';
+import { printable, printableLines } from '../../util/text/printable.ts';
 import { median } from '../../util/statistics.ts';
 import type { CliContext, GlobalOptions } from '../program.ts';
 import { openScreen, type Row, type ScreenOptions } from '../terminal/screen.ts';

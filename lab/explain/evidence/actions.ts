@@ -1,6 +1,6 @@
-import { isAboutResource, type Quote } from '../../results/log-lines.ts';
+import { isAboutResource, type Quote } from '../../results/events/log-lines.ts';
 import { isPrimary } from '../../results/state/cluster-state.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { after, between, type Pattern } from './events.ts';
 import { quotesOf } from './quotes.ts';
 import type { Run } from './run.ts';

@@ -1,5 +1,5 @@
-import { retriesBy } from '../../results/client-timers.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
+import { retriesBy } from '../../results/clients/client-timers.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { during, type Stall } from './stall.ts';
 import type { Span } from './states.ts';
 

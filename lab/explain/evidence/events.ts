@@ -1,4 +1,4 @@
-import type { TimelineEvent } from '../../results/timeline.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 
 interface WithEvents {
   /** In order of time. */

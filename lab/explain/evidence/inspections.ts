@@ -1,5 +1,10 @@
-import { Topic, type Answers, type Inspection, type OutageInspection } from '../../results/inspection.ts';
-import type { Period } from '../../results/timeline.ts';
+import {
+  Topic,
+  type Answers,
+  type Inspection,
+  type OutageInspection,
+} from '../../results/cluster/inspection.ts';
+import type { Period } from '../../results/events/timeline.ts';
 import type { Run } from './run.ts';
 
 type Inspected = Pick<Run, 'inspections' | 'cluster'>;

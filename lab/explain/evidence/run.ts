@@ -1,8 +1,8 @@
-import type { ServiceFacts } from '../../results/cluster-facts.ts';
-import { withDetails, withMachineNames } from '../../results/event-details.ts';
+import type { ServiceFacts } from '../../results/cluster/cluster-facts.ts';
+import { withDetails, withMachineNames } from '../../results/events/event-details.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { historyOf, type StateChange } from '../../results/state/history.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 
 /** The facts of a run that an explanation may use. */
 export interface Run extends Pick<RunRecord, 'settings' | 'twin' | 'clients' | 'cluster' | 'inspections'> {

@@ -1,4 +1,4 @@
-import { msPerUnit } from '../../results/event-details.ts';
+import { msPerUnit } from '../../results/events/event-details.ts';
 import { differsBetweenFiles } from '../../results/implied-settings.ts';
 import type { RunRecord } from '../../results/record.ts';
 

@@ -1,10 +1,10 @@
-import type { ServiceFacts } from '../../results/cluster-facts.ts';
+import type { ServiceFacts } from '../../results/cluster/cluster-facts.ts';
 import type { RunRecord, Samples } from '../../results/record.ts';
-import type { Period } from '../../results/timeline.ts';
+import type { Period } from '../../results/events/timeline.ts';
 import { before, between, type Pattern } from './events.ts';
 import { runOf, type Run } from './run.ts';
 import { servingAt } from './states.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 
 /** A time in which a client got no write acknowledged. It is `open` if no write ended it. */
 export interface ClientStall extends Period {

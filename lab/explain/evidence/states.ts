@@ -7,7 +7,7 @@ import {
   type ServerState,
 } from '../../results/state/cluster-state.ts';
 import { blindPeriods, periodsOf } from '../../results/state/history.ts';
-import type { Period, TimelineEvent } from '../../results/timeline.ts';
+import type { Period, TimelineEvent } from '../../results/events/timeline.ts';
 import { between, managerActivity } from './events.ts';
 import type { Run } from './run.ts';
 

@@ -1,6 +1,6 @@
-import type { Step, TakeoverSteps } from '../../results/cluster-facts.ts';
+import type { Step, TakeoverSteps } from '../../results/cluster/cluster-facts.ts';
 import { isPrimary } from '../../results/state/cluster-state.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { before, between, longWaitMs, matches, nextMs, promotion, type Pattern } from './events.ts';
 import { clockErrorMs, during, type Stall } from './stall.ts';
 import { nextDownMs, serverAt, stateAt, type Span } from './states.ts';

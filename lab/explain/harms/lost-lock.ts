@@ -1,5 +1,5 @@
 import { inSeconds } from '../../results/figures.ts';
-import { movesOf, splitsOf } from '../../results/overlaps.ts';
+import { movesOf, splitsOf } from '../../results/cluster/overlaps.ts';
 import type { RunRecord } from '../../results/record.ts';
 import { after, before } from '../evidence/events.ts';
 import { firstCause, type HarmCause } from './harm.ts';

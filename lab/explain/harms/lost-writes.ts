@@ -1,5 +1,5 @@
-import { independentReads, replicaWithLostWrites } from '../../results/missing-writes.ts';
-import { splitsOf } from '../../results/overlaps.ts';
+import { independentReads, replicaWithLostWrites } from '../../results/clients/missing-writes.ts';
+import { splitsOf } from '../../results/cluster/overlaps.ts';
 import { hasLoss, type RunRecord } from '../../results/record.ts';
 import { isBehind } from '../../results/state/cluster-state.ts';
 import { periodsOf, promotesOldData, type StateChange } from '../../results/state/history.ts';

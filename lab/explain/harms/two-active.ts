@@ -1,8 +1,8 @@
 import { highest } from '../../results/figures.ts';
-import { reasonOf } from '../../results/log-lines.ts';
-import { overlapsOf, splitsOf, type Overlap } from '../../results/overlaps.ts';
+import { reasonOf } from '../../results/events/log-lines.ts';
+import { overlapsOf, splitsOf, type Overlap } from '../../results/cluster/overlaps.ts';
 import type { RunRecord } from '../../results/record.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { before, between, longWaitMs, nextMs } from '../evidence/events.ts';
 import { blocks, type Packet } from '../evidence/firewall.ts';
 import { addressesOf, differencesAt, inspectionsDuring } from '../evidence/inspections.ts';

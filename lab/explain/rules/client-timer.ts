@@ -1,7 +1,7 @@
-import { clientTimers, retryKinds } from '../../results/client-timers.ts';
-import type { Step } from '../../results/cluster-facts.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
-import { timeoOf } from '../../results/tuning.ts';
+import { clientTimers, retryKinds } from '../../results/clients/client-timers.ts';
+import type { Step } from '../../results/cluster/cluster-facts.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
+import { timeoOf } from '../../results/advice/tuning.ts';
 import type { StepDetails } from '../claim.ts';
 import { failedWritesIn, isServerError, retriesIn } from '../evidence/attempts.ts';
 import { before } from '../evidence/events.ts';

@@ -1,6 +1,6 @@
-import type { Step } from '../../results/cluster-facts.ts';
+import type { Step } from '../../results/cluster/cluster-facts.ts';
 import { isClientPhase } from '../../results/phases.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Claim } from '../claim.ts';
 import { failedWritesIn, isServerError, lastFailedAttemptMs } from '../evidence/attempts.ts';
 import {

@@ -1,7 +1,7 @@
 import { inSeconds } from '../../results/figures.ts';
-import { reasonOf } from '../../results/log-lines.ts';
+import { reasonOf } from '../../results/events/log-lines.ts';
 import { hasPrimary, isPrimary } from '../../results/state/cluster-state.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Claim } from '../claim.ts';
 import { before, between, lastMs, longWaitMs, matches, nextMs, promotion } from '../evidence/events.ts';
 import { wasAwaited, wasRepairedDuring } from '../evidence/progress.ts';

@@ -1,6 +1,6 @@
 import { inSeconds } from '../../results/figures.ts';
-import { reasonOf } from '../../results/log-lines.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
+import { reasonOf } from '../../results/events/log-lines.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Claim, Remedy } from '../claim.ts';
 import { after, before, between, lastMs, longWaitMs, nextMs, promotion } from '../evidence/events.ts';
 import { quotesOf } from '../evidence/quotes.ts';

@@ -1,6 +1,6 @@
 import { inSeconds } from '../../results/figures.ts';
 import { isInSync } from '../../results/state/cluster-state.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Claim } from '../claim.ts';
 import { after, before, between, longWaitMs, managerActivity, matches, nextMs } from '../evidence/events.ts';
 import { atStart, during, type Stall } from '../evidence/stall.ts';

@@ -1,5 +1,5 @@
 // These rules turn a difference into a cause. Each needs a second piece of evidence: the client fails in the way that it would cause.
-import type { Answers, Inspection, OutageInspection, Topic } from '../../results/inspection.ts';
+import type { Answers, Inspection, OutageInspection, Topic } from '../../results/cluster/inspection.ts';
 import type { Claim } from '../claim.ts';
 import { failedWritesIn, isServerError, lastFailedAttemptMs, retriesIn } from '../evidence/attempts.ts';
 import { after, begunMsOf, between, lastTriggerMs, longWaitMs, repairOrCommand } from '../evidence/events.ts';

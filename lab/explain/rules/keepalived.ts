@@ -1,6 +1,6 @@
 import { inSeconds } from '../../results/figures.ts';
 import { hasAddress, runningServers } from '../../results/state/cluster-state.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { stoppedBy, type Claim } from '../claim.ts';
 import { before, between, longWaitMs, nextMs } from '../evidence/events.ts';
 import { around, quotesOf } from '../evidence/quotes.ts';

@@ -1,4 +1,4 @@
-import type { TimelineEvent } from '../../results/timeline.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { stoppedBy, type Claim } from '../claim.ts';
 import { before, between, lastTriggerMs, longWaitMs, nextMs } from '../evidence/events.ts';
 import { around, quotesOf } from '../evidence/quotes.ts';

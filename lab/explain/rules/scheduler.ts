@@ -1,8 +1,8 @@
-import type { OutageInspection, Proof, Suspect } from '../../results/inspection.ts';
-import { exitReasonOf, reasonOf } from '../../results/log-lines.ts';
+import type { OutageInspection, Proof, Suspect } from '../../results/cluster/inspection.ts';
+import { exitReasonOf, reasonOf } from '../../results/events/log-lines.ts';
 import { hasAddress, runningServers } from '../../results/state/cluster-state.ts';
-import { listed } from '../../util/counted.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import { listed } from '../../util/text/counted.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { stoppedBy, type Claim, type Remedy } from '../claim.ts';
 import { actionsOf, quotesOfAction, reasonAmong, restartedMs } from '../evidence/actions.ts';
 import {

@@ -1,4 +1,4 @@
-import type { TimelineEvent } from '../../results/timeline.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 import { begunMsOf } from '../evidence/events.ts';
 import type { Run } from '../evidence/run.ts';
 import { addressDescribers } from './addresses.ts';

@@ -1,6 +1,6 @@
 import { inSeconds } from '../../results/figures.ts';
 import { promotesOldData } from '../../results/state/history.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 import {
   after,
   before,

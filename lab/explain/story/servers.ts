@@ -1,5 +1,5 @@
 import { hasFault, runningServers } from '../../results/state/cluster-state.ts';
-import { withoutSecrets } from '../../util/secrets.ts';
+import { withoutSecrets } from '../../util/text/secrets.ts';
 import { after, before, lastMs, lastTriggerMs, longWaitMs, nextMs } from '../evidence/events.ts';
 import { around, quotesOf } from '../evidence/quotes.ts';
 import type { Run } from '../evidence/run.ts';

@@ -1,5 +1,5 @@
-import type { Quote } from '../../results/log-lines.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
+import type { Quote } from '../../results/events/log-lines.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 import type { Run } from '../evidence/run.ts';
 
 /** One line in the story of a run. It says what happened, and leaves it to the rules to say what that caused. */

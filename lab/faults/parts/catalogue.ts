@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { named } from '../../util/did-you-mean.ts';
-import { oneOf } from '../../util/strict-schema.ts';
+import { named } from '../../util/input/did-you-mean.ts';
+import { oneOf } from '../../util/input/strict-schema.ts';
 import { busyDevice } from '../busy-device.ts';
 import { busyMount } from '../busy-mount.ts';
 import { clockJump } from '../clock-jump.ts';

@@ -1,4 +1,4 @@
-import { shellQuote } from '../../util/shell-quote.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 import type { GuestFault } from './guest-fault.ts';
 import { faultFolder } from './reversible-command.ts';
 

@@ -1,6 +1,6 @@
 import type { Topology } from '../../machines/topology.ts';
 import type { FaultTargets } from '../../stack/fault-targets.ts';
-import { named } from '../../util/did-you-mean.ts';
+import { named } from '../../util/input/did-you-mean.ts';
 import { UsageError, inQuotes } from '../../util/errors.ts';
 import type { Between } from '../partition.ts';
 

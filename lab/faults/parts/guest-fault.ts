@@ -1,6 +1,6 @@
 import { defaultTtlMs, type Fault, type FaultTimeLimits } from '../../fault.ts';
 import { InfrastructureError } from '../../util/errors.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { untilOutput, type OutputCheck } from './node-polling.ts';
 import { healScript, injectScript } from './reversible-command.ts';
 

@@ -1,6 +1,6 @@
 import type { Fault, FaultTimeLimits } from '../../fault.ts';
-import { guestProgram, perlCommand } from '../../util/guest-program.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import { guestProgram, perlCommand } from '../../util/programs/guest-program.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { guestFault } from './guest-fault.ts';
 import { faultFolder } from './reversible-command.ts';
 

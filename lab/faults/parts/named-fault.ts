@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Fault, FaultTimeLimits } from '../../fault.ts';
 import { UsageError } from '../../util/errors.ts';
-import { schemaProblems, strictShape } from '../../util/strict-schema.ts';
+import { schemaProblems, strictShape } from '../../util/input/strict-schema.ts';
 import type { FaultSite } from './fault-site.ts';
 
 /** A fault for `lab inject`: a name, and options of the form name=value. */

@@ -1,8 +1,8 @@
-import { labClock } from '../../util/lab-clock.ts';
+import { labClock } from '../../util/time/lab-clock.ts';
 import { defaultTtlMs, type Fault, type FaultContext, type FaultTimeLimits } from '../../fault.ts';
 import type { ActiveRule, LabNetwork, NetworkRule } from '../../machines/fabric/network.ts';
 import { together } from '../../util/concurrent.ts';
-import { waitFor } from '../../util/wait.ts';
+import { waitFor } from '../../util/time/wait.ts';
 
 /** A rule without its time to live, which the fault adds. */
 export type RuleRequest = Omit<NetworkRule, 'ttlMs'>;

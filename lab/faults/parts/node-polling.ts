@@ -1,8 +1,8 @@
 import type { FaultContext } from '../../fault.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
-import { waitFor } from '../../util/wait.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
+import { waitFor } from '../../util/time/wait.ts';
 import { guestNicName } from '../../machines/topology.ts';
-import { labClock } from '../../util/lab-clock.ts';
+import { labClock } from '../../util/time/lab-clock.ts';
 
 /** A command that is repeated on a node until its output is accepted. */
 export interface OutputCheck {

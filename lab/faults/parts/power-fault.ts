@@ -1,6 +1,6 @@
 import { bootTimeoutMs, type Fault, type FaultContext, type FaultTimeLimits } from '../../fault.ts';
-import { labClock } from '../../util/lab-clock.ts';
-import { waitFor } from '../../util/wait.ts';
+import { labClock } from '../../util/time/lab-clock.ts';
+import { waitFor } from '../../util/time/wait.ts';
 import { defaultSilenceMs, untilOutput } from './node-polling.ts';
 import { untilDown } from './until-down.ts';
 

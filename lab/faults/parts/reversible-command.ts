@@ -1,4 +1,4 @@
-import { shellQuote } from '../../util/shell-quote.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 
 /** The folder on a node with the undo scripts of its active faults. A reboot empties the folder, and also ends those faults. */
 export const faultFolder = '/run/lab-faults';

@@ -1,6 +1,6 @@
 import type { FaultContext } from '../../fault.ts';
 import type { Fencing } from '../../machines/fabric/fencing.ts';
-import { waitFor } from '../../util/wait.ts';
+import { waitFor } from '../../util/time/wait.ts';
 import { silenceOf } from './node-polling.ts';
 
 interface Down {

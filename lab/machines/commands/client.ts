@@ -10,7 +10,7 @@ import {
   type Message,
 } from './protocol.ts';
 import { InfrastructureError, messageOf } from '../../util/errors.ts';
-import { hostClock, hostWork } from '../../util/lab-clock.ts';
+import { hostClock, hostWork } from '../../util/time/lab-clock.ts';
 import { RemoteMachine, type CommandChannel, type Connection } from '../remote-machine.ts';
 import { withResolvers } from '../../util/concurrent.ts';
 

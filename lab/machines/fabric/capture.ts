@@ -1,7 +1,7 @@
 import { createWriteStream } from 'node:fs';
 import { once } from 'node:events';
 import { hostFailure } from '../../util/errors.ts';
-import { hasVirtualTime, labClock } from '../../util/lab-clock.ts';
+import { hasVirtualTime, labClock } from '../../util/time/lab-clock.ts';
 import { addTap, type Segment, type Tap } from './port.ts';
 
 export interface Capture {

@@ -5,9 +5,9 @@ import type { z } from 'zod';
 import { HostError, InfrastructureError, UsageError, messageOf, type LabError } from '../../util/errors.ts';
 import type { Fabric, FabricPort } from './fabric.ts';
 import type { NetworkEvent } from './network-event.ts';
-import { lineSplitter } from '../../util/line-splitter.ts';
-import { hostClock, hostWork } from '../../util/lab-clock.ts';
-import { within } from '../../util/wait.ts';
+import { lineSplitter } from '../../util/programs/line-splitter.ts';
+import { hostClock, hostWork } from '../../util/time/lab-clock.ts';
+import { within } from '../../util/time/wait.ts';
 import { configFile, readFabricConfig } from './config.ts';
 import {
   maxMessageLength,
@@ -18,7 +18,7 @@ import {
   type RequestBody,
 } from './protocol.ts';
 import { takePart } from './time/take-part.ts';
-import { validJson } from '../../util/strict-schema.ts';
+import { validJson } from '../../util/input/strict-schema.ts';
 import { withResolvers } from '../../util/concurrent.ts';
 
 /** A control connection to a running fabric. */

@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { isAbsolute, join } from 'node:path';
 import { z } from 'zod';
 import { UsageError } from '../../util/errors.ts';
-import { reasonOf } from '../../util/strict-schema.ts';
+import { reasonOf } from '../../util/input/strict-schema.ts';
 
 export const configFile = 'fabric.json';
 export const pidFile = 'fabric.pid';

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
-import { labClock } from '../../util/lab-clock.ts';
+import { labClock } from '../../util/time/lab-clock.ts';
 import { HostError, LabError, UsageError, messageOf } from '../../util/errors.ts';
-import { lineSplitter } from '../../util/line-splitter.ts';
+import { lineSplitter } from '../../util/programs/line-splitter.ts';
 import type { NetworkEvent } from './network-event.ts';
 import { startCapture, type Capture } from './capture.ts';
 import type { FabricConfig } from './config.ts';

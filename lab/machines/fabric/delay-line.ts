@@ -1,4 +1,4 @@
-import { labClock } from '../../util/lab-clock.ts';
+import { labClock } from '../../util/time/lab-clock.ts';
 import { dropRuleOf, passesAtOnce, refreshRules, type Path } from './path.ts';
 import { maxQueueBytes, type Port } from './port.ts';
 

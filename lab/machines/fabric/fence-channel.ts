@@ -1,9 +1,9 @@
 import type { Duplex } from 'node:stream';
-import { labClock } from '../../util/lab-clock.ts';
+import { labClock } from '../../util/time/lab-clock.ts';
 import { UsageError, messageOf } from '../../util/errors.ts';
 import type { NetworkEvent } from './network-event.ts';
 import type { FenceAction, Fencing, PowerState } from './fencing.ts';
-import { lineSplitter } from '../../util/line-splitter.ts';
+import { lineSplitter } from '../../util/programs/line-splitter.ts';
 import { maxRequestLength, parseFenceRequest, requestId, type FenceRequest } from './fence-request.ts';
 
 /** Switches or queries the power of a server. Returns the resulting power state, and the time at which the action was confirmed. */

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pidFile } from './config.ts';
-import { readOrEmpty } from '../../util/files.ts';
+import { readOrEmpty } from '../../util/files/files.ts';
 
 /** A process. Its start time distinguishes it from a later one with the same pid. */
 export interface ProcessIdentity {

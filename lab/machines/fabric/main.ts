@@ -15,7 +15,7 @@ import { createSerialLine } from './serial-line.ts';
 import { seededRandom } from '../../util/seeded-random.ts';
 import { startVirtualTime } from './time/virtual-time.ts';
 import { closeSwitch, createSwitch } from './switch.ts';
-import { readOrEmpty } from '../../util/files.ts';
+import { readOrEmpty } from '../../util/files/files.ts';
 
 /** How often the fabric checks that its folder still exists. */
 const folderCheckMs = 250;

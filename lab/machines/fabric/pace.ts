@@ -1,4 +1,4 @@
-import { hostClock } from '../../util/lab-clock.ts';
+import { hostClock } from '../../util/time/lab-clock.ts';
 import type { NetworkEvent } from './network-event.ts';
 
 const everyMs = 100;

@@ -1,8 +1,8 @@
-import { hostClock, labClock } from '../../util/lab-clock.ts';
+import { hostClock, labClock } from '../../util/time/lab-clock.ts';
 import { InfrastructureError } from '../../util/errors.ts';
 import type { SwitchPower } from './fence-channel.ts';
 import { connectQmp, runState, type Qmp } from '../qmp.ts';
-import { pause } from '../../util/wait.ts';
+import { pause } from '../../util/time/wait.ts';
 
 /** How long to retry the monitor of a QEMU process that may be exiting. */
 const exitTimeoutMs = 5000;

@@ -1,7 +1,7 @@
 import type { ActiveRule, NetworkRule } from './network.ts';
-import { labClock } from '../../util/lab-clock.ts';
+import { labClock } from '../../util/time/lab-clock.ts';
 import { UsageError } from '../../util/errors.ts';
-import { didYouMean } from '../../util/did-you-mean.ts';
+import { didYouMean } from '../../util/input/did-you-mean.ts';
 import { sendDueFrames } from './delay-line.ts';
 import type { Segment } from './port.ts';
 import type { Switch } from './switch.ts';

@@ -3,8 +3,8 @@ import { open, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { HostError, InfrastructureError, messageOf } from '../../util/errors.ts';
-import { hostClock } from '../../util/lab-clock.ts';
-import { waitFor } from '../../util/wait.ts';
+import { hostClock } from '../../util/time/lab-clock.ts';
+import { waitFor } from '../../util/time/wait.ts';
 import { connectFabric } from './client.ts';
 import {
   configFile,
@@ -17,7 +17,7 @@ import {
   type FabricSettings,
 } from './config.ts';
 import { identify, runningFabric, type ProcessIdentity } from './identity.ts';
-import { makeFolder } from '../../util/make-folder.ts';
+import { makeFolder } from '../../util/files/make-folder.ts';
 import { spawnDetached } from '../detached.ts';
 import { lastConsoleLines } from '../console-file.ts';
 

@@ -1,5 +1,5 @@
 import type { Duplex } from 'node:stream';
-import { labClock } from '../../util/lab-clock.ts';
+import { labClock } from '../../util/time/lab-clock.ts';
 import type { FabricConfig } from './config.ts';
 import { createDelayLine, discardTo, hold, type DelayLine } from './delay-line.ts';
 import type { FabricPort } from './fabric.ts';

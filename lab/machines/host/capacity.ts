@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Warning } from './candidates.ts';
 import { limitsOf } from './limits.ts';
-import { readOrEmpty } from '../../util/files.ts';
+import { readOrEmpty } from '../../util/files/files.ts';
 
 /** Building the system image needs a 0.9 GB file tree and a disk image of about the same size at the same time. */
 export const imageSpaceMib = 3072;

@@ -5,7 +5,7 @@ import type { Findings } from './findings.ts';
 import { kvmProblem } from './kvm.ts';
 import { installCommandFor, isOutdated, type FoundRequirement } from './programs.ts';
 import { type Requirement } from './requirements.ts';
-import { sizeInWords } from '../../util/disk-usage.ts';
+import { sizeInWords } from '../../util/files/disk-usage.ts';
 
 /** One row of the table that `lab doctor` prints. */
 export interface Diagnosed {

@@ -1,14 +1,14 @@
 import { appendFile, readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { HostError } from '../../util/errors.ts';
-import { holdLock } from '../../util/file-lock.ts';
+import { holdLock } from '../../util/files/file-lock.ts';
 import type { Progress } from '../../util/progress.ts';
-import { lastLines, runProgram } from '../../util/run-program.ts';
-import { pause } from '../../util/wait.ts';
+import { lastLines, runProgram } from '../../util/programs/run-program.ts';
+import { pause } from '../../util/time/wait.ts';
 import { combinedHostError, type Warning } from './candidates.ts';
 import { installCommandFor, missingRequirements, type HostKind } from './programs.ts';
 import { packageManagerOf, packagesOf, type Requirement } from './requirements.ts';
-import { makeFolder } from '../../util/make-folder.ts';
+import { makeFolder } from '../../util/files/make-folder.ts';
 import pRetry from 'p-retry';
 
 export interface InstallOptions {

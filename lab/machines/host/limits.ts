@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import { readOrEmpty } from '../../util/files.ts';
+import { readOrEmpty } from '../../util/files/files.ts';
 
 /** The limits that control groups set for this process, e.g. in a container; Infinity if there is none. */
 export interface Limits {

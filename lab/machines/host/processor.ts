@@ -1,6 +1,6 @@
 import { cpus, release } from 'node:os';
-import { readOrEmpty } from '../../util/files.ts';
-import { shortHash } from '../../util/short-hash.ts';
+import { readOrEmpty } from '../../util/files/files.ts';
+import { shortHash } from '../../util/ids/short-hash.ts';
 
 /** Returns a hash that identifies the CPU that a KVM guest sees on this host. That CPU also depends on the host's kernel. */
 export function processorId(cpuinfo = readOrEmpty('/proc/cpuinfo'), kernel = release()): string {

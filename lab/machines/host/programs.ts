@@ -1,7 +1,7 @@
 import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { execa } from 'execa';
-import { readOrEmpty } from '../../util/files.ts';
+import { readOrEmpty } from '../../util/files/files.ts';
 import {
   installRequirementsCommand,
   packageManagerOf,

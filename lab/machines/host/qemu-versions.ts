@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { HostError } from '../../util/errors.ts';
-import { runProgram } from '../../util/run-program.ts';
+import { runProgram } from '../../util/programs/run-program.ts';
 
 /*
  * Everything that depends on the version of QEMU. QEMU lists what a release removes at

@@ -1,8 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { release } from 'node:os';
 import { join } from 'node:path';
-import { readIfExists } from '../../util/files.ts';
-import { makeFolder } from '../../util/make-folder.ts';
+import { readIfExists } from '../../util/files/files.ts';
+import { makeFolder } from '../../util/files/make-folder.ts';
 import { stateFolder } from './folders.ts';
 
 /** Records that this provider has started a machine, which proves that it works on this host. */

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { UsageError } from '../../util/errors.ts';
-import { schemaProblems, oneOf, strictShape } from '../../util/strict-schema.ts';
+import { schemaProblems, oneOf, strictShape } from '../../util/input/strict-schema.ts';
 
 /** A Vagrant box, from which the Vagrant providers clone the nodes. */
 export const Box = strictShape({

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
-import { strictShape } from '../../util/strict-schema.ts';
+import { strictShape } from '../../util/input/strict-schema.ts';
 import { unlessThrows } from '../../util/errors.ts';
 
 /** An HTTP(S) URL with an optional login, port and path. Characters that would need quoting in apt's files are not allowed. */

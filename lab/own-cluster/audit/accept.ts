@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import type { Place } from '../source.ts';
-import { oneOf, strictShape } from '../../util/strict-schema.ts';
+import { oneOf, strictShape } from '../../util/input/strict-schema.ts';
 import { catalogue, type FindingId } from './catalogue.ts';
 import { finding, type AuditFinding } from './finding.ts';
 

@@ -3,7 +3,7 @@ import { fenceOutcomeOf, isHypervisorAgent, type FenceOutcome } from '../fence-o
 import { isFencingOff, isFencingUnknown, watchdogPropertyOf } from '../fencing.ts';
 import { clusterMembersOf } from '../nodes.ts';
 import { managerOf, monitorsOf, outermostOf, resourceLinesOf, resourcesOf } from '../resources.ts';
-import { counted } from '../../util/counted.ts';
+import { counted } from '../../util/text/counted.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { servicesOf, type Answers, type Simulation, type Simulations } from './ask/answers.ts';
 import { canFailOver, outcomeOf, resourcesOn } from './ask/outcome.ts';

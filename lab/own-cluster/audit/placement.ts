@@ -1,7 +1,7 @@
 import type { Configuration, Resource } from '../cluster.ts';
 import { isInPlainClone, isPromotable, kindOf, movingWith, outermostOf, serviceKinds } from '../resources.ts';
 import { valueOf, placeText } from '../source.ts';
-import { listed } from '../../util/counted.ts';
+import { listed } from '../../util/text/counted.ts';
 import type { Answers } from './ask/answers.ts';
 import { activationsIn, startWithoutPacemaker, type Activation } from './ask/transition.ts';
 import { finding, seriousIf, type Rule } from './finding.ts';

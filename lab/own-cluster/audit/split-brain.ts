@@ -1,6 +1,6 @@
 import type { Configuration } from '../cluster.ts';
 import { isInPlainClone, kindOf, resourcesOf } from '../resources.ts';
-import { listed } from '../../util/counted.ts';
+import { listed } from '../../util/text/counted.ts';
 import { chainsOf } from './data/chain.ts';
 import { keepsData } from './data/keeps-data.ts';
 import type { AuditFinding } from './finding.ts';

@@ -12,7 +12,7 @@ import { maskPlaceholders } from '../input/placeholders.ts';
 import { clusterMembersOf, nodeLists, ringAddresses } from '../nodes.ts';
 import { isInPlainClone, kindOf, managerOf, movingWith, resourcesOf } from '../resources.ts';
 import { valueOf } from '../source.ts';
-import { counted, listed } from '../../util/counted.ts';
+import { counted, listed } from '../../util/text/counted.ts';
 import { possibleStarts } from './placement.ts';
 
 export type Row = readonly [label: string, text: string];

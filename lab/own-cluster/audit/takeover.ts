@@ -17,7 +17,7 @@ import {
 } from '../resources.ts';
 import { isOff, isOn, optionOf, valueOf, wordPattern, linesOf, type Line } from '../source.ts';
 import { attribute, descendantsOf, type Element } from '../tools/element.ts';
-import { listed } from '../../util/counted.ts';
+import { listed } from '../../util/text/counted.ts';
 import { servicesOf, type Simulation } from './ask/answers.ts';
 import { canFailOver, outcomeOf, resourcesIn } from './ask/outcome.ts';
 import { finding, type AuditFinding, type Rule } from './finding.ts';

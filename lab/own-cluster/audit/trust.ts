@@ -5,7 +5,7 @@ import { clusterMembersOf } from '../nodes.ts';
 import { isInNoClone, kindOf, managerOf, movingWith, resourcesOf } from '../resources.ts';
 import { firstLineOf, optionOf, type Line } from '../source.ts';
 import { possibleDrbdVersions } from '../versions.ts';
-import { listed } from '../../util/counted.ts';
+import { listed } from '../../util/text/counted.ts';
 import { servicesOf } from './ask/answers.ts';
 import { chainsOf, mountPointOf, type Chain } from './data/chain.ts';
 import { drbdNamesOf } from './data/chain-text.ts';

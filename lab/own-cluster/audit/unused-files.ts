@@ -3,7 +3,7 @@ import type { Configuration, OwnCluster } from '../cluster.ts';
 import { isNeverConfiguration } from '../input/file-kinds.ts';
 import { exportsOf, managerOf, resourcesOf } from '../resources.ts';
 import { firstLineOf, wordPattern, type Source } from '../source.ts';
-import { listed } from '../../util/counted.ts';
+import { listed } from '../../util/text/counted.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { finding, type AuditFinding } from './finding.ts';
 

@@ -20,7 +20,7 @@ import { cibPlaces, type CibPlaces } from './cib-places.ts';
 import type { Corosync } from './corosync.ts';
 import { corosyncAfter } from './pcs-setup.ts';
 import { readPcsScript } from './pcs.ts';
-import { count } from '../../util/counted.ts';
+import { count } from '../../util/text/counted.ts';
 import { UsageError } from '../../util/errors.ts';
 import { crmshCommands } from './crmsh.ts';
 import { readPcsConfig } from './pcs-config.ts';

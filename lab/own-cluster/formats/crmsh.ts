@@ -4,7 +4,7 @@ import { actsOnCluster, leftOutOf, scriptOf, type LeftOut } from '../shell/left-
 import { prompt } from '../shell/transcript.ts';
 import { linesOf, statementsOf, withLines, type Line, type Place, type Source } from '../source.ts';
 import { groupBy } from '../../util/group-by.ts';
-import { withoutSecrets } from '../../util/secrets.ts';
+import { withoutSecrets } from '../../util/text/secrets.ts';
 
 type ScriptLine = Pick<Text, 'text' | 'line'>;
 

@@ -4,7 +4,7 @@ import { argumentsOf, textsOf, type ShellCommand } from '../shell/command.ts';
 import { actsOnCluster, leftOutOf, scriptOf, type LeftOut } from '../shell/left-out.ts';
 import type { Line, Place, Source } from '../source.ts';
 import { groupBy } from '../../util/group-by.ts';
-import { withoutSecrets } from '../../util/secrets.ts';
+import { withoutSecrets } from '../../util/text/secrets.ts';
 import { readSetup, type PcsSetup } from './pcs-setup.ts';
 
 /** A shell script with pcs commands. lab never runs the script; it only extracts the arguments of those commands. */

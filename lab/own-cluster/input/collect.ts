@@ -1,6 +1,6 @@
 import { posix } from 'node:path';
-import { encodingOf } from '../../util/config-file.ts';
-import { count, listed } from '../../util/counted.ts';
+import { encodingOf } from '../../util/input/config-file.ts';
+import { count, listed } from '../../util/text/counted.ts';
 import { UsageError } from '../../util/errors.ts';
 import { groupBy } from '../../util/group-by.ts';
 import { joinKeepalived } from '../formats/keepalived.ts';
@@ -18,7 +18,7 @@ import {
   reportPath,
   describeOtherFile,
 } from './file-kinds.ts';
-import { withoutSecrets } from '../../util/secrets.ts';
+import { withoutSecrets } from '../../util/text/secrets.ts';
 import { filledIn, isTaskFile, scriptOfTasks, variablesOf, type Variables } from './ansible.ts';
 import { followSetupScripts, kindOfScript } from './script-gaps.ts';
 import { commandsInTranscript } from '../shell/transcript.ts';

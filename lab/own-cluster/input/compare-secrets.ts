@@ -1,5 +1,5 @@
 import { groupBy } from '../../util/group-by.ts';
-import { secretStandIn } from '../../util/secrets.ts';
+import { secretStandIn } from '../../util/text/secrets.ts';
 import { joinDrbdFiles } from '../formats/drbd-includes.ts';
 import { readKeepalived } from '../formats/keepalived.ts';
 import { UnreadableError, sourcesOf, valueOf, type Option, type Place, type Source } from '../source.ts';

@@ -1,8 +1,8 @@
 import { normalize } from 'node:path/posix';
 import { HostError, InfrastructureError, UsageError, inQuotes } from '../../util/errors.ts';
-import { guestProgram } from '../../util/guest-program.ts';
-import { lastLines, runProgram } from '../../util/run-program.ts';
-import { withoutSecrets } from '../../util/secrets.ts';
+import { guestProgram } from '../../util/programs/guest-program.ts';
+import { lastLines, runProgram } from '../../util/programs/run-program.ts';
+import { withoutSecrets } from '../../util/text/secrets.ts';
 
 /** A file that was copied from a server, with its secrets replaced. */
 export interface ServerFile {

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import type { PackageSource } from '../../machines/platforms/package-source.ts';
 import { mmdebstrap } from '../../providers/qemu/mmdebstrap.ts';
 import { cacheDirectory, makePrivateFolder } from '../../providers/qemu/paths.ts';
-import { cachedBuild } from '../../util/cached-build.ts';
+import { cachedBuild } from '../../util/files/cached-build.ts';
 import type { Progress } from '../../util/progress.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
-import { shortHash } from '../../util/short-hash.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
+import { shortHash } from '../../util/ids/short-hash.ts';
 
 const suite = 'bookworm';
 

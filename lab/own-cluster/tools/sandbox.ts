@@ -1,7 +1,7 @@
 import { refusalOf, type NamespaceRefusal } from '../../providers/qemu/namespaces.ts';
 import { HostError } from '../../util/errors.ts';
-import { guestProgram } from '../../util/guest-program.ts';
-import { diesWithParent, lastLines, runProgram } from '../../util/run-program.ts';
+import { guestProgram } from '../../util/programs/guest-program.ts';
+import { diesWithParent, lastLines, runProgram } from '../../util/programs/run-program.ts';
 
 /** Runs one of the Python scripts in this folder in the sandbox. The request and the answer are JSON. */
 export type Tools = (

@@ -1,7 +1,7 @@
 // The fencing process of a Vagrant cluster. It outlives the `lab` command, and gets the folder of the cluster as its argument.
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { openTerminal } from '../../machines/ssh.ts';
-import { holdLock } from '../../util/file-lock.ts';
+import { holdLock } from '../../util/files/file-lock.ts';
 import { libvirtHypervisor } from '../libvirt/hypervisor.ts';
 import { FenceConfig, fencingFiles } from '../vagrant/fencing/files.ts';
 import { fenceTerminalCommand, serveFencing } from '../vagrant/fencing/server.ts';

@@ -1,7 +1,7 @@
 import { XMLParser } from 'fast-xml-parser';
 import { z } from 'zod';
 import { InfrastructureError } from '../../util/errors.ts';
-import { reasonOf } from '../../util/strict-schema.ts';
+import { reasonOf } from '../../util/input/strict-schema.ts';
 
 /** The parts of a libvirt domain's XML that lab uses (https://libvirt.org/formatdomain.html). */
 export interface Domain {

@@ -1,9 +1,9 @@
 import { HostError, InfrastructureError, messageOf } from '../../util/errors.ts';
 import { together } from '../../util/concurrent.ts';
-import { waitFor } from '../../util/wait.ts';
+import { waitFor } from '../../util/time/wait.ts';
 import type { Hypervisor, MachineId } from '../vagrant/hypervisor.ts';
 import { parseDomain, type Domain } from './domain.ts';
-import { runProgram } from '../../util/run-program.ts';
+import { runProgram } from '../../util/programs/run-program.ts';
 
 /** States of `virsh domstate` (virsh(1)). */
 const states: ReadonlyMap<string, 'running' | 'paused' | 'off'> = new Map([

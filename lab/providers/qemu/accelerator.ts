@@ -7,13 +7,13 @@ import { z } from 'zod';
 import { kvmDevice } from '../../machines/host/capacity.ts';
 import { kvmChoice } from '../../machines/host/kvm.ts';
 import { hasVirtualisation } from '../../machines/host/processor.ts';
-import { hostClock } from '../../util/lab-clock.ts';
+import { hostClock } from '../../util/time/lab-clock.ts';
 import { InterruptedError, messageOf } from '../../util/errors.ts';
-import { diesWithParent } from '../../util/run-program.ts';
+import { diesWithParent } from '../../util/programs/run-program.ts';
 import { cpuModels, Accelerator } from './arguments.ts';
 import { cacheDirectory, makePrivateFolder } from './paths.ts';
 import { qemuProgram, qemuVersion } from '../../machines/host/qemu-versions.ts';
-import { readJson } from '../../util/strict-schema.ts';
+import { readJson } from '../../util/input/strict-schema.ts';
 
 export interface DetectedAccelerator extends Accelerator {
   /** The outcome of the boot test, e.g. "a kernel booted under KVM in 0.8 s". */

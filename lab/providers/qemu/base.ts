@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { InfrastructureError, messageOf } from '../../util/errors.ts';
-import { cachedBuild } from '../../util/cached-build.ts';
+import { cachedBuild } from '../../util/files/cached-build.ts';
 import { connectFabric, type FabricConnection } from '../../machines/fabric/client.ts';
 import { shortLivedFabricSettings } from '../../machines/fabric/config.ts';
 import { startFabric, stopFabric } from '../../machines/fabric/start.ts';
@@ -18,7 +18,7 @@ import { endMachine } from './process.ts';
 import { qemuVersion, savedStateVersion } from '../../machines/host/qemu-versions.ts';
 import { untilTakesCommands } from '../../machines/wake.ts';
 import { lastConsoleLines } from '../../machines/console-file.ts';
-import { shortHash } from '../../util/short-hash.ts';
+import { shortHash } from '../../util/ids/short-hash.ts';
 
 /** The files of a base machine, which was booted once and then saved. Every node is a clone of such a machine. */
 export interface Base {

@@ -1,5 +1,5 @@
-import { readOrEmpty } from '../../util/files.ts';
-import { lastLines } from '../../util/run-program.ts';
+import { readOrEmpty } from '../../util/files/files.ts';
+import { lastLines } from '../../util/programs/run-program.ts';
 import type { MachineSockets } from './paths.ts';
 
 /** Returns the file for QEMU's error output. Without one, QEMU discards that output once it runs in the background. */

@@ -1,8 +1,8 @@
 import { commandMachine } from '../../machines/commands/client.ts';
 import { addressOf, addressesOf, type Node } from '../../machines/topology.ts';
 import { seedCommand, setClockCommand, untilTakesCommands } from '../../machines/wake.ts';
-import { hexToken } from '../../util/lab-token.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import { hexToken } from '../../util/ids/lab-token.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { macAddress } from './arguments.ts';
 import { interfacesFile } from './image-content.ts';
 import { fabricSockets } from './paths.ts';

@@ -1,5 +1,5 @@
 import { commandPort } from '../../machines/commands/protocol.ts';
-import { guestCommands, guestProgram } from '../../util/guest-program.ts';
+import { guestCommands, guestProgram } from '../../util/programs/guest-program.ts';
 
 /** Volume label of the image's file system (16 bytes at most), by which a box finds its root on any controller. */
 export const rootLabel = 'lab-root';

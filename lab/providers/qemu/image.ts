@@ -6,18 +6,18 @@ import { z } from 'zod';
 import { generateKeyPair } from '../../machines/ssh.ts';
 import type { PackageSource } from '../../machines/platforms/package-source.ts';
 import type { Platform } from '../../machines/platforms/platform.ts';
-import { cachedBuild } from '../../util/cached-build.ts';
+import { cachedBuild } from '../../util/files/cached-build.ts';
 import { HostError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
-import { shellQuote as q } from '../../util/shell-quote.ts';
+import { shellQuote as q } from '../../util/programs/shell-quote.ts';
 import { bootFiles, guestFiles, guestSetup, leftOut, rootLabel } from './image-content.ts';
 import { hostAptFiles, mmdebstrap } from './mmdebstrap.ts';
 import { publicSources } from './package-archive.ts';
 import { cacheDirectory, makePrivateFolder } from './paths.ts';
 import { writeOverlay } from './overlay.ts';
 import { ownPackageHooks } from './own-packages.ts';
-import { shortHash } from '../../util/short-hash.ts';
-import { readJson } from '../../util/strict-schema.ts';
+import { shortHash } from '../../util/ids/short-hash.ts';
+import { readJson } from '../../util/input/strict-schema.ts';
 
 /** Increase this to force a rebuild after a change that the hash in `imageId` does not cover. */
 const builderVersion = 3;

@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { processorId } from '../../machines/host/processor.ts';
 import type { LabRequest, LabTime } from '../../provider.ts';
-import { replaceFile } from '../../util/files.ts';
+import { replaceFile } from '../../util/files/files.ts';
 import { kvmChoice } from '../../machines/host/kvm.ts';
 import { timeKindOf, type Accelerator } from './arguments.ts';
 import { Machines } from './place.ts';
 import { qemuVersion, savedStateVersion } from '../../machines/host/qemu-versions.ts';
 import { storedHardware, type VirtualHardware } from './virtual-time/hardware.ts';
-import { readJson } from '../../util/strict-schema.ts';
+import { readJson } from '../../util/input/strict-schema.ts';
 
 /** Where the machines of labs are kept, and the settings that they must have. An undefined setting accepts any value. */
 export interface WantedMachines {

@@ -11,7 +11,7 @@ import { SshMachine } from '../../machines/ssh.ts';
 import { seedCommand, wake } from '../../machines/wake.ts';
 import type { Lab, ShellAccess } from '../../provider.ts';
 import { together, withResolvers } from '../../util/concurrent.ts';
-import { hasVirtualTime } from '../../util/lab-clock.ts';
+import { hasVirtualTime } from '../../util/time/lab-clock.ts';
 import { acceleratorName } from './arguments.ts';
 import { withLastErrors } from './error-log.ts';
 import { continueLoaded, createOverlay, quitMachine, saveState, sshPort, startMachine } from './machine.ts';
@@ -19,7 +19,7 @@ import { fabricSockets, machineSockets, nodeFiles } from './paths.ts';
 import { machineSpec, type LabPlace } from './place.ts';
 import { endMachine, killNow, processesIn, runningMachinePid } from './process.ts';
 import { connectQmp, runState, type Qmp } from '../../machines/qmp.ts';
-import { makeFolder } from '../../util/make-folder.ts';
+import { makeFolder } from '../../util/files/make-folder.ts';
 import { nodeNamed } from '../../machines/topology.ts';
 
 const bootTimeoutMs = 300_000;

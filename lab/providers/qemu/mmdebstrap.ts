@@ -4,8 +4,8 @@ import { thisHost } from '../../machines/host/programs.ts';
 import type { PackageSource } from '../../machines/platforms/package-source.ts';
 import { HostError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
-import { runProgram, lastLines } from '../../util/run-program.ts';
-import { shellQuote as q } from '../../util/shell-quote.ts';
+import { runProgram, lastLines } from '../../util/programs/run-program.ts';
+import { shellQuote as q } from '../../util/programs/shell-quote.ts';
 import { namespaceRefusal, unsharePrefix } from './namespaces.ts';
 import { packageArchive, withoutSecrets } from './package-archive.ts';
 

@@ -3,8 +3,8 @@ import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import type { HostKind } from '../../machines/host/programs.ts';
 import { messageOf, unlessThrows } from '../../util/errors.ts';
-import { lastLines, runProgram } from '../../util/run-program.ts';
-import { readOrEmpty } from '../../util/files.ts';
+import { lastLines, runProgram } from '../../util/programs/run-program.ts';
+import { readOrEmpty } from '../../util/files/files.ts';
 
 /** Why this user cannot create namespaces, and what to do. */
 export interface NamespaceRefusal {

@@ -1,7 +1,7 @@
 import { copyFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { OwnPackages } from '../../machines/platforms/platform.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 
 /** The folder in the guest that holds a user's packages during their installation. */
 export const ownPackagesFolder = '/own-packages';

@@ -2,8 +2,8 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { HostKind } from '../../machines/host/programs.ts';
 import type { PackageSource } from '../../machines/platforms/package-source.ts';
-import { readOrEmpty } from '../../util/files.ts';
-import { runProgram } from '../../util/run-program.ts';
+import { readOrEmpty } from '../../util/files/files.ts';
+import { runProgram } from '../../util/programs/run-program.ts';
 
 /** What mmdebstrap needs to reach an archive of Debian packages. */
 export interface PackageArchive {

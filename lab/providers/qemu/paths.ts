@@ -3,9 +3,9 @@ import { chmod } from 'node:fs/promises';
 import { tmpdir, userInfo } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { HostError } from '../../util/errors.ts';
-import { makeFolder } from '../../util/make-folder.ts';
+import { makeFolder } from '../../util/files/make-folder.ts';
 import { cacheFolder } from '../../machines/host/folders.ts';
-import { shortHash } from '../../util/short-hash.ts';
+import { shortHash } from '../../util/ids/short-hash.ts';
 
 export function cacheDirectory(): string {
   return cacheFolder(process.env);

@@ -1,9 +1,9 @@
 import { readFile, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { InfrastructureError } from '../../util/errors.ts';
-import { lastLines, runProgram } from '../../util/run-program.ts';
-import { hostClock } from '../../util/lab-clock.ts';
-import { waitFor } from '../../util/wait.ts';
+import { lastLines, runProgram } from '../../util/programs/run-program.ts';
+import { hostClock } from '../../util/time/lab-clock.ts';
+import { waitFor } from '../../util/time/wait.ts';
 import { qemuProgram } from '../../machines/host/qemu-versions.ts';
 import { runningFabric } from '../../machines/fabric/identity.ts';
 import { machineSockets, runtimeDirectory, type MachineSockets } from './paths.ts';

@@ -2,9 +2,9 @@ import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { stateFolder } from '../../machines/host/folders.ts';
-import { makeFolder } from '../../util/make-folder.ts';
-import { readJson } from '../../util/strict-schema.ts';
-import { shortHash } from '../../util/short-hash.ts';
+import { makeFolder } from '../../util/files/make-folder.ts';
+import { readJson } from '../../util/input/strict-schema.ts';
+import { shortHash } from '../../util/ids/short-hash.ts';
 
 /** Returns the folder that lists all of this user's Vagrant labs. Like their machines, it must survive a reboot of the host. */
 function indexDirectory(): string {

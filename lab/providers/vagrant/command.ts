@@ -1,6 +1,6 @@
 import { HostError, InfrastructureError } from '../../util/errors.ts';
 import type { Progress } from '../../util/progress.ts';
-import { runProgram } from '../../util/run-program.ts';
+import { runProgram } from '../../util/programs/run-program.ts';
 import { kvmHint, moduleHint } from '../../machines/host/candidates.ts';
 
 /** One line of `vagrant --machine-readable`: the machine that it concerns, its type and its fields. */

@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import type { Candidate, Warning } from '../../machines/host/candidates.ts';
 import { findProgram, isAtLeast } from '../../machines/host/programs.ts';
-import { runProgram } from '../../util/run-program.ts';
+import { runProgram } from '../../util/programs/run-program.ts';
 
 /** Whether labs can run through Vagrant here. */
 export type VagrantDiagnosis = Pick<Candidate, 'usable' | 'found' | 'why' | 'hint' | 'further'>;

@@ -1,5 +1,5 @@
-import { guestProgram } from '../../util/guest-program.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import { guestProgram } from '../../util/programs/guest-program.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 
 /** Returns the command that lets root log in with the key of the lab. It runs as Vagrant's login user, before anything is provisioned. */
 export function guestSetupCommand(publicKey: string, { emulated }: { emulated: boolean }): string {

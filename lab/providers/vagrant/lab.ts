@@ -5,7 +5,7 @@ import { SshMachine, type SshEndpoint } from '../../machines/ssh.ts';
 import { wake } from '../../machines/wake.ts';
 import type { Lab, LabRequest, ShellAccess } from '../../provider.ts';
 import { serversOf, nodeNamed } from '../../machines/topology.ts';
-import { writeFiles } from '../../util/files.ts';
+import { writeFiles } from '../../util/files/files.ts';
 import { isFencedOff, hasFenceServerIfNeeded, startFencing, untilFencingWorks } from './fencing/client.ts';
 import { fencingFiles, type FenceConfig } from './fencing/files.ts';
 import { guestNetwork } from './guest-network.ts';

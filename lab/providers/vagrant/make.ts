@@ -14,8 +14,8 @@ import type { Hypervisor } from './hypervisor.ts';
 import { nativePath, parseSshConfig, type VagrantAccess } from './ssh-config.ts';
 import { writeState, type VagrantState } from './state.ts';
 import { destroyMachines, existingMachines } from './unmake.ts';
-import { replaceFile } from '../../util/files.ts';
-import { makeFolder } from '../../util/make-folder.ts';
+import { replaceFile } from '../../util/files/files.ts';
+import { makeFolder } from '../../util/files/make-folder.ts';
 
 const upTimeoutMs = 60 * 60_000;
 const bootTimeoutSeconds = 900;

@@ -7,11 +7,11 @@ import type { Box } from '../../machines/platforms/box.ts';
 import { sourceVariables, type PackageSource } from '../../machines/platforms/package-source.ts';
 import type { Platform } from '../../machines/platforms/platform.ts';
 import { HostError } from '../../util/errors.ts';
-import { holdLock } from '../../util/file-lock.ts';
-import { makeFolder } from '../../util/make-folder.ts';
+import { holdLock } from '../../util/files/file-lock.ts';
+import { makeFolder } from '../../util/files/make-folder.ts';
 import type { Progress } from '../../util/progress.ts';
-import { guestProgram } from '../../util/guest-program.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import { guestProgram } from '../../util/programs/guest-program.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 import { kernelArguments } from '../qemu/arguments.ts';
 import { daemonSettings, quietSystem } from '../qemu/image-content.ts';
 import { copyOwnPackages, installOwnPackages, ownPackagesFolder } from '../qemu/own-packages.ts';
@@ -20,7 +20,7 @@ import type { BoxProvider } from './box/formats.ts';
 import { hasBox, vagrant } from './command.ts';
 import { withScratchMachine } from './scratch-machine.ts';
 import { removeProject } from './unmake.ts';
-import { shortHash } from '../../util/short-hash.ts';
+import { shortHash } from '../../util/ids/short-hash.ts';
 
 export interface Preparation {
   platform: Platform;

@@ -2,9 +2,9 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Topology } from '../../machines/topology.ts';
-import { replaceFile } from '../../util/files.ts';
-import { makeFolder } from '../../util/make-folder.ts';
-import { readJson } from '../../util/strict-schema.ts';
+import { replaceFile } from '../../util/files/files.ts';
+import { makeFolder } from '../../util/files/make-folder.ts';
+import { readJson } from '../../util/input/strict-schema.ts';
 
 /** `.lab/<name>/vagrant.json`, which later commands read to reach the machines. It has mode 0600, as it holds an SSH key. */
 const VagrantState = z.strictObject({

@@ -25,7 +25,7 @@ import { scriptsOf } from './standalone/scripts.ts';
 import { stagesOf, type Stage } from './standalone/stages.ts';
 import { variablesOf, withPlaceholders, type Variable } from './standalone/variables.ts';
 import { UsageError } from '../../util/errors.ts';
-import { shortHash } from '../../util/short-hash.ts';
+import { shortHash } from '../../util/ids/short-hash.ts';
 
 export interface StandaloneCluster {
   plan: (secrets: Secrets) => Plan;

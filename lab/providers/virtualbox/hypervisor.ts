@@ -1,5 +1,5 @@
 import { InfrastructureError, UsageError } from '../../util/errors.ts';
-import { didYouMean } from '../../util/did-you-mean.ts';
+import { didYouMean } from '../../util/input/did-you-mean.ts';
 import { hasPower, type Hypervisor, type MachineId } from '../vagrant/hypervisor.ts';
 import { requireInfo, pause, powerOff, powerOn, resume, stateOf, retryWhileRefused } from './machines.ts';
 import { commonSnapshots, restoreSnapshot, takeSnapshot } from './snapshots.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LabError, InfrastructureError, messageOf } from '../../util/errors.ts';
-import { waitFor } from '../../util/wait.ts';
+import { waitFor } from '../../util/time/wait.ts';
 import { parseMachineInfo, settledState, type MachineInfo, type SettledState } from './machine-info.ts';
 import { VBoxManageRefusal } from './refusal.ts';
 import type { VirtualBoxTools } from './tools.ts';

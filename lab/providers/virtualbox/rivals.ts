@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import { release } from 'node:os';
 import type { Warning } from '../../machines/host/candidates.ts';
-import { readIfExists } from '../../util/files.ts';
-import { runProgram } from '../../util/run-program.ts';
+import { readIfExists } from '../../util/files/files.ts';
+import { runProgram } from '../../util/programs/run-program.ts';
 
 /** Other hypervisors that keep VirtualBox from working, although it is installed correctly. */
 export interface Rivals {

@@ -4,7 +4,7 @@ import { existsSync, realpathSync } from 'node:fs';
 import { dirname, extname, join, posix, win32 } from 'node:path';
 import { isExecutable } from '../../machines/host/programs.ts';
 import { HostError, InfrastructureError } from '../../util/errors.ts';
-import { runProgram } from '../../util/run-program.ts';
+import { runProgram } from '../../util/programs/run-program.ts';
 import { reconnecting, refusalOf } from './refusal.ts';
 
 /** The programs of VirtualBox that lab uses. */

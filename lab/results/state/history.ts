@@ -1,5 +1,5 @@
 import type { RunRecord } from '../record.ts';
-import type { TimelineEvent } from '../timeline.ts';
+import type { TimelineEvent } from '../events/timeline.ts';
 import { initialState, isBehind, runningServers, type ClusterState } from './cluster-state.ts';
 import { nextState } from './next-state.ts';
 

@@ -1,6 +1,6 @@
-import { finalRepairMs } from '../final-repair.ts';
+import { finalRepairMs } from '../clients/final-repair.ts';
 import type { RunRecord } from '../record.ts';
-import type { Period } from '../timeline.ts';
+import type { Period } from '../events/timeline.ts';
 import { hasEnded, isLabAction, loopIn } from './loops.ts';
 
 /**

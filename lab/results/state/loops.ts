@@ -1,8 +1,8 @@
 import { groupBy } from '../../util/group-by.ts';
-import type { EventKind } from '../event-kinds.ts';
+import type { EventKind } from '../events/event-kinds.ts';
 import { inSeconds } from '../figures.ts';
-import { reasonsIn, withoutNumbers, type Quote } from '../log-lines.ts';
-import type { TimelineEvent } from '../timeline.ts';
+import { reasonsIn, withoutNumbers, type Quote } from '../events/log-lines.ts';
+import type { TimelineEvent } from '../events/timeline.ts';
 
 /** An action that the cluster repeats, while nothing new happens. */
 export interface Loop {

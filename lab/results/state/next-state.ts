@@ -1,4 +1,4 @@
-import type { TimelineEvent } from '../timeline.ts';
+import type { TimelineEvent } from '../events/timeline.ts';
 import {
   afterPowerLoss,
   hasFault,

@@ -1,4 +1,4 @@
-import type { Stall } from '../stall.ts';
+import type { Stall } from '../clients/stall.ts';
 import { couldServe, isBehind, runningServers, type ClusterState } from './cluster-state.ts';
 import { blindPeriods, periodsOf, type Period, type StateChange } from './history.ts';
 

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { Baseline } from '../baseline.ts';
+import { Baseline } from '../nights/baseline.ts';
 import { HostError, hostFailure } from '../../util/errors.ts';
-import { reasonOf } from '../../util/strict-schema.ts';
+import { reasonOf } from '../../util/input/strict-schema.ts';
 import { withIndexLock } from './open-store.ts';
-import { readIfExists, replaceFile } from '../../util/files.ts';
-import { makeFolder } from '../../util/make-folder.ts';
+import { readIfExists, replaceFile } from '../../util/files/files.ts';
+import { makeFolder } from '../../util/files/make-folder.ts';
 
 const baselineFile = 'baseline.json';
 

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdir, open, readFile, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { UsageError, hostFailure } from '../../util/errors.ts';
-import { renameWhenFree, ifExists } from '../../util/files.ts';
+import { renameWhenFree, ifExists } from '../../util/files/files.ts';
 import { recordFile, samplesFile } from './record-files.ts';
 import { savingPrefix, summaryFile } from './run-folder.ts';
 

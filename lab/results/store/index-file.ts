@@ -4,8 +4,8 @@ import { setImmediate } from 'node:timers/promises';
 import { z } from 'zod';
 import { hostFailure } from '../../util/errors.ts';
 import { RunSummary } from '../run-summary.ts';
-import { readIfExists, replaceFile } from '../../util/files.ts';
-import { validJson } from '../../util/strict-schema.ts';
+import { readIfExists, replaceFile } from '../../util/files/files.ts';
+import { validJson } from '../../util/input/strict-schema.ts';
 
 export const indexFile = 'index.jsonl';
 /** Yield to the event loop after this many lines, because a measurement may be running in this process. */

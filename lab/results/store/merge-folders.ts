@@ -1,8 +1,8 @@
 import { realpath, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { UsageError } from '../../util/errors.ts';
-import type { Night } from '../night.ts';
-import { joinShards, nightsOfShards } from '../night-shards.ts';
+import type { Night } from '../nights/night.ts';
+import { joinShards, nightsOfShards } from '../nights/night-shards.ts';
 import type { RunSummary } from '../run-summary.ts';
 import type { UnreadableRun, Store } from '../store.ts';
 import { copyRun, filesOfRun, sameRun, type RunFiles } from './copy-run.ts';

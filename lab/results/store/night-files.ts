@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { didYouMean } from '../../util/did-you-mean.ts';
+import { didYouMean } from '../../util/input/did-you-mean.ts';
 import { UsageError, inQuotes, hostFailure } from '../../util/errors.ts';
-import { Night } from '../night.ts';
-import { reasonOf } from '../../util/strict-schema.ts';
-import { replaceFile, foldersIn } from '../../util/files.ts';
-import { makeFolder } from '../../util/make-folder.ts';
+import { Night } from '../nights/night.ts';
+import { reasonOf } from '../../util/input/strict-schema.ts';
+import { replaceFile, foldersIn } from '../../util/files/files.ts';
+import { makeFolder } from '../../util/files/make-folder.ts';
 
 const nightFile = 'night.json';
 

@@ -3,7 +3,7 @@ import { access, constants, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { HostError, messageOf, explainSystemError, hostFailure } from '../../util/errors.ts';
-import { holdLock } from '../../util/file-lock.ts';
+import { holdLock } from '../../util/files/file-lock.ts';
 import type { RunRecord } from '../record.ts';
 import type { Store, StoreContents } from '../store.ts';
 import { summaryOf } from '../summarise.ts';
@@ -13,7 +13,7 @@ import { pruneRuns } from './prune.ts';
 import { readRecordFile, recordFile, replaceRecordJson } from './record-files.ts';
 import { reconcile, type ReconcileOptions, type Reconciled } from './reconcile.ts';
 import { writeSummaryFile, writeRun } from './run-folder.ts';
-import { makeFolder } from '../../util/make-folder.ts';
+import { makeFolder } from '../../util/files/make-folder.ts';
 
 const lockFile = 'index.lock';
 /** Longer than it takes to restore a large index. */

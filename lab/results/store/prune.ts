@@ -7,8 +7,8 @@ import { linkLatest } from './latest-link.ts';
 import { nightsOfRuns, reconcile } from './reconcile.ts';
 import { chooseRuns } from './retention.ts';
 import { savingPrefix } from './run-folder.ts';
-import { readIfExists, ifExists } from '../../util/files.ts';
-import { fileStatsIn } from '../../util/disk-usage.ts';
+import { readIfExists, ifExists } from '../../util/files/files.ts';
+import { fileStatsIn } from '../../util/files/disk-usage.ts';
 
 const removingPrefix = '.removing-';
 const capturingPrefix = '.capturing-';

@@ -9,7 +9,7 @@ import { summaryOf } from '../summarise.ts';
 import { readIndex, type IndexEntry } from './index-file.ts';
 import { readRecordFile, recordFile } from './record-files.ts';
 import { readSummaryFile, recordBytes, runFolders } from './run-folder.ts';
-import { readJson } from '../../util/strict-schema.ts';
+import { readJson } from '../../util/input/strict-schema.ts';
 
 /** Yield to the event loop after this many folders, because a measurement may be running in this process. */
 const foldersPerTurn = 100;

@@ -4,10 +4,10 @@ import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import { z } from 'zod';
 import { InfrastructureError, messageOf } from '../../util/errors.ts';
-import { reasonOf } from '../../util/strict-schema.ts';
+import { reasonOf } from '../../util/input/strict-schema.ts';
 import { recordOf } from '../read-record.ts';
 import type { RunRecord } from '../record.ts';
-import { replaceFile } from '../../util/files.ts';
+import { replaceFile } from '../../util/files/files.ts';
 
 export const recordFile = 'record.json';
 /** Samples are stored in a separate, compressed file, because they make up most of a record. */

@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { hostFailure } from '../../util/errors.ts';
 import { worstOf, type RunRecord } from '../record.ts';
-import { windowsOfAllServices } from '../service-windows.ts';
+import { windowsOfAllServices } from '../clients/service-windows.ts';
 import { RunSummary } from '../run-summary.ts';
 import type { IndexEntry } from './index-file.ts';
 import { recordFile, writeRecord } from './record-files.ts';
-import { foldersIn, readOrEmpty, renameWhenFree, replaceFile, writeFiles } from '../../util/files.ts';
-import { makeFolder } from '../../util/make-folder.ts';
-import { validJson } from '../../util/strict-schema.ts';
-import { idTime } from '../../util/id-time.ts';
+import { foldersIn, readOrEmpty, renameWhenFree, replaceFile, writeFiles } from '../../util/files/files.ts';
+import { makeFolder } from '../../util/files/make-folder.ts';
+import { validJson } from '../../util/input/strict-schema.ts';
+import { idTime } from '../../util/ids/id-time.ts';
 
 export const summaryFile = 'summary.json';
 /** Prefix of the folder while a run is being written. */

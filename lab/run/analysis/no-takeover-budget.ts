@@ -1,6 +1,6 @@
 import { sum } from '../../results/figures.ts';
 import type { Window } from '../../results/record.ts';
-import { toleratedSeconds } from '../../results/stalls-outside-windows.ts';
+import { toleratedSeconds } from '../../results/clients/stalls-outside-windows.ts';
 import type { ServiceStays } from '../../scenario.ts';
 
 type Outage = Pick<ServiceStays, 'outageMs' | 'outageEnds'>;

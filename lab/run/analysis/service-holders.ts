@@ -1,5 +1,5 @@
 import { holderOf, type HoldingPeriod } from '../../results/record.ts';
-import type { TimelineEvent } from '../../results/timeline.ts';
+import type { TimelineEvent } from '../../results/events/timeline.ts';
 
 /** Gaps in the frames of a holder that are shorter than this do not end its holding period. */
 const mergeMs = 5000;

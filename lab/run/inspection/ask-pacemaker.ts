@@ -1,5 +1,5 @@
 import { attribute, childrenOf, descendantsOf, type Element } from '../../own-cluster/tools/element.ts';
-import type { Answers, Proof } from '../../results/inspection.ts';
+import type { Answers, Proof } from '../../results/cluster/inspection.ts';
 import { LabError, ignoring } from '../../util/errors.ts';
 import { configurationLines, failureLine, failuresIn } from './cib-lines.ts';
 import { keptAnswers, type InspectedMachine } from './inspect-machines.ts';

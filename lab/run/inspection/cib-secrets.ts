@@ -1,5 +1,5 @@
 import { attribute, descendantsOf, type Element } from '../../own-cluster/tools/element.ts';
-import { secretStandIn, withoutSecrets } from '../../util/secrets.ts';
+import { secretStandIn, withoutSecrets } from '../../util/text/secrets.ts';
 
 export const isFenceDevice = (resource: Element): boolean => attribute(resource, 'class') === 'stonith';
 

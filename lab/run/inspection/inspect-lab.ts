@@ -2,11 +2,11 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Lab } from '../../provider.ts';
-import { Inspection, type OutageInspection } from '../../results/inspection.ts';
+import { Inspection, type OutageInspection } from '../../results/cluster/inspection.ts';
 import { LabError, ignoring } from '../../util/errors.ts';
-import { readOrEmpty, replaceFile } from '../../util/files.ts';
-import { hostWork } from '../../util/lab-clock.ts';
-import { validJson } from '../../util/strict-schema.ts';
+import { readOrEmpty, replaceFile } from '../../util/files/files.ts';
+import { hostWork } from '../../util/time/lab-clock.ts';
+import { validJson } from '../../util/input/strict-schema.ts';
 import { askPacemaker } from './ask-pacemaker.ts';
 import { inspectMachines } from './inspect-machines.ts';
 

@@ -1,8 +1,8 @@
 import type { Machine } from '../../machines/machine.ts';
-import { Topic, type Answers } from '../../results/inspection.ts';
+import { Topic, type Answers } from '../../results/cluster/inspection.ts';
 import { LabError, ignoring } from '../../util/errors.ts';
-import { guestProgram, perlCommand } from '../../util/guest-program.ts';
-import { withoutSecrets } from '../../util/secrets.ts';
+import { guestProgram, perlCommand } from '../../util/programs/guest-program.ts';
+import { withoutSecrets } from '../../util/text/secrets.ts';
 import { machineQuestions, serverQuestions, type Questions } from './questions.ts';
 
 /** An inspection only runs commands, and none of them changes anything. */

@@ -5,7 +5,7 @@ import {
   xmlOf,
   type Element,
 } from '../../own-cluster/tools/element.ts';
-import type { Proof } from '../../results/inspection.ts';
+import type { Proof } from '../../results/cluster/inspection.ts';
 import { parseXml } from './parse-xml.ts';
 import { suspectsIn, type Removable } from './suspects.ts';
 

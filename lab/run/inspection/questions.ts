@@ -1,5 +1,5 @@
-import type { Topic } from '../../results/inspection.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import type { Topic } from '../../results/cluster/inspection.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 
 /** A command that only reads and exits with 0, and a function that reduces its output to what stays the same on a healthy machine. */
 export interface Question {

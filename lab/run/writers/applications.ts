@@ -1,12 +1,12 @@
 import { clientsOf } from '../../machines/topology.ts';
 import type { RunningWriter } from '../../probe.ts';
 import type { Lab } from '../../provider.ts';
-import { callInWords, type Application } from '../../results/applications.ts';
+import { callInWords, type Application } from '../../results/clients/applications.ts';
 import type { Settings, Stack } from '../../stack.ts';
 import { applicationDefaults, writesToMount } from '../../stack/application-settings.ts';
 import { InfrastructureError, TimeoutError, ignoring } from '../../util/errors.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
-import { pause, waitFor, type PollResult } from '../../util/wait.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
+import { pause, waitFor, type PollResult } from '../../util/time/wait.ts';
 import { clientFolder, startCaller, type Caller, type RepeatedCommand } from './caller.ts';
 import { readClientFiles } from './client-files.ts';
 

@@ -1,7 +1,7 @@
 import type { Lab } from '../../provider.ts';
-import type { Application, FailedCall } from '../../results/applications.ts';
-import { labClock } from '../../util/lab-clock.ts';
-import { printableLines } from '../../util/printable.ts';
+import type { Application, FailedCall } from '../../results/clients/applications.ts';
+import { labClock } from '../../util/time/lab-clock.ts';
+import { printableLines } from '../../util/text/printable.ts';
 import { clientProgram } from './client-program.ts';
 import { parseSample, startWriterProgram } from './writer.ts';
 

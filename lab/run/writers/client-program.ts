@@ -1,4 +1,4 @@
-import { guestProgram } from '../../util/guest-program.ts';
+import { guestProgram } from '../../util/programs/guest-program.ts';
 
 /** The programs that run on clients, each with the Perl files that are concatenated to build it. */
 export const clientPrograms = {

@@ -1,7 +1,7 @@
 import type { Machine, RunningCommand } from '../../machines/machine.ts';
-import { perlCommand } from '../../util/guest-program.ts';
-import { labClock } from '../../util/lab-clock.ts';
-import { waitFor, type PollResult } from '../../util/wait.ts';
+import { perlCommand } from '../../util/programs/guest-program.ts';
+import { labClock } from '../../util/time/lab-clock.ts';
+import { waitFor, type PollResult } from '../../util/time/wait.ts';
 import { clientProgram } from './client-program.ts';
 import type { LockTry } from './nfs-lock.ts';
 

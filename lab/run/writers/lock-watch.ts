@@ -1,4 +1,4 @@
-import { hexToken } from '../../util/lab-token.ts';
+import { hexToken } from '../../util/ids/lab-token.ts';
 import { TimeoutError, ignoring } from '../../util/errors.ts';
 import { judgeLock, noNfsLock, type LockFacts, type LockTry } from './nfs-lock.ts';
 import type { NfsLock } from '../../results/record.ts';

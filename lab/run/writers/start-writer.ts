@@ -1,4 +1,4 @@
-import { hexToken } from '../../util/lab-token.ts';
+import { hexToken } from '../../util/ids/lab-token.ts';
 import { clientsOf } from '../../machines/topology.ts';
 import type { StartWriter } from '../../probe.ts';
 import type { Lab } from '../../provider.ts';

@@ -1,12 +1,12 @@
 import { InfrastructureError } from '../../util/errors.ts';
 import type { ClockTrack } from '../../machines/clock.ts';
-import { labClock } from '../../util/lab-clock.ts';
+import { labClock } from '../../util/time/lab-clock.ts';
 import { crcOf, payloadOf } from './written-records.ts';
 import type { RunningCommand } from '../../machines/machine.ts';
 import type { LedgerEntry, RunningWriter, WriterData } from '../../probe.ts';
 import type { Lab } from '../../provider.ts';
-import { perlCommand } from '../../util/guest-program.ts';
-import type { Sample } from '../../results/stall.ts';
+import { perlCommand } from '../../util/programs/guest-program.ts';
+import type { Sample } from '../../results/clients/stall.ts';
 
 /** A sample whose times are on the client's monotonic clock. */
 type GuestSample = Sample & { sequence: number };

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import type { WriterData } from '../../probe.ts';
-import { rangesOf } from '../../results/missing-writes.ts';
+import { rangesOf } from '../../results/clients/missing-writes.ts';
 import type { ClientResult, ReadBack } from '../../results/record.ts';
 
 /**

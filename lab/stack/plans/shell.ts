@@ -1,7 +1,7 @@
 import { UsageError, inQuotes } from '../../util/errors.ts';
-import { didYouMean } from '../../util/did-you-mean.ts';
+import { didYouMean } from '../../util/input/did-you-mean.ts';
 import type { FileStep, Plan, PlanSection, PlanStep } from './plan.ts';
-import { shellQuote } from '../../util/shell-quote.ts';
+import { shellQuote } from '../../util/programs/shell-quote.ts';
 
 /**
  * Renders the steps of one node as a POSIX shell script. Before a step that may depend on other nodes, the script pauses and shows what

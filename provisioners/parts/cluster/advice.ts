@@ -1,5 +1,5 @@
 import type { Advice } from '../../../lab/results/record.ts';
-import { noFailback, shorterDetections, type Tuning } from '../../../lab/results/tuning.ts';
+import { noFailback, shorterDetections, type Tuning } from '../../../lab/results/advice/tuning.ts';
 import type { Settings } from '../../../lab/stack.ts';
 
 /** Returns advice on detecting a failure sooner, unless the detection time is already short. */

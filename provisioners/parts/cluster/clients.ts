@@ -1,6 +1,6 @@
 import { clientsOf } from '../../../lab/machines/topology.ts';
 import type { Health, Monitor } from '../../../lab/stack.ts';
-import { hexToken } from '../../../lab/util/lab-token.ts';
+import { hexToken } from '../../../lab/util/ids/lab-token.ts';
 import type { Reachable } from '../../model/cluster-model.ts';
 import { parseEncoded, printEncoded } from '../../model/replicas.ts';
 import { checkThat } from '../guest/conditions.ts';

@@ -1,6 +1,6 @@
 import type { Monitor, MonitorEvent } from '../../../lab/stack.ts';
-import { stampOf } from '../../../lab/results/log-lines.ts';
-import type { EventKind } from '../../../lab/results/event-kinds.ts';
+import { stampOf } from '../../../lab/results/events/log-lines.ts';
+import type { EventKind } from '../../../lab/results/events/event-kinds.ts';
 
 /**
  * Monitors the state changes of DRBD on a node, with the node's own timestamps. The command first waits for the DRBD module, which a node

@@ -1,4 +1,4 @@
-import type { EventKind } from '../../../lab/results/event-kinds.ts';
+import type { EventKind } from '../../../lab/results/events/event-kinds.ts';
 import type { Monitor, MonitorEvent } from '../../../lab/stack.ts';
 
 /** Follows log files until `lab` closes the command's stdin. */

@@ -1,5 +1,5 @@
-import type { EventKind } from '../../../lab/results/event-kinds.ts';
-import { syslogLine } from '../../../lab/results/log-lines.ts';
+import type { EventKind } from '../../../lab/results/events/event-kinds.ts';
+import { syslogLine } from '../../../lab/results/events/log-lines.ts';
 import type { MonitorEvent } from '../../../lab/stack.ts';
 import { eventIn, type Meanings } from '../guest/logging.ts';
 

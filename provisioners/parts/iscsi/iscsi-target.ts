@@ -1,4 +1,4 @@
-import { guestProgram } from '../../../lab/util/guest-program.ts';
+import { guestProgram } from '../../../lab/util/programs/guest-program.ts';
 
 /** A target of tgt whose LUNs are files. tgt keeps LUN 0 for itself, so the first file is LUN 1. */
 export interface FileTarget {

@@ -1,8 +1,8 @@
 import type { Monitor, MonitorEvent, PhaseMarker } from '../../../lab/stack.ts';
-import { guestProgram, perlCommand } from '../../../lab/util/guest-program.ts';
-import { stampOf } from '../../../lab/results/log-lines.ts';
+import { guestProgram, perlCommand } from '../../../lab/util/programs/guest-program.ts';
+import { stampOf } from '../../../lab/results/events/log-lines.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
-import type { EventKind } from '../../../lab/results/event-kinds.ts';
+import type { EventKind } from '../../../lab/results/events/event-kinds.ts';
 import { graceRetrySeconds, type NfsTimes } from './nfs-client.ts';
 
 const everySeconds = 0.1;

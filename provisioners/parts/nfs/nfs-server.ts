@@ -1,6 +1,6 @@
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
-import { guestProgram } from '../../../lab/util/guest-program.ts';
+import { guestProgram } from '../../../lab/util/programs/guest-program.ts';
 import { common, servers } from '../cluster/machines.ts';
 import { file, run } from '../guest/steps.ts';
 import { systemOf } from '../guest/system.ts';

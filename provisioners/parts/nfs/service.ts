@@ -1,4 +1,4 @@
-import { resetByServer } from '../../../lab/results/client-timers.ts';
+import { resetByServer } from '../../../lab/results/clients/client-timers.ts';
 import type { Health } from '../../../lab/stack.ts';
 import type { Daemon } from '../../../lab/stack/fault-targets.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';

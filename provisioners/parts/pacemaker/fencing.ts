@@ -2,7 +2,7 @@ import { fenceAgentPath, fenceDevice } from '../../../lab/machines/fabric/fencin
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { textSetting } from '../../../lab/stack/settings.ts';
-import { guestProgram } from '../../../lab/util/guest-program.ts';
+import { guestProgram } from '../../../lab/util/programs/guest-program.ts';
 import { element, type Element } from '../../../lab/own-cluster/tools/element.ts';
 import { fencingPolicies, type DrbdFencing } from '../cluster/drbd.ts';
 import { allEditions, wholeSeconds } from '../guest/setting-values.ts';

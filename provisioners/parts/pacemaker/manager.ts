@@ -1,5 +1,5 @@
 import { secondsOf } from '../../../lab/own-cluster/source.ts';
-import { tokenRetransmitMs } from '../../../lab/results/tuning.ts';
+import { tokenRetransmitMs } from '../../../lab/results/advice/tuning.ts';
 import type { Health, Settings, Waits } from '../../../lab/stack.ts';
 import type { FaultTargets, OperatorCommand } from '../../../lab/stack/fault-targets.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';

@@ -1,5 +1,5 @@
 import type { Advice } from '../../../lab/results/record.ts';
-import { consensusMs, tokenRetransmitMs } from '../../../lab/results/tuning.ts';
+import { consensusMs, tokenRetransmitMs } from '../../../lab/results/advice/tuning.ts';
 import type { PhaseMarker, Settings, Takeover } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';

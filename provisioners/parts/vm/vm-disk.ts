@@ -1,4 +1,4 @@
-import { shellQuote } from '../../../lab/util/shell-quote.ts';
+import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
 
 /** Scripts that show what a virtual machine would find if it were booted from a disk image now. The image stays as it is. */
 

@@ -1,6 +1,6 @@
 /** A small virtual machine: Linux, busybox, e2fsck, and a web server in Perl. */
 
-import { guestCommands, guestProgram } from '../../../lab/util/guest-program.ts';
+import { guestCommands, guestProgram } from '../../../lab/util/programs/guest-program.ts';
 
 export interface Guest {
   /** Disk of the virtual machine, a file on the node. */

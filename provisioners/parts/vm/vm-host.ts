@@ -1,8 +1,8 @@
 /** User-Mode Linux as the hypervisor of a node: a unit that runs a virtual machine, and a heartbeat resource that controls the unit. */
 
-import { guestProgram } from '../../../lab/util/guest-program.ts';
-import type { EventKind } from '../../../lab/results/event-kinds.ts';
-import { syslogLine } from '../../../lab/results/log-lines.ts';
+import { guestProgram } from '../../../lab/util/programs/guest-program.ts';
+import type { EventKind } from '../../../lab/results/events/event-kinds.ts';
+import { syslogLine } from '../../../lab/results/events/log-lines.ts';
 import type { MonitorEvent } from '../../../lab/stack.ts';
 import { eventIn, type Meanings } from '../guest/logging.ts';
 

@@ -1,7 +1,7 @@
 import type { Setting, Settings } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
 import { numberSetting } from '../../../lab/stack/settings.ts';
-import { guestProgram, perlCommand } from '../../../lab/util/guest-program.ts';
+import { guestProgram, perlCommand } from '../../../lab/util/programs/guest-program.ts';
 import type { Clients } from '../../model/cluster-model.ts';
 import { clientsReadEachOther, type SharedFiles } from '../cluster/clients.ts';
 import { contradiction } from '../cluster/cluster-settings.ts';

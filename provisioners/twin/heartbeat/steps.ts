@@ -4,8 +4,8 @@ import { kindOf, resourcesOf } from '../../../lab/own-cluster/resources.ts';
 import { optionOf, sourcesOf } from '../../../lab/own-cluster/source.ts';
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Secrets, Settings } from '../../../lab/stack.ts';
-import { guestProgram } from '../../../lab/util/guest-program.ts';
-import { shellQuote } from '../../../lab/util/shell-quote.ts';
+import { guestProgram } from '../../../lab/util/programs/guest-program.ts';
+import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
 import { file, run } from '../../parts/guest/steps.ts';
 import {
   authKeysStep,

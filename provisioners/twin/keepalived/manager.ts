@@ -1,13 +1,13 @@
 import { kindOf, type ResourceKind } from '../../../lab/own-cluster/resources.ts';
 import { isOn, optionOf, valueOf } from '../../../lab/own-cluster/source.ts';
 import type { Hopeless } from '../../../lab/stack/plans/plan.ts';
-import type { EventKind } from '../../../lab/results/event-kinds.ts';
-import { syslogLine } from '../../../lab/results/log-lines.ts';
+import type { EventKind } from '../../../lab/results/events/event-kinds.ts';
+import { syslogLine } from '../../../lab/results/events/log-lines.ts';
 import type { Ending } from '../../../lab/results/phases.ts';
 import type { MonitorEvent, Settings } from '../../../lab/stack.ts';
 import type { OperatorCommand } from '../../../lab/stack/fault-targets.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
-import { shellQuote } from '../../../lab/util/shell-quote.ts';
+import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
 import { termsOf } from '../../model/budget.ts';
 import type { Manager, Timer } from '../../model/cluster-model.ts';
 import { commandOn } from '../../model/fault-targets.ts';

@@ -3,7 +3,7 @@ import { placeText, valueOf, type Source } from '../../../lab/own-cluster/source
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { weightedChecks, joinKeepalived } from '../../../lab/own-cluster/formats/keepalived.ts';
-import { shellQuote } from '../../../lab/util/shell-quote.ts';
+import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
 import { file, run } from '../../parts/guest/steps.ts';
 import { NoTwinError, plainWord } from '../input.ts';
 import { mountPointsOf, type Layout } from '../layout.ts';

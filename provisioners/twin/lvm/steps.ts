@@ -1,5 +1,5 @@
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
-import { listed } from '../../../lab/util/counted.ts';
+import { listed } from '../../../lab/util/text/counted.ts';
 import { groupBy } from '../../../lab/util/group-by.ts';
 import { file } from '../../parts/guest/steps.ts';
 import { NoTwinError } from '../input.ts';

@@ -6,7 +6,7 @@ import { exportsOf, isBelow, resourcesOf, writableExports } from '../../../lab/o
 import { isOn, valueOf, nameOf, optionOf, sourcesOf } from '../../../lab/own-cluster/source.ts';
 import type { Settings } from '../../../lab/stack.ts';
 import { numberSetting, textSetting } from '../../../lab/stack/settings.ts';
-import { shellQuote } from '../../../lab/util/shell-quote.ts';
+import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
 import { allEditions, oneOf } from '../../parts/guest/setting-values.ts';
 import { run, file } from '../../parts/guest/steps.ts';
 import { nfs4TimesOf, nfsMountOptions } from '../../parts/nfs/nfs-client.ts';

@@ -11,7 +11,7 @@ import { databasePort, dataFolderOf, postgresPrograms } from './database-servers
 import { clientsCanUse, printEach, recordsFolder, recordsIn, type ClientSetup } from './service.ts';
 import { posix } from 'node:path';
 import type { PlanStep } from '../../../lab/stack/plans/plan.ts';
-import { guestProgram } from '../../../lab/util/guest-program.ts';
+import { guestProgram } from '../../../lab/util/programs/guest-program.ts';
 import { testDaemonUnit } from '../own-scripts.ts';
 
 const timeout = 'client.timeout';

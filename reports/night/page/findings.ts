@@ -1,6 +1,6 @@
 import { sum } from '../../../lab/results/figures.ts';
 import { exactSeconds, shortSeconds, signedPercent, signedSeconds } from '../../shared/figures.ts';
-import { counted } from '../../../lab/util/counted.ts';
+import { counted } from '../../../lab/util/text/counted.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';
 import { verdictWords, findingWords, runName, type CellView, type NightView, type RunView } from '../view.ts';
 import { errorList } from '../../run/verdict.ts';

@@ -1,4 +1,4 @@
-import { counted } from '../../../lab/util/counted.ts';
+import { counted } from '../../../lab/util/text/counted.ts';
 import { h, type Html } from '../../shared/html.ts';
 import type { NightView } from '../view.ts';
 

@@ -1,7 +1,7 @@
 import type { RunRecord, Window, ClientResult } from '../../../lab/results/record.ts';
-import { eventsDuring, type TimelineEvent } from '../../../lab/results/timeline.ts';
+import { eventsDuring, type TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import { listed, moment, percent, shortSeconds, times } from '../../shared/figures.ts';
-import { counted } from '../../../lab/util/counted.ts';
+import { counted } from '../../../lab/util/text/counted.ts';
 import { groupBy } from '../../../lab/util/group-by.ts';
 
 /** What each client sent while it waited, and what its kernel logged. */

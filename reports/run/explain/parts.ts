@@ -1,10 +1,10 @@
 import { dividedStallOf } from '../../../lab/explain/phases.ts';
-import { isClientTimer } from '../../../lab/results/client-timers.ts';
+import { isClientTimer } from '../../../lab/results/clients/client-timers.ts';
 import { phaseFacts } from '../../../lab/results/phases.ts';
-import type { LockWait } from '../../../lab/results/lock-wait.ts';
+import type { LockWait } from '../../../lab/results/clients/lock-wait.ts';
 import type { RunRecord, Window } from '../../../lab/results/record.ts';
-import { eventsDuring } from '../../../lab/results/timeline.ts';
-import type { TimelineEvent } from '../../../lab/results/timeline.ts';
+import { eventsDuring } from '../../../lab/results/events/timeline.ts';
+import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import { exactSeconds, listed, shortSeconds } from '../../shared/figures.ts';
 import { retriesIn } from '../estimated-stall.ts';
 import { phaseParts, unattributed, type PhasePart } from '../phase-parts.ts';

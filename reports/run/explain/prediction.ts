@@ -1,6 +1,6 @@
 import type { Window } from '../../../lab/results/record.ts';
 import { shortSeconds } from '../../shared/figures.ts';
-import { counted } from '../../../lab/util/counted.ts';
+import { counted } from '../../../lab/util/text/counted.ts';
 import { ordinaryWriteSeconds } from './parts.ts';
 
 /** How a stall compares with its prediction. The floor is the shortest stall that the timers allow; the band is the expected range. */

@@ -1,7 +1,7 @@
 import { testedOnSentence, type Change } from '../changes.ts';
 import type { Explanation, ExplainedWindow } from '../explain.ts';
 import { phaseLabel } from '../../../lab/results/phases.ts';
-import { printable } from '../../../lab/util/printable.ts';
+import { printable } from '../../../lab/util/text/printable.ts';
 import { aboutSeconds, capitalised, listed, shortSeconds } from '../../shared/figures.ts';
 import {
   hanging,

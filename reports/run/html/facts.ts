@@ -1,9 +1,9 @@
-import { lacksReplicas } from '../../../lab/results/twin-facts.ts';
-import { listMissingWrites } from '../../../lab/results/missing-writes.ts';
+import { lacksReplicas } from '../../../lab/results/cluster/twin-facts.ts';
+import { listMissingWrites } from '../../../lab/results/clients/missing-writes.ts';
 import type { ClientResult, RunRecord } from '../../../lab/results/record.ts';
-import type { TimelineEvent } from '../../../lab/results/timeline.ts';
+import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import { moment, shortSeconds } from '../../shared/figures.ts';
-import { count, counted } from '../../../lab/util/counted.ts';
+import { count, counted } from '../../../lab/util/text/counted.ts';
 import { groupBy } from '../../../lab/util/group-by.ts';
 import { errorList } from '../verdict.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';

@@ -1,8 +1,8 @@
 import type { ClientResult, RunRecord, HoldingPeriod } from '../../../lab/results/record.ts';
 import { moment, shortSeconds } from '../../shared/figures.ts';
-import { count } from '../../../lab/util/counted.ts';
+import { count } from '../../../lab/util/text/counted.ts';
 import { timeLabel, timeTicks } from '../../shared/chart-axis.ts';
-import { overlapsOf } from '../../../lab/results/overlaps.ts';
+import { overlapsOf } from '../../../lab/results/cluster/overlaps.ts';
 import { defectOf, isActive, stateInWords } from '../../../lab/results/state/cluster-state.ts';
 import { historyOf, periodsOf } from '../../../lab/results/state/history.ts';
 import { h, type Content, type Html } from '../../shared/html.ts';

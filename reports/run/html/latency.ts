@@ -1,7 +1,7 @@
-import { withStallsUntilRepair } from '../../../lab/results/final-repair.ts';
+import { withStallsUntilRepair } from '../../../lab/results/clients/final-repair.ts';
 import type { ClientResult, RunRecord } from '../../../lab/results/record.ts';
 import { latency, moment, shortSeconds } from '../../shared/figures.ts';
-import { count } from '../../../lab/util/counted.ts';
+import { count } from '../../../lab/util/text/counted.ts';
 import { decadeLabel, logAxis, timeTicks, type LogAxis } from '../../shared/chart-axis.ts';
 import { h, inlineJson, type Html } from '../../shared/html.ts';
 import { timeAxisLane, failingLane, overlapLanes, runLanes, serverLanes, writesEndMs } from './lanes.ts';

@@ -1,5 +1,5 @@
 import { phaseColour } from '../../../lab/results/phases.ts';
-import { longestLockWait } from '../../../lab/results/lock-wait.ts';
+import { longestLockWait } from '../../../lab/results/clients/lock-wait.ts';
 import type { RunRecord, Window } from '../../../lab/results/record.ts';
 import { networkSentences, clientSentences, errorSentences, hostSentences } from '../explain/meanwhile.ts';
 import { isSurprising, predictionLine } from '../explain/prediction.ts';

@@ -1,5 +1,5 @@
 import { fenceDevice } from '../../../lab/faults/fence-device.ts';
-import { shellQuote } from '../../../lab/util/shell-quote.ts';
+import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
 import { fenceAgent } from '../../../provisioners/parts/pacemaker/fencing.ts';
 import type { FaultCase } from '../fault-case.ts';
 import { says } from '../looks.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Baseline } from '../../../lab/results/baseline.ts';
+import type { Baseline } from '../../../lab/results/nights/baseline.ts';
 import { changeBaseline, readBaseline } from '../../../lab/results/store/baseline-file.ts';
 import { saveNight, nightDirectory } from '../../../lab/results/store/night-files.ts';
 import { openStore } from '../../../lab/results/store/open-store.ts';

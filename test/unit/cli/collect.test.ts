@@ -10,7 +10,7 @@ import {
 import { dirname, join } from 'node:path';
 import { expect } from 'chai';
 import { collect } from '../../../lab/own-cluster/input/collect.ts';
-import { writeFiles } from '../../../lab/util/files.ts';
+import { writeFiles } from '../../../lab/util/files/files.ts';
 import { inFolder, runLab } from './run-lab.ts';
 
 const server = {

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Night } from '../../../lab/results/night.ts';
-import { cellKey } from '../../../lab/results/night.ts';
+import type { Night } from '../../../lab/results/nights/night.ts';
+import { cellKey } from '../../../lab/results/nights/night.ts';
 import { saveNight, nightDirectory } from '../../../lab/results/store/night-files.ts';
 import { openStore } from '../../../lab/results/store/open-store.ts';
 import { exampleRecord } from '../../fixtures/record.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { timerThatEnded } from '../../../lab/explain/rules/client-timer.ts';
-import { clientTimers, resetByServer } from '../../../lab/results/client-timers.ts';
-import type { TimelineEvent } from '../../../lab/results/timeline.ts';
+import { clientTimers, resetByServer } from '../../../lab/results/clients/client-timers.ts';
+import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import { stallIn } from '../../fixtures/one-stall.ts';
 
 const kinds = {

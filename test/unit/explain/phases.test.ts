@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import type { Phase } from '../../../lab/results/record.ts';
-import type { TimelineEvent } from '../../../lab/results/timeline.ts';
+import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import type { PhaseMarker } from '../../../lab/stack.ts';
 import { eventAt, phasesIn } from '../../fixtures/one-stall.ts';
 import { seededNumbers } from '../../fixtures/samples.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import type { TimelineEvent } from '../../../lab/results/timeline.ts';
+import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import { eventAt, phasesIn } from '../../fixtures/one-stall.ts';
 
 describe('a short stall of a service that stayed', () => {

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import type { TimelineEvent } from '../../../lab/results/timeline.ts';
+import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import { eventAt, phasesIn, serviceAddress } from '../../fixtures/one-stall.ts';
 
 const otherAddress = '192.168.33.100';

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { hostClock } from '../../../lab/util/lab-clock.ts';
+import { hostClock } from '../../../lab/util/time/lab-clock.ts';
 import { InfrastructureError, TimeoutError } from '../../../lab/util/errors.ts';
 import type { Fault, FaultContext } from '../../../lab/fault.ts';
 import { clockJump } from '../../../lab/faults/clock-jump.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { hostClock } from '../../../lab/util/lab-clock.ts';
+import { hostClock } from '../../../lab/util/time/lab-clock.ts';
 import { InterruptedError, TimeoutError } from '../../../lab/util/errors.ts';
 import type { FabricPort } from '../../../lab/machines/fabric/fabric.ts';
 import type { FaultContext } from '../../../lab/fault.ts';

@@ -1,10 +1,10 @@
 import { expect } from 'chai';
-import { hostClock } from '../../../lab/util/lab-clock.ts';
+import { hostClock } from '../../../lab/util/time/lab-clock.ts';
 import { InterruptedError } from '../../../lab/util/errors.ts';
 import type { FaultContext } from '../../../lab/fault.ts';
 import { linkCut } from '../../../lab/faults/link-cut.ts';
 import type { Lab } from '../../../lab/provider.ts';
-import { waitFor } from '../../../lab/util/wait.ts';
+import { waitFor } from '../../../lab/util/time/wait.ts';
 import { failureOf } from '../../fakes/failure.ts';
 import { fakeLab, type FakeLab } from '../../fakes/lab.ts';
 

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { hostClock } from '../../../lab/util/lab-clock.ts';
+import { hostClock } from '../../../lab/util/time/lab-clock.ts';
 import { TimeoutError } from '../../../lab/util/errors.ts';
 import type { FaultContext } from '../../../lab/fault.ts';
 import { flap } from '../../../lab/faults/flap.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
 import { healAllScript, healScript, injectScript } from '../../../lab/faults/parts/reversible-command.ts';
-import { waitFor, type PollResult } from '../../../lab/util/wait.ts';
+import { waitFor, type PollResult } from '../../../lab/util/time/wait.ts';
 
 async function until(holds: () => boolean): Promise<void> {
   const look = (): Promise<PollResult<true>> =>

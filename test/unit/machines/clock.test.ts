@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { ClockTrack } from '../../../lab/machines/clock.ts';
-import { hostClock } from '../../../lab/util/lab-clock.ts';
+import { hostClock } from '../../../lab/util/time/lab-clock.ts';
 
 /** A reading whose answer was made in the middle of the round trip. */
 function reading(hostMs: number, guestMs: number, roundTripMs = 2) {

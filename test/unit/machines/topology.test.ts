@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { schemaProblems } from '../../../lab/util/strict-schema.ts';
+import { schemaProblems } from '../../../lab/util/input/strict-schema.ts';
 import {
   addressOn,
   addressesOf,

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { isCandidate } from '../../../lab/own-cluster/input/file-kinds.ts';
-import { secretStandIn, withoutSecrets } from '../../../lab/util/secrets.ts';
+import { secretStandIn, withoutSecrets } from '../../../lab/util/text/secrets.ts';
 
 /** From the metadata of resource-agents, fence-agents and cluster-glue in Debian 12 and 13. */
 const ofAgents =

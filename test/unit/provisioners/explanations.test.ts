@@ -1,6 +1,11 @@
 import { expect } from 'chai';
 import { stacks } from '../../../lab/cli/registry.ts';
-import { noFailback, shorterDetections, shorterGrace, timeoTuning } from '../../../lab/results/tuning.ts';
+import {
+  noFailback,
+  shorterDetections,
+  shorterGrace,
+  timeoTuning,
+} from '../../../lab/results/advice/tuning.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { PhaseMarker, Stack, Takeover } from '../../../lab/stack.ts';
 import { heartbeatEtchApache } from '../../../provisioners/heartbeat-etch-apache.ts';

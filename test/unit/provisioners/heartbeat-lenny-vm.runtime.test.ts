@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { InfrastructureError } from '../../../lab/util/errors.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Settings, Takeover } from '../../../lab/stack.ts';
-import type { TimelineEvent } from '../../../lab/results/timeline.ts';
+import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import { heartbeatLennyVm } from '../../../provisioners/heartbeat-lenny-vm.ts';
 import { topology } from '../../../provisioners/heartbeat-lenny-vm/layout.ts';
 import type { Reachable } from '../../../provisioners/model/cluster-model.ts';

@@ -2,7 +2,7 @@ import { expect } from 'chai';
 import { InfrastructureError } from '../../../lab/util/errors.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import type { Settings } from '../../../lab/stack.ts';
-import type { TimelineEvent } from '../../../lab/results/timeline.ts';
+import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import { topology } from '../../../provisioners/pacemaker-centos7/layout.ts';
 import { detectionMs } from '../../../provisioners/parts/pacemaker/pacemaker-takeover.ts';
 import { pacemakerCentos7 } from '../../../provisioners/pacemaker-centos7.ts';

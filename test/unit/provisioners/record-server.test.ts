@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'chai';
-import { waitFor } from '../../../lab/util/wait.ts';
+import { waitFor } from '../../../lab/util/time/wait.ts';
 
 describe('the server that stands in for an unknown service', () => {
   const folder = mkdtempSync(join(tmpdir(), 'lab-records-'));

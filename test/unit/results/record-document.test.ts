@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect } from 'chai';
 import ts from 'typescript';
 import { z } from 'zod';
-import { Baseline } from '../../../lab/results/baseline.ts';
+import { Baseline } from '../../../lab/results/nights/baseline.ts';
 import { RunRecord } from '../../../lab/results/record.ts';
 import { RunSummary } from '../../../lab/results/run-summary.ts';
 import { NightDocument } from '../../../reports/night/json.ts';
@@ -15,14 +15,14 @@ const source = (name: string) =>
 const declarations = new Map(
   [
     'record',
-    'timeline',
-    'twin-facts',
-    'cluster-facts',
-    'inspection',
+    'events/timeline',
+    'cluster/twin-facts',
+    'cluster/cluster-facts',
+    'cluster/inspection',
     'run-summary',
-    'baseline',
-    'night',
-    'judgement',
+    'nights/baseline',
+    'nights/night',
+    'nights/judgement',
     '../../reports/night/json',
   ]
     .flatMap((name) => [...ts.createSourceFile(name, source(name), ts.ScriptTarget.Latest, true).statements])
@@ -115,7 +115,7 @@ function sectionsOf(root: string, schema: z.ZodType, describedElsewhere?: string
   return parts;
 }
 
-const eventKinds = source('event-kinds')
+const eventKinds = source('events/event-kinds')
   .split(/^ {2}\/\/ /m)
   .slice(1)
   .map((group) => {

@@ -3,7 +3,7 @@ import { expect } from 'chai';
 import { InterruptedError, StartError } from '../../../lab/util/errors.ts';
 import type { Plan, PlanStep } from '../../../lab/stack/plans/plan.ts';
 import { applyPlan, secretsOf } from '../../../lab/run/apply-plan.ts';
-import { pause } from '../../../lab/util/wait.ts';
+import { pause } from '../../../lab/util/time/wait.ts';
 import { failureOf } from '../../fakes/failure.ts';
 import { fakeLab } from '../../fakes/lab.ts';
 import { fakeStack, heardProgress } from '../../fakes/stack.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { hostClock } from '../../../lab/util/lab-clock.ts';
+import { hostClock } from '../../../lab/util/time/lab-clock.ts';
 import { noNfsLock } from '../../../lab/run/writers/nfs-lock.ts';
 import { crcOf, formatRecord, payloadOf } from '../../../lab/run/writers/written-records.ts';
 import type { WriterData } from '../../../lab/probe.ts';
@@ -15,8 +15,8 @@ import { startJournal } from '../../../lab/run/journal.ts';
 import type { Scenario, WindowRequest } from '../../../lab/scenario.ts';
 import type { ReadBackResult, Stack } from '../../../lab/stack.ts';
 import { phase } from '../../../lab/stack/phase-marker.ts';
-import type { Sample } from '../../../lab/results/stall.ts';
-import type { TimelineEvent } from '../../../lab/results/timeline.ts';
+import type { Sample } from '../../../lab/results/clients/stall.ts';
+import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import { eventAt, servingOnFirst } from '../../fixtures/one-stall.ts';
 import { fakeLab } from '../../fakes/lab.ts';
 import { fakeSpec, fakeStack } from '../../fakes/stack.ts';

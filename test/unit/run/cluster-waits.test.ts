@@ -1,11 +1,11 @@
 import { expect } from 'chai';
-import type { TimelineEvent } from '../../../lab/results/timeline.ts';
+import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import { startJournal } from '../../../lab/run/journal.ts';
 import { openStage } from '../../../lab/run/stage.ts';
 import type { Stage } from '../../../lab/scenario.ts';
 import type { Stack } from '../../../lab/stack.ts';
 import { ClientsBlockedError, NotRecoveredError } from '../../../lab/util/errors.ts';
-import { labClock, setLabClock } from '../../../lab/util/lab-clock.ts';
+import { labClock, setLabClock } from '../../../lab/util/time/lab-clock.ts';
 import { silent } from '../../../lab/util/progress.ts';
 import { drbd, event, healthy, restarts } from '../../fakes/cluster-events.ts';
 import { fakeLab } from '../../fakes/lab.ts';

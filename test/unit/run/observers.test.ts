@@ -3,7 +3,7 @@ import type { NetworkEvent } from '../../../lab/machines/fabric/network-event.ts
 import { startJournal } from '../../../lab/run/journal.ts';
 import { startObservers, type Observers } from '../../../lab/run/observers.ts';
 import type { Monitor } from '../../../lab/stack.ts';
-import { pause } from '../../../lab/util/wait.ts';
+import { pause } from '../../../lab/util/time/wait.ts';
 import { eventually, failureOf } from '../../fakes/failure.ts';
 import { fakeLab, type FakeMachine } from '../../fakes/lab.ts';
 import { fakeStack } from '../../fakes/stack.ts';

@@ -1,10 +1,10 @@
 import { expect } from 'chai';
-import type { TimelineEvent } from '../../../lab/results/timeline.ts';
+import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import { watchCluster } from '../../../lab/run/cluster-watch.ts';
 import { startJournal } from '../../../lab/run/journal.ts';
 import { watchForOutages } from '../../../lab/run/outage-inspector.ts';
-import { labClock, setLabClock } from '../../../lab/util/lab-clock.ts';
-import { pause } from '../../../lab/util/wait.ts';
+import { labClock, setLabClock } from '../../../lab/util/time/lab-clock.ts';
+import { pause } from '../../../lab/util/time/wait.ts';
 import { drbd, event, healthy, restarts } from '../../fakes/cluster-events.ts';
 
 /** Times are in seconds. */

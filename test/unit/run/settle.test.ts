@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { letSettle } from '../../../lab/run/settle.ts';
-import { setLabClock } from '../../../lab/util/lab-clock.ts';
+import { setLabClock } from '../../../lab/util/time/lab-clock.ts';
 import { fakeLab } from '../../fakes/lab.ts';
 import { fakeStack, heardProgress } from '../../fakes/stack.ts';
 

@@ -1,8 +1,8 @@
 import { expect } from 'chai';
-import { hostClock } from '../../../lab/util/lab-clock.ts';
+import { hostClock } from '../../../lab/util/time/lab-clock.ts';
 import { InfrastructureError, TimeoutError, UsageError } from '../../../lab/util/errors.ts';
 import type { Lab } from '../../../lab/provider.ts';
-import { pause } from '../../../lab/util/wait.ts';
+import { pause } from '../../../lab/util/time/wait.ts';
 import { failureOf } from '../../fakes/failure.ts';
 import { fakeLab } from '../../fakes/lab.ts';
 import { removeRigs, rig, toldFault } from './stage-rig.ts';

@@ -4,7 +4,7 @@ import { startJournal, type Journal } from '../../../lab/run/journal.ts';
 import { openStage, type OpenStage } from '../../../lab/run/stage.ts';
 import type { Lab } from '../../../lab/provider.ts';
 import type { Stack } from '../../../lab/stack.ts';
-import type { TimelineEvent } from '../../../lab/results/timeline.ts';
+import type { TimelineEvent } from '../../../lab/results/events/timeline.ts';
 import { fakeLab } from '../../fakes/lab.ts';
 import { fakeSpec, fakeStack, fakeWriters, heardProgress } from '../../fakes/stack.ts';
 

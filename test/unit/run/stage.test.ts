@@ -7,7 +7,7 @@ import {
 } from '../../../lab/util/errors.ts';
 import type { OpenStage } from '../../../lab/run/stage.ts';
 import type { Stack } from '../../../lab/stack.ts';
-import { pause } from '../../../lab/util/wait.ts';
+import { pause } from '../../../lab/util/time/wait.ts';
 import { healthy } from '../../fakes/cluster-events.ts';
 import { failureOf } from '../../fakes/failure.ts';
 import { removeRigs, rig, toldFault, type Rig } from './stage-rig.ts';

@@ -16,7 +16,7 @@ import type { Provider } from '../../../lab/provider.ts';
 import { down, up, attach } from '../../../lab/run/run.ts';
 import { bringUp } from '../../../lab/run/up.ts';
 import type { Stack } from '../../../lab/stack.ts';
-import { pause } from '../../../lab/util/wait.ts';
+import { pause } from '../../../lab/util/time/wait.ts';
 import { failureOf } from '../../fakes/failure.ts';
 import { fakeLab, type FakeMachine } from '../../fakes/lab.ts';
 import { fakeSpec, fakeStack, heardProgress } from '../../fakes/stack.ts';

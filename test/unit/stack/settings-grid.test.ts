@@ -3,7 +3,7 @@ import { UsageError } from '../../../lab/util/errors.ts';
 import { axesOf, cellsOf } from '../../../lab/stack/settings-grid.ts';
 import { resolveSettings } from '../../../lab/stack/settings.ts';
 import { heartbeatSarge } from '../../../provisioners/heartbeat-sarge.ts';
-import { namedValues } from '../../../lab/util/counted.ts';
+import { namedValues } from '../../../lab/util/text/counted.ts';
 
 const base = resolveSettings(heartbeatSarge, 'current', {});
 const cells = (...texts: string[]) => cellsOf(heartbeatSarge, 'current', {}, axesOf(heartbeatSarge, texts));

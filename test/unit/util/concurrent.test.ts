@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { InterruptedError } from '../../../lab/util/errors.ts';
 import { together, unlessBroken } from '../../../lab/util/concurrent.ts';
-import { pause } from '../../../lab/util/wait.ts';
+import { pause } from '../../../lab/util/time/wait.ts';
 import { failureOf } from '../../fakes/failure.ts';
 
 describe('together', () => {

@@ -5,7 +5,7 @@ import { messageOf } from '../../../lab/util/errors.ts';
 import type { MachineId } from '../../../lab/providers/vagrant/hypervisor.ts';
 import { powerOn, stateOf } from '../../../lab/providers/virtualbox/machines.ts';
 import type { VirtualBoxTools } from '../../../lab/providers/virtualbox/tools.ts';
-import { waitFor } from '../../../lab/util/wait.ts';
+import { waitFor } from '../../../lab/util/time/wait.ts';
 
 /** A machine of the test: boots the counting boot sector, with NIC 1 as Vagrant has it and one of the cluster's. */
 export interface TestMachine extends MachineId {

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { shellQuote } from '../../../lab/util/shell-quote.ts';
+import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
 import type { Chroot } from './chroot.ts';
 
 /** Folders of a run. All are gone with it. */

@@ -2,7 +2,7 @@ import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { findProgram } from '../../../lab/machines/host/programs.ts';
-import { shellQuote } from '../../../lab/util/shell-quote.ts';
+import { shellQuote } from '../../../lab/util/programs/shell-quote.ts';
 import { makeMachine, type MachinePlace } from './machine.ts';
 
 /** Vagrant 2.3 knows VirtualBox up to 7.0, and refuses others by their number alone. */

@@ -1,6 +1,6 @@
-import type { AcceptedRuns, Baseline } from '../../../results/baseline.ts';
-import { Rules, type CellJudgement } from '../../../results/judgement.ts';
-import { measuredRuns, type Night } from '../../../results/night.ts';
+import type { AcceptedRuns, Baseline } from '../../../results/nights/baseline.ts';
+import { Rules, type CellJudgement } from '../../../results/nights/judgement.ts';
+import { measuredRuns, type Night } from '../../../results/nights/night.ts';
 import { hasLoss, lossOf } from '../../../results/record.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import { emptyBaseline, changeBaseline } from '../../../results/store/baseline-file.ts';
@@ -11,7 +11,7 @@ import { groupBy } from '../../../util/group-by.ts';
 import { judgeNight } from './judge-night.ts';
 import { canBeAccepted, idsOf } from './night-figures.ts';
 import { nightsInOrder, readJudgement } from './read-nights.ts';
-import type { NightReport } from '../../../results/night-report.ts';
+import type { NightReport } from '../../../results/nights/night-report.ts';
 
 /**
  * The anchor is a fixed set of old runs, which reveals a stall that grows slowly. Accepting a night by hand replaces it with that night's

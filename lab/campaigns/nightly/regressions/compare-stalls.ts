@@ -1,5 +1,5 @@
 import { median } from '../../../util/statistics.ts';
-import type { Rules } from '../../../results/judgement.ts';
+import type { Rules } from '../../../results/nights/judgement.ts';
 import { rankTest, shiftBetween } from './rank-test.ts';
 import { spreadTest, type Spread } from './small-samples.ts';
 

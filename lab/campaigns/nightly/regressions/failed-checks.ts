@@ -1,5 +1,5 @@
-import { harmfulErrors } from '../../../results/client-errors.ts';
-import type { Rules } from '../../../results/judgement.ts';
+import { harmfulErrors } from '../../../results/clients/client-errors.ts';
+import type { Rules } from '../../../results/nights/judgement.ts';
 import { lossOf } from '../../../results/record.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 

@@ -1,6 +1,6 @@
-import type { NightFinding, Rules } from '../../../results/judgement.ts';
+import type { NightFinding, Rules } from '../../../results/nights/judgement.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
-import { counted, listed } from '../../../util/counted.ts';
+import { counted, listed } from '../../../util/text/counted.ts';
 import { comparableFails, failedUnderCurrentRules, lossCheck } from './failed-checks.ts';
 import { counterpart, idsOf, type CellFigures } from './night-figures.ts';
 import { fisherHigher } from './small-samples.ts';

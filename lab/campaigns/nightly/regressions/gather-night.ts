@@ -1,9 +1,9 @@
-import type { Baseline } from '../../../results/baseline.ts';
+import type { Baseline } from '../../../results/nights/baseline.ts';
 import { acceptedLossesOf, historyOf } from './accept.ts';
 import { figuresOf, stallsOf } from './night-figures.ts';
-import type { CellJudgement, Judgement, Rules } from '../../../results/judgement.ts';
-import type { NightPoint, NightReport } from '../../../results/night-report.ts';
-import { inOrderOfHistory, inOrderOfPlan, measuredRuns, type Night } from '../../../results/night.ts';
+import type { CellJudgement, Judgement, Rules } from '../../../results/nights/judgement.ts';
+import type { NightPoint, NightReport } from '../../../results/nights/night-report.ts';
+import { inOrderOfHistory, inOrderOfPlan, measuredRuns, type Night } from '../../../results/nights/night.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import type { UnreadableRun } from '../../../results/store.ts';
 import { nightNamed } from '../../../results/store/night-files.ts';

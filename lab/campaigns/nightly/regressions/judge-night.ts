@@ -1,4 +1,4 @@
-import type { CellJudgement, NightFinding, Judgement } from '../../../results/judgement.ts';
+import type { CellJudgement, NightFinding, Judgement } from '../../../results/nights/judgement.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import { isSuspicious, type Significance } from './compare-stalls.ts';
 import { lossCheck } from './failed-checks.ts';

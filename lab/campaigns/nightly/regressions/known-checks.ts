@@ -1,9 +1,9 @@
-import type { NightFinding, Rules } from '../../../results/judgement.ts';
-import type { KnownFailure } from '../../../results/known-failure.ts';
-import type { Night } from '../../../results/night.ts';
+import type { NightFinding, Rules } from '../../../results/nights/judgement.ts';
+import type { KnownFailure } from '../../../results/nights/known-failure.ts';
+import type { Night } from '../../../results/nights/night.ts';
 import { lossOf } from '../../../results/record.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
-import { counted } from '../../../util/counted.ts';
+import { counted } from '../../../util/text/counted.ts';
 import { errorCheck, failedChecks, failedUnderCurrentRules, lossCheck, stallCheck } from './failed-checks.ts';
 import { idsOf, type CellFigures } from './night-figures.ts';
 

@@ -1,8 +1,8 @@
-import type { NightFinding } from '../../../results/judgement.ts';
-import type { KnownFailure } from '../../../results/known-failure.ts';
+import type { NightFinding } from '../../../results/nights/judgement.ts';
+import type { KnownFailure } from '../../../results/nights/known-failure.ts';
 import { lossOf } from '../../../results/record.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
-import { count, counted } from '../../../util/counted.ts';
+import { count, counted } from '../../../util/text/counted.ts';
 import { lossCheck, wasUndetectable } from './failed-checks.ts';
 import { haveSameSettings, idsOf, type CellFigures } from './night-figures.ts';
 

@@ -1,7 +1,7 @@
-import type { Rules } from '../../../results/judgement.ts';
+import type { Rules } from '../../../results/nights/judgement.ts';
 import { isVirtual } from '../../../results/host-class.ts';
 import { withImplied } from '../../../results/implied-settings.ts';
-import { isRunOf, sameSettings, type Night, type NightCell } from '../../../results/night.ts';
+import { isRunOf, sameSettings, type Night, type NightCell } from '../../../results/nights/night.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import type { Significance } from './compare-stalls.ts';
 import { pooledSpread, spreadWithin } from './small-samples.ts';

@@ -1,9 +1,9 @@
-import type { NightFinding, Rules } from '../../../results/judgement.ts';
+import type { NightFinding, Rules } from '../../../results/nights/judgement.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
-import type { Night } from '../../../results/night.ts';
+import type { Night } from '../../../results/nights/night.ts';
 import { lockCheck, wasOverlapIgnored } from './failed-checks.ts';
 import { idsOf, type CellFigures } from './night-figures.ts';
-import { counted } from '../../../util/counted.ts';
+import { counted } from '../../../util/text/counted.ts';
 import { secondsText } from './words.ts';
 
 type Weight = NightFinding['weight'];

@@ -1,16 +1,16 @@
 import { existsSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { z } from 'zod';
-import { CellJudgement, Judgement, Rules } from '../../../results/judgement.ts';
+import { CellJudgement, Judgement, Rules } from '../../../results/nights/judgement.ts';
 import type { RunRecord } from '../../../results/record.ts';
 import { emptyBaseline, readBaseline } from '../../../results/store/baseline-file.ts';
 import type { Store } from '../../../results/store.ts';
 import { versionsOfRun } from '../../../results/summarise.ts';
 import { nightDirectory, readNights } from '../../../results/store/night-files.ts';
 import type { NightSources } from './gather-night.ts';
-import { readJson, reasonOf } from '../../../util/strict-schema.ts';
-import { replaceFile } from '../../../util/files.ts';
-import { inOrderOfHistory, type Night } from '../../../results/night.ts';
+import { readJson, reasonOf } from '../../../util/input/strict-schema.ts';
+import { replaceFile } from '../../../util/files/files.ts';
+import { inOrderOfHistory, type Night } from '../../../results/nights/night.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 
 /** This file holds the judgement made when the night ended. Later changes to the accepted history do not affect it. */

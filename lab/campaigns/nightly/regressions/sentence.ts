@@ -1,5 +1,5 @@
-import type { CellJudgement, Judgement, NightFinding } from '../../../results/judgement.ts';
-import { counted, listed } from '../../../util/counted.ts';
+import type { CellJudgement, Judgement, NightFinding } from '../../../results/nights/judgement.ts';
+import { counted, listed } from '../../../util/text/counted.ts';
 import { changeText } from './words.ts';
 
 export function verdictSentence(

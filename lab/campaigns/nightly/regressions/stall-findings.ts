@@ -1,10 +1,10 @@
-import type { CellJudgement, NightFinding, Rules } from '../../../results/judgement.ts';
+import type { CellJudgement, NightFinding, Rules } from '../../../results/nights/judgement.ts';
 import { phaseLabel } from '../../../results/phases.ts';
 import type { RunSummary } from '../../../results/run-summary.ts';
 import { changeOf, compareStalls, type Significance } from './compare-stalls.ts';
 import { isComparable, counterpart, stallsOf, type CellFigures } from './night-figures.ts';
 import { median } from '../../../util/statistics.ts';
-import { counted } from '../../../util/counted.ts';
+import { counted } from '../../../util/text/counted.ts';
 import { changeText, secondsText } from './words.ts';
 import { highest } from '../../../results/figures.ts';
 

@@ -1,6 +1,6 @@
 import type { Duplex } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { LabClock } from '../../../util/lab-clock.ts';
+import type { LabClock } from '../../../util/time/lab-clock.ts';
 import { createHeap } from './heap.ts';
 import {
   aloneUntilNs,

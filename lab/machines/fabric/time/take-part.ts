@@ -1,7 +1,13 @@
 import { closeSync, openSync, readSync } from 'node:fs';
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
 import { InfrastructureError } from '../../../util/errors.ts';
-import { hasHostWork, hostClock, isAtHostPace, setLabClock, type LabClock } from '../../../util/lab-clock.ts';
+import {
+  hasHostWork,
+  hostClock,
+  isAtHostPace,
+  setLabClock,
+  type LabClock,
+} from '../../../util/time/lab-clock.ts';
 import { createHeap } from './heap.ts';
 
 /** The requests with which this process lets the fabric's virtual clock run (`sleep`) and stops it again (`wake`). */

@@ -2,7 +2,7 @@ import { openSync, writeSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
-import { setLabClock } from '../../../util/lab-clock.ts';
+import { setLabClock } from '../../../util/time/lab-clock.ts';
 import { clockFile, type FabricConfig } from '../config.ts';
 import { pressPower } from '../power-switch.ts';
 import { startClockScheduler, type ClockScheduler } from './clock-scheduler.ts';

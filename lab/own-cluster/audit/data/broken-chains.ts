@@ -3,7 +3,7 @@ import { drbdResourceOf, isInPlainClone, kindOf, movingWith, resourcesOf } from 
 import { hasPlaceholder } from '../../input/placeholders.ts';
 import { valueOf } from '../../source.ts';
 import { possibleDrbdVersions } from '../../versions.ts';
-import { listed } from '../../../util/counted.ts';
+import { listed } from '../../../util/text/counted.ts';
 import { finding, seriousIf, type AuditFinding } from '../finding.ts';
 import { chainsOf, mountPointOf, type Chain } from './chain.ts';
 import { deviceOf, drbdResourceName, volumeGroupOf, type LogicalVolume } from './devices.ts';

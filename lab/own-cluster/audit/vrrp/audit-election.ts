@@ -1,5 +1,5 @@
 // Simulates keepalived's election for a user's cluster, and derives the findings from it.
-import { listed } from '../../../util/counted.ts';
+import { listed } from '../../../util/text/counted.ts';
 import type { OwnCluster } from '../../cluster.ts';
 import { optionOf, placeText, type Line, type Option } from '../../source.ts';
 import { finding, type AuditFinding } from '../finding.ts';

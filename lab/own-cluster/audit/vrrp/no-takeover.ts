@@ -1,5 +1,5 @@
 // Finds the failures after which no other server takes over.
-import { listed } from '../../../util/counted.ts';
+import { listed } from '../../../util/text/counted.ts';
 import { groupBy } from '../../../util/group-by.ts';
 import { placeText } from '../../source.ts';
 import { finding, type AuditFinding } from '../finding.ts';

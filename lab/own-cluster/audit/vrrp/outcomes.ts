@@ -1,5 +1,5 @@
 // Puts the result of the simulation into words.
-import { listed } from '../../../util/counted.ts';
+import { listed } from '../../../util/text/counted.ts';
 import { groupBy } from '../../../util/group-by.ts';
 import type { OwnCluster } from '../../cluster.ts';
 import { auditElection } from './audit-election.ts';

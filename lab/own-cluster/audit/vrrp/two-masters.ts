@@ -1,5 +1,5 @@
 // Finds states in which two servers hold one address, although both are connected.
-import { listed } from '../../../util/counted.ts';
+import { listed } from '../../../util/text/counted.ts';
 import { finding, type AuditFinding } from '../finding.ts';
 import { obstacleBetween } from './adverts.ts';
 import { hasLink, priorityOf, type Masters, type Part } from './election.ts';

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { qemuVersion } from '../../../machines/host/qemu-versions.ts';
 import { HostError } from '../../../util/errors.ts';
 import type { Progress } from '../../../util/progress.ts';
-import { readJson } from '../../../util/strict-schema.ts';
+import { readJson } from '../../../util/input/strict-schema.ts';
 import { cacheDirectory, makePrivateFolder } from '../paths.ts';
 import { defaultHardware } from './hardware.ts';
 import { testClockPlugin } from './prove.ts';

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { strictShape } from '../../../util/strict-schema.ts';
+import { strictShape } from '../../../util/input/strict-schema.ts';
 
 /** Speeds of the CPU, in millions of instructions per second. In QEMU, an instruction takes 2^n ns. */
 const speeds = [1000, 500, 250, 125] as const;

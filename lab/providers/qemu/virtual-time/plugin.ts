@@ -5,11 +5,11 @@ import { fileURLToPath } from 'node:url';
 import { ensureHostPackages } from '../../../machines/host/install.ts';
 import { missingRequirements, thisHost } from '../../../machines/host/programs.ts';
 import { compilerRequirements } from '../../../machines/host/requirements.ts';
-import { cachedBuild } from '../../../util/cached-build.ts';
+import { cachedBuild } from '../../../util/files/cached-build.ts';
 import { HostError } from '../../../util/errors.ts';
-import { hostWork } from '../../../util/lab-clock.ts';
+import { hostWork } from '../../../util/time/lab-clock.ts';
 import { silent, type Progress } from '../../../util/progress.ts';
-import { lastLines, runProgram } from '../../../util/run-program.ts';
+import { lastLines, runProgram } from '../../../util/programs/run-program.ts';
 import { cacheDirectory, makePrivateFolder } from '../paths.ts';
 
 /**

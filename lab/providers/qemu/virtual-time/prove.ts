@@ -4,7 +4,7 @@ import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { openGate } from '../../../machines/fabric/time/gate.ts';
 import { HostError, messageOf } from '../../../util/errors.ts';
-import { lastLines, runProgram } from '../../../util/run-program.ts';
+import { lastLines, runProgram } from '../../../util/programs/run-program.ts';
 import { clockArguments, escapeCommas } from '../arguments.ts';
 import { makePrivateFolder, runtimeRoot } from '../paths.ts';
 import { qemuProgram } from '../../../machines/host/qemu-versions.ts';

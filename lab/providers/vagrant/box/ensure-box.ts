@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { HostError } from '../../../util/errors.ts';
 import { freeSpaceMib, imageSpaceMib } from '../../../machines/host/capacity.ts';
-import { cachedBuild } from '../../../util/cached-build.ts';
+import { cachedBuild } from '../../../util/files/cached-build.ts';
 import type { PackageSource } from '../../../machines/platforms/package-source.ts';
 import type { Platform } from '../../../machines/platforms/platform.ts';
 import type { Progress } from '../../../util/progress.ts';
@@ -12,8 +12,8 @@ import { cacheDirectory, makePrivateFolder } from '../../qemu/paths.ts';
 import { boxChanges } from './changes.ts';
 import { boxFormat, type BoxProvider } from './formats.ts';
 import { packBox } from './pack.ts';
-import { readJson } from '../../../util/strict-schema.ts';
-import { shortHash } from '../../../util/short-hash.ts';
+import { readJson } from '../../../util/input/strict-schema.ts';
+import { shortHash } from '../../../util/ids/short-hash.ts';
 
 /** Increase this to force repacking after a change outside `boxChanges` and `boxFormat`, which are hashed. */
 const packerVersion = 1;

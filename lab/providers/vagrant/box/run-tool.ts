@@ -1,5 +1,5 @@
 import { HostError } from '../../../util/errors.ts';
-import { lastLines, runProgram, type ProgramEnd } from '../../../util/run-program.ts';
+import { lastLines, runProgram, type ProgramEnd } from '../../../util/programs/run-program.ts';
 
 export interface ToolOptions {
   /** The working folder. Files are named relative to it, so that a tool cannot mistake a path for an option or a URL. */

@@ -5,9 +5,9 @@ import { fenceAgentPath, fenceDevice, type Fencing } from '../../../machines/fab
 import type { NetworkEvent } from '../../../machines/fabric/network-event.ts';
 import type { Machine } from '../../../machines/machine.ts';
 import { InfrastructureError, TimeoutError } from '../../../util/errors.ts';
-import { lockPurpose } from '../../../util/file-lock.ts';
-import { readOrEmpty, replaceFile } from '../../../util/files.ts';
-import { waitFor } from '../../../util/wait.ts';
+import { lockPurpose } from '../../../util/files/file-lock.ts';
+import { readOrEmpty, replaceFile } from '../../../util/files/files.ts';
+import { waitFor } from '../../../util/time/wait.ts';
 import { fencingFiles, readFenceEvents, type FenceConfig } from './files.ts';
 import { spawnDetached } from '../../../machines/detached.ts';
 

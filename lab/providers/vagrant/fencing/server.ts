@@ -3,8 +3,8 @@ import type { Duplex } from 'node:stream';
 import { createFenceQueue, type SwitchPower } from '../../../machines/fabric/fence-channel.ts';
 import { fenceDevice } from '../../../machines/fabric/fencing.ts';
 import { InfrastructureError, messageOf } from '../../../util/errors.ts';
-import { hostClock } from '../../../util/lab-clock.ts';
-import { pause } from '../../../util/wait.ts';
+import { hostClock } from '../../../util/time/lab-clock.ts';
+import { pause } from '../../../util/time/wait.ts';
 import { hasPower, type Hypervisor } from '../hypervisor.ts';
 import type { FenceEvent, FenceConfig } from './files.ts';
 

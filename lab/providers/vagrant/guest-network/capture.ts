@@ -1,7 +1,7 @@
 import { HostError, InfrastructureError, messageOf } from '../../../util/errors.ts';
 import type { Machine, RunningCommand } from '../../../machines/machine.ts';
-import { guestProgram, perlCommand } from '../../../util/guest-program.ts';
-import { pause, within } from '../../../util/wait.ts';
+import { guestProgram, perlCommand } from '../../../util/programs/guest-program.ts';
+import { pause, within } from '../../../util/time/wait.ts';
 import { withResolvers } from '../../../util/concurrent.ts';
 
 export interface CaptureRequest {

@@ -1,4 +1,4 @@
-import { labClock } from '../../../util/lab-clock.ts';
+import { labClock } from '../../../util/time/lab-clock.ts';
 import { InfrastructureError, UsageError } from '../../../util/errors.ts';
 import { frameWatch } from '../../../machines/fabric/frame-watch.ts';
 import {
@@ -7,7 +7,7 @@ import {
   type NetworkEventFilter,
 } from '../../../machines/fabric/network-event.ts';
 import type { LabNetwork } from '../../../machines/fabric/network.ts';
-import { schemaProblems } from '../../../util/strict-schema.ts';
+import { schemaProblems } from '../../../util/input/strict-schema.ts';
 import { addressOf, addressesOf, clientsOf, type Node } from '../../../machines/topology.ts';
 import { startCapture, type Capture, type CaptureRequest } from './capture.ts';
 import { duplicateDetector } from './duplicates.ts';

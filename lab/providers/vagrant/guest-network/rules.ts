@@ -2,16 +2,16 @@ import { randomBytes } from 'node:crypto';
 import pRetry from 'p-retry';
 import { CommandError, HostError, InfrastructureError, UsageError, messageOf } from '../../../util/errors.ts';
 import type { ExecResult, Machine } from '../../../machines/machine.ts';
-import { guestProgram } from '../../../util/guest-program.ts';
-import { didYouMean } from '../../../util/did-you-mean.ts';
+import { guestProgram } from '../../../util/programs/guest-program.ts';
+import { didYouMean } from '../../../util/input/did-you-mean.ts';
 import {
   ruleSchema,
   type ActiveRule,
   type LabNetwork,
   type NetworkRule,
 } from '../../../machines/fabric/network.ts';
-import { shellQuote } from '../../../util/shell-quote.ts';
-import { validJson, schemaProblems } from '../../../util/strict-schema.ts';
+import { shellQuote } from '../../../util/programs/shell-quote.ts';
+import { validJson, schemaProblems } from '../../../util/input/strict-schema.ts';
 import type { Node } from '../../../machines/topology.ts';
 import { macsOn, nicsOn, type Guests } from './guests.ts';
 import { groupBy } from '../../../util/group-by.ts';

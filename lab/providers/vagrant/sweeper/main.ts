@@ -1,7 +1,7 @@
 // Cleans up if lab is killed: waits for stdin, a pipe from lab, to close, then removes the temporary machine in the given folder.
 import { text } from 'node:stream/consumers';
 import pRetry from 'p-retry';
-import { holdLock } from '../../../util/file-lock.ts';
+import { holdLock } from '../../../util/files/file-lock.ts';
 import { removeProject } from '../unmake.ts';
 
 const [folder] = process.argv.slice(2);

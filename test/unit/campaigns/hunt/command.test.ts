@@ -4,9 +4,9 @@ import { expect } from 'chai';
 import { readStepsFile, stepsFileText } from '../../../../lab/campaigns/hunt/steps-file.ts';
 import { findingsIn } from '../../../../lab/campaigns/hunt/findings.ts';
 import { scenarioOf } from '../../../../lab/campaigns/hunt/scenario.ts';
-import { addMissingServers } from '../../../../lab/results/hunt-ids.ts';
-import type { Step } from '../../../../lab/results/hunt-steps.ts';
-import type { Hunt } from '../../../../lab/results/hunt.ts';
+import { addMissingServers } from '../../../../lab/results/hunts/hunt-ids.ts';
+import type { Step } from '../../../../lab/results/hunts/hunt-steps.ts';
+import type { Hunt } from '../../../../lab/results/hunts/hunt.ts';
 import { initialState, type ServerState } from '../../../../lab/results/state/cluster-state.ts';
 import {
   CommandError,

@@ -6,11 +6,11 @@ import { actions, actionsFor, canBeNextStep } from '../../../../lab/campaigns/hu
 import { namedFaults } from '../../../../lab/faults/parts/catalogue.ts';
 import { scenariosExpectedToFail } from '../../../../lab/campaigns/hunt/openings.ts';
 import { search, type Setup } from '../../../../lab/campaigns/hunt/search.ts';
-import type { Step } from '../../../../lab/results/hunt-steps.ts';
-import type { Try } from '../../../../lab/results/hunt.ts';
+import type { Step } from '../../../../lab/results/hunts/hunt-steps.ts';
+import type { Try } from '../../../../lab/results/hunts/hunt.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 import { fakeTargets } from '../../../fakes/stage.ts';
-import { addMissingServers } from '../../../../lab/results/hunt-ids.ts';
+import { addMissingServers } from '../../../../lab/results/hunts/hunt-ids.ts';
 import { causes, simulated } from './simulated-cluster.ts';
 
 const setup: Setup = { seed: 7, actions: actionsFor(fakeTargets), lag: 4, shard: { index: 1, of: 1 } };

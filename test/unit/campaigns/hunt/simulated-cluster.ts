@@ -1,6 +1,6 @@
-import { addMissingCauseId, addMissingServers } from '../../../../lab/results/hunt-ids.ts';
-import type { Role, Step } from '../../../../lab/results/hunt-steps.ts';
-import type { Violation, Outcome } from '../../../../lab/results/hunt.ts';
+import { addMissingCauseId, addMissingServers } from '../../../../lab/results/hunts/hunt-ids.ts';
+import type { Role, Step } from '../../../../lab/results/hunts/hunt-steps.ts';
+import type { Violation, Outcome } from '../../../../lab/results/hunts/hunt.ts';
 
 export const causes = {
   split: 'both servers were active',

@@ -5,7 +5,7 @@ import { expect } from 'chai';
 import { concludeNight } from '../../../../lab/campaigns/nightly/conclude-night.ts';
 import { serviceStays } from '../../../../lab/checks/service-stays.ts';
 import { stallWithinBudget } from '../../../../lab/checks/stall-within-budget.ts';
-import { Rules } from '../../../../lab/results/judgement.ts';
+import { Rules } from '../../../../lab/results/nights/judgement.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import { judgeRun } from '../../../../lab/run/judge-run.ts';
 import { recordWithStallOutside } from '../../../fixtures/bad-records.ts';

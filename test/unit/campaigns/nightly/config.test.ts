@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { scenarios, stacks } from '../../../../lab/cli/registry.ts';
 import { UsageError } from '../../../../lab/util/errors.ts';
 import { defaultNight, parseNightConfig } from '../../../../lab/campaigns/nightly/config.ts';
-import { durationSeconds, formatDuration } from '../../../../lab/util/duration.ts';
+import { durationSeconds, formatDuration } from '../../../../lab/util/time/duration.ts';
 import { nightMatrix } from '../../../../lab/campaigns/nightly/matrix.ts';
 import { capabilities } from '../../../../lab/provider.ts';
 import { complaintOf, expectGolden } from '../../../golden.ts';

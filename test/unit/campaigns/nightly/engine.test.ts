@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { HostError, InterruptedError } from '../../../../lab/util/errors.ts';
-import type { Night } from '../../../../lab/results/night.ts';
+import type { Night } from '../../../../lab/results/nights/night.ts';
 import type { AttemptResult, NightWork } from '../../../../lab/campaigns/nightly/engine.ts';
 import { runNight } from '../../../../lab/campaigns/nightly/engine.ts';
 import { failureOf } from '../../../fakes/failure.ts';

@@ -3,7 +3,7 @@ import { scenarios, stacks } from '../../../../lab/cli/registry.ts';
 import { HostError, UsageError } from '../../../../lab/util/errors.ts';
 import { parseNightConfig } from '../../../../lab/campaigns/nightly/config.ts';
 import { labNameOf } from '../../../../lab/campaigns/nightly/lab-name.ts';
-import { variantNameOf } from '../../../../lab/results/night.ts';
+import { variantNameOf } from '../../../../lab/results/nights/night.ts';
 import type { NightOverrides } from '../../../../lab/campaigns/nightly/matrix.ts';
 import { nightMatrix } from '../../../../lab/campaigns/nightly/matrix.ts';
 import { capabilities, type Capability } from '../../../../lab/provider.ts';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { durationKeys } from '../../../../lab/campaigns/nightly/estimate.ts';
-import type { Durations } from '../../../../lab/util/step-durations.ts';
+import type { Durations } from '../../../../lab/util/time/step-durations.ts';
 import { rememberTimes, resultOf } from '../../../../lab/campaigns/nightly/run-prepared.ts';
 import { brokenRecord } from '../../../fixtures/bad-records.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { UsageError } from '../../../../lab/util/errors.ts';
-import type { NightCell } from '../../../../lab/results/night.ts';
+import type { NightCell } from '../../../../lab/results/nights/night.ts';
 import { typicalSeconds } from '../../../../lab/campaigns/nightly/estimate.ts';
 import { parseShard, splitCells } from '../../../../lab/campaigns/nightly/shard.ts';
 import { exampleCell } from '../../../fixtures/night-plans.ts';

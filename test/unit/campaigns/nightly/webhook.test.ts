@@ -1,15 +1,15 @@
 import { expect } from 'chai';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { createServer as createSocketServer, type AddressInfo, type Server } from 'node:net';
-import type { Judgement } from '../../../../lab/results/judgement.ts';
-import { Rules } from '../../../../lab/results/judgement.ts';
+import type { Judgement } from '../../../../lab/results/nights/judgement.ts';
+import { Rules } from '../../../../lab/results/nights/judgement.ts';
 import {
   notificationOf,
   notify,
   parseRetryAfter,
   type Notification,
 } from '../../../../lab/campaigns/nightly/webhook.ts';
-import { pause } from '../../../../lab/util/wait.ts';
+import { pause } from '../../../../lab/util/time/wait.ts';
 import { exampleCell, exampleNight } from '../../../fixtures/night-plans.ts';
 
 const body: Notification = {

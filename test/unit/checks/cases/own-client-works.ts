@@ -1,4 +1,4 @@
-import type { Application } from '../../../../lab/results/applications.ts';
+import type { Application } from '../../../../lab/results/clients/applications.ts';
 import { application } from '../../../fixtures/applications.ts';
 import { exampleRecord } from '../../../fixtures/record.ts';
 import type { CheckCases } from '../check-cases.ts';

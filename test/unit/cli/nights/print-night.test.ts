@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { CliContext, GlobalOptions } from '../../../../lab/cli/program.ts';
 import { finishNight, nightParts, type NightParts } from '../../../../lab/cli/nights/print-night.ts';
 import type { FinishRequest, FinishedNight } from '../../../../lab/campaigns/nightly/conclude-night.ts';
-import { Rules } from '../../../../lab/results/judgement.ts';
+import { Rules } from '../../../../lab/results/nights/judgement.ts';
 import { saveNight } from '../../../../lab/results/store/night-files.ts';
 import type { NightDocument } from '../../../../reports/night/json.ts';
 import { failureOf } from '../../../fakes/failure.ts';

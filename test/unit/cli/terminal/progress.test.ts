@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { stripVTControlCharacters } from 'node:util';
-import type { Durations } from '../../../../lab/util/step-durations.ts';
+import type { Durations } from '../../../../lab/util/time/step-durations.ts';
 import { allowsAnimation } from '../../../../lab/cli/output.ts';
 import { drawProgress } from '../../../../lab/cli/terminal/progress.ts';
 import { eventually } from '../../../fakes/failure.ts';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { takeoversIn } from '../../../../lab/explain/evidence/takeovers.ts';
-import type { TimelineEvent } from '../../../../lab/results/timeline.ts';
+import type { TimelineEvent } from '../../../../lab/results/events/timeline.ts';
 import type { Stack } from '../../../../lab/stack.ts';
 import { eventAt, serviceAddress, stallIn } from '../../../fixtures/one-stall.ts';
 

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { differencesAt } from '../../../../lab/explain/evidence/inspections.ts';
-import type { OutageInspection } from '../../../../lab/results/inspection.ts';
+import type { OutageInspection } from '../../../../lab/results/cluster/inspection.ts';
 import {
   active,
   afterMove,

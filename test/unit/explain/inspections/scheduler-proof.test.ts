@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { schedulerProof } from '../../../../lab/explain/rules/scheduler.ts';
-import type { Proof } from '../../../../lab/results/inspection.ts';
+import type { Proof } from '../../../../lab/results/cluster/inspection.ts';
 import { event } from '../../../fakes/cluster-events.ts';
 import {
   afterMove,

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { becauseOf, outagesOf } from '../../../../lab/explain/outages.ts';
-import type { TimelineEvent } from '../../../../lab/results/timeline.ts';
+import type { TimelineEvent } from '../../../../lab/results/events/timeline.ts';
 import { drbd, event } from '../../../fakes/cluster-events.ts';
 import {
   begins,

@@ -9,7 +9,7 @@ import { serviceOnExpectedNode } from '../../../../lab/checks/service-on-expecte
 import { exampleRecord } from '../../../fixtures/record.ts';
 import { judgedAgain } from '../../../../lab/cli/results/records.ts';
 import { resultOf } from '../../../../lab/campaigns/nightly/run-prepared.ts';
-import { longestLockWait } from '../../../../lab/results/lock-wait.ts';
+import { longestLockWait } from '../../../../lab/results/clients/lock-wait.ts';
 import { type Phase, type RunRecord } from '../../../../lab/results/record.ts';
 import { parseRecord } from '../../../fixtures/kept-records.ts';
 import { splitBrainAdvice } from '../../../../reports/run/findings.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { divideStall } from '../../../../lab/explain/divide-stall.ts';
 import { phaseNameOf } from '../../../../lab/explain/phases.ts';
-import type { TimelineEvent } from '../../../../lab/results/timeline.ts';
+import type { TimelineEvent } from '../../../../lab/results/events/timeline.ts';
 import { drbd, event } from '../../../fakes/cluster-events.ts';
 import { stalledRun, unplugged } from '../../../fakes/stalled-run.ts';
 

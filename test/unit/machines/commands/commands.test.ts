@@ -14,7 +14,7 @@ import { encodeMessage } from '../../../../lab/machines/commands/protocol.ts';
 import { createCommandRelay } from '../../../../lab/machines/commands/relay.ts';
 import type { RemoteMachine } from '../../../../lab/machines/remote-machine.ts';
 import { messageOf } from '../../../../lab/util/errors.ts';
-import { waitFor } from '../../../../lab/util/wait.ts';
+import { waitFor } from '../../../../lab/util/time/wait.ts';
 
 const program = fileURLToPath(new URL('../../../../lab/machines/commands/server.pl', import.meta.url));
 

@@ -9,7 +9,7 @@ import type { NetworkEvent } from '../../../../lab/machines/fabric/network-event
 import { connectFabric } from '../../../../lab/machines/fabric/client.ts';
 import type { FabricConnection } from '../../../../lab/machines/fabric/client.ts';
 import { configFile } from '../../../../lab/machines/fabric/config.ts';
-import { within } from '../../../../lab/util/wait.ts';
+import { within } from '../../../../lab/util/time/wait.ts';
 import { dial, eventually, exampleConfig, failureOf, startRig, temporaryFolder } from './rig.ts';
 import type { Rig } from './rig.ts';
 

@@ -3,7 +3,7 @@ import { rm } from 'node:fs/promises';
 import { createServer, type Server, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { hostClock } from '../../../../lab/util/lab-clock.ts';
+import { hostClock } from '../../../../lab/util/time/lab-clock.ts';
 import { InfrastructureError } from '../../../../lab/util/errors.ts';
 import type { NetworkEvent } from '../../../../lab/machines/fabric/network-event.ts';
 import {

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { hostClock } from '../../../../lab/util/lab-clock.ts';
+import { hostClock } from '../../../../lab/util/time/lab-clock.ts';
 import type { NetworkEvent, NetworkEventFilter } from '../../../../lab/machines/fabric/network-event.ts';
 import type { FabricConnection } from '../../../../lab/machines/fabric/client.ts';
 import { address, arp, flag, tcp } from './packets.ts';

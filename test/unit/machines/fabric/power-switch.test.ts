@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'chai';
-import { hostClock } from '../../../../lab/util/lab-clock.ts';
+import { hostClock } from '../../../../lab/util/time/lab-clock.ts';
 import { InfrastructureError } from '../../../../lab/util/errors.ts';
 import { pressPower } from '../../../../lab/machines/fabric/power-switch.ts';
 import { killNow, startQemu, strayProcesses } from '../../../../lab/providers/qemu/process.ts';

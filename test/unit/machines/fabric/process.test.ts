@@ -8,7 +8,7 @@ import { connectFabric } from '../../../../lab/machines/fabric/client.ts';
 import { configFile, parseFabricConfig } from '../../../../lab/machines/fabric/config.ts';
 import { identify, identityText, runningFabric } from '../../../../lab/machines/fabric/identity.ts';
 import { importCompiled } from '../../../compiled.ts';
-import { pause, waitFor, within } from '../../../../lab/util/wait.ts';
+import { pause, waitFor, within } from '../../../../lab/util/time/wait.ts';
 import { dial, exampleConfig, failureOf, frame, plugIn, temporaryFolder, textOf } from './rig.ts';
 import type { Nic } from './rig.ts';
 import type * as start from '../../../../lab/machines/fabric/start.ts';

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import type { Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { hostClock } from '../../../../lab/util/lab-clock.ts';
+import { hostClock } from '../../../../lab/util/time/lab-clock.ts';
 import { connectFabric } from '../../../../lab/machines/fabric/client.ts';
 import type { FabricConnection } from '../../../../lab/machines/fabric/client.ts';
 import { configFile, parseFabricConfig } from '../../../../lab/machines/fabric/config.ts';
@@ -14,7 +14,7 @@ import { createFenceQueue } from '../../../../lab/machines/fabric/fence-channel.
 import { attachPort, listen } from '../../../../lab/machines/fabric/listen.ts';
 import { closeSwitch, createSwitch } from '../../../../lab/machines/fabric/switch.ts';
 import type { Switch } from '../../../../lab/machines/fabric/switch.ts';
-import { waitFor, within } from '../../../../lab/util/wait.ts';
+import { waitFor, within } from '../../../../lab/util/time/wait.ts';
 
 /** A NIC as QEMU would connect it, which keeps every frame that it is handed. */
 export interface Nic {

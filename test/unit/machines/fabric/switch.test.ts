@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { once } from 'node:events';
-import { within } from '../../../../lab/util/wait.ts';
+import { within } from '../../../../lab/util/time/wait.ts';
 import { eventually, frame, framed, startRig, textOf } from './rig.ts';
 import type { Nic, Rig } from './rig.ts';
 

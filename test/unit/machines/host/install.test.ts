@@ -6,7 +6,7 @@ import { ensureHostPackages, logFileIn } from '../../../../lab/machines/host/ins
 import type { InstallOptions } from '../../../../lab/machines/host/install.ts';
 import type { Requirement } from '../../../../lab/machines/host/requirements.ts';
 import type { Progress } from '../../../../lab/util/progress.ts';
-import { waitFor } from '../../../../lab/util/wait.ts';
+import { waitFor } from '../../../../lab/util/time/wait.ts';
 import { fedora, inFakeHost } from './fake-host.ts';
 import type { FakeHost } from './fake-host.ts';
 

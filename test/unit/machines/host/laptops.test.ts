@@ -9,9 +9,9 @@ import { boxOfNodes } from '../../../../lab/providers/vagrant/source-box.ts';
 import { findRivals } from '../../../../lab/providers/virtualbox/rivals.ts';
 import { linkLatest } from '../../../../lab/results/store/latest-link.ts';
 import { HostError, InterruptedError } from '../../../../lab/util/errors.ts';
-import { holdLock, lockPurpose } from '../../../../lab/util/file-lock.ts';
+import { holdLock, lockPurpose } from '../../../../lab/util/files/file-lock.ts';
 import { silent } from '../../../../lab/util/progress.ts';
-import { runProgram } from '../../../../lab/util/run-program.ts';
+import { runProgram } from '../../../../lab/util/programs/run-program.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 
 describe('on a laptop, with scripts in place of its programs', () => {

@@ -8,7 +8,7 @@ import { ensureQemuParts } from '../../../../lab/machines/host/qemu-versions.ts'
 import { testClockPlugin } from '../../../../lab/providers/qemu/virtual-time/prove.ts';
 import type { Progress } from '../../../../lab/util/progress.ts';
 import { InterruptedError } from '../../../../lab/util/errors.ts';
-import { waitFor } from '../../../../lab/util/wait.ts';
+import { waitFor } from '../../../../lab/util/time/wait.ts';
 import { failureOf } from '../../../fakes/failure.ts';
 
 /** A QEMU that cannot use KVM, boots emulated machines and does not load the plugin. */

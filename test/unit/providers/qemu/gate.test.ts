@@ -8,7 +8,7 @@ import {
   pluginSources,
 } from '../../../../lab/providers/qemu/virtual-time/plugin.ts';
 import { testClockPlugin } from '../../../../lab/providers/qemu/virtual-time/prove.ts';
-import { hasHostWork } from '../../../../lab/util/lab-clock.ts';
+import { hasHostWork } from '../../../../lab/util/time/lab-clock.ts';
 import { inFolder } from '../../cli/run-lab.ts';
 
 /** Builds the plugin in a folder with an awkward name, after changes of one source file, and tests it with this host's QEMU. */

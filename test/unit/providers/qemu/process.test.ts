@@ -1,4 +1,4 @@
-import { diesWithParent } from '../../../../lab/util/run-program.ts';
+import { diesWithParent } from '../../../../lab/util/programs/run-program.ts';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

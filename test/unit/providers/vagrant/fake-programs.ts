@@ -2,7 +2,7 @@ import { chmod, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { findProgram } from '../../../../lab/machines/host/programs.ts';
-import { shellQuote } from '../../../../lab/util/shell-quote.ts';
+import { shellQuote } from '../../../../lab/util/programs/shell-quote.ts';
 import { newPrivateRuntime } from '../../../private-runtime.ts';
 
 /** Programs that are scripts of a test, found before all others by this process. */

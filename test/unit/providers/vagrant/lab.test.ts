@@ -13,7 +13,7 @@ import {
 } from '../../../../lab/util/errors.ts';
 import { debian12 } from '../../../../lab/machines/platforms/debian-12.ts';
 import { fencingFiles } from '../../../../lab/providers/vagrant/fencing/files.ts';
-import { holdLock } from '../../../../lab/util/file-lock.ts';
+import { holdLock } from '../../../../lab/util/files/file-lock.ts';
 import { silent } from '../../../../lab/util/progress.ts';
 import type { Lab } from '../../../../lab/provider.ts';
 import { consoleFile, openVagrantLab, type VagrantSetup } from '../../../../lab/providers/vagrant/lab.ts';

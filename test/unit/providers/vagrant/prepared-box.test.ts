@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { debian12 } from '../../../../lab/machines/platforms/debian-12.ts';
 import { cacheDirectory } from '../../../../lab/providers/qemu/paths.ts';
 import { preparationScripts } from '../../../../lab/providers/vagrant/prepared-box.ts';
-import { waitFor } from '../../../../lab/util/wait.ts';
+import { waitFor } from '../../../../lab/util/time/wait.ts';
 import { inFolder } from '../../cli/run-lab.ts';
 import { withPrograms } from './fake-programs.ts';
 

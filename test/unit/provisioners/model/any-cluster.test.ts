@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { execaSync } from 'execa';
 import { Topology } from '../../../../lab/machines/topology.ts';
-import { problemsOf } from '../../../../lab/results/health.ts';
+import { problemsOf } from '../../../../lab/results/cluster/health.ts';
 import { resolveSettings } from '../../../../lab/stack/settings.ts';
 import { heartbeatSarge } from '../../../../provisioners/heartbeat-sarge.ts';
 import { layout } from '../../../../provisioners/heartbeat-sarge/layout.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import type { Night } from '../../../../lab/results/night.ts';
+import type { Night } from '../../../../lab/results/nights/night.ts';
 import type { RunRecord } from '../../../../lab/results/record.ts';
 import { summaryOf } from '../../../../lab/results/summarise.ts';
 import { compareRuns } from '../../../../reports/compare/runs.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import type { KnownFailure } from '../../../../lab/results/known-failure.ts';
+import type { KnownFailure } from '../../../../lab/results/nights/known-failure.ts';
 import { renderNightCsv } from '../../../../reports/night/csv.ts';
 import { renderNightHtml } from '../../../../reports/night/html.ts';
 import { NightDocument, renderNightJson } from '../../../../reports/night/json.ts';

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { timeoTuning } from '../../../../lab/results/tuning.ts';
+import { timeoTuning } from '../../../../lab/results/advice/tuning.ts';
 import { type RunRecord } from '../../../../lab/results/record.ts';
 import { changesOf, phasesWithoutAdvice } from '../../../../reports/run/changes.ts';
 import { recordWithOpenStall } from '../../../fixtures/bad-records.ts';

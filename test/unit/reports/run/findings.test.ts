@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect } from 'chai';
-import { withDetails } from '../../../../lab/results/event-details.ts';
-import type { EventKind } from '../../../../lab/results/event-kinds.ts';
+import { withDetails } from '../../../../lab/results/events/event-details.ts';
+import type { EventKind } from '../../../../lab/results/events/event-kinds.ts';
 import { type RunRecord, type HoldingPeriod } from '../../../../lab/results/record.ts';
 import { galleryRun } from '../../../fixtures/gallery.ts';
 import { parseRecord } from '../../../fixtures/kept-records.ts';
-import type { KeptFinding } from '../../../../lab/results/twin-facts.ts';
+import type { KeptFinding } from '../../../../lab/results/cluster/twin-facts.ts';
 import { evidence } from '../../../../reports/run/finding-evidence.ts';
 import { confirmedFindings, findingLines, splitBrainAdvice } from '../../../../reports/run/findings.ts';
 

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import { mean } from 'simple-statistics';
 import { meanOf, measures, readSeries, type SmallRecord } from '../../../../bench/advice/series.ts';
-import { trials, type Trial } from '../../../../lab/results/trials.ts';
+import { trials, type Trial } from '../../../../lab/results/advice/trials.ts';
 import { changesOf, testedOnSentence } from '../../../../reports/run/changes.ts';
 
 /** Returns how the runs contradict the advice that `lab` gives for those before the change. */

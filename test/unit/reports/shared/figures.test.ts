@@ -7,7 +7,7 @@ import {
   roundSeconds,
   shortSeconds,
 } from '../../../../reports/shared/figures.ts';
-import { count } from '../../../../lab/util/counted.ts';
+import { count } from '../../../../lab/util/text/counted.ts';
 
 describe('figures', () => {
   it('tells lengths of time by their size', () => {

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { hasEnded, loopIn, loopInWords } from '../../../../lab/results/state/loops.ts';
-import type { TimelineEvent } from '../../../../lab/results/timeline.ts';
+import type { TimelineEvent } from '../../../../lab/results/events/timeline.ts';
 import { event, restarts } from '../../../fakes/cluster-events.ts';
 
 const words = (...given: Parameters<typeof loopIn>) => {

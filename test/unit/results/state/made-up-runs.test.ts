@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import type { TimelineEvent } from '../../../../lab/results/timeline.ts';
+import type { TimelineEvent } from '../../../../lab/results/events/timeline.ts';
 import { serversInWords } from '../../../../lab/results/state/cluster-state.ts';
 import { historyOf } from '../../../../lab/results/state/history.ts';
 import { secondsWithoutSafeServer } from '../../../../lab/results/state/owed-service.ts';

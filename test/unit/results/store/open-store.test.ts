@@ -16,7 +16,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HostError, InfrastructureError } from '../../../../lab/util/errors.ts';
-import { holdLock } from '../../../../lab/util/file-lock.ts';
+import { holdLock } from '../../../../lab/util/files/file-lock.ts';
 import type { Store } from '../../../../lab/results/store.ts';
 import { openStore } from '../../../../lab/results/store/open-store.ts';
 import { summaryOf } from '../../../../lab/results/summarise.ts';

@@ -1,7 +1,7 @@
 import { expect } from 'chai';
 import type { HoldingPeriod } from '../../../../lab/results/record.ts';
 import { holdingPeriodsOf } from '../../../../lab/run/analysis/service-holders.ts';
-import type { TimelineEvent } from '../../../../lab/results/timeline.ts';
+import type { TimelineEvent } from '../../../../lab/results/events/timeline.ts';
 
 const address = '192.168.33.20';
 const endMs = 100_000;

@@ -5,14 +5,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect } from 'chai';
-import type { Topic } from '../../../../lab/results/inspection.ts';
+import type { Topic } from '../../../../lab/results/cluster/inspection.ts';
 import { ask, type InspectedMachine } from '../../../../lab/run/inspection/inspect-machines.ts';
 import { serverQuestions } from '../../../../lab/run/inspection/questions.ts';
-import { guestProgram } from '../../../../lab/util/guest-program.ts';
-import { readOrEmpty } from '../../../../lab/util/files.ts';
-import { hostClock } from '../../../../lab/util/lab-clock.ts';
-import { shellQuote } from '../../../../lab/util/shell-quote.ts';
-import { waitFor } from '../../../../lab/util/wait.ts';
+import { guestProgram } from '../../../../lab/util/programs/guest-program.ts';
+import { readOrEmpty } from '../../../../lab/util/files/files.ts';
+import { hostClock } from '../../../../lab/util/time/lab-clock.ts';
+import { shellQuote } from '../../../../lab/util/programs/shell-quote.ts';
+import { waitFor } from '../../../../lab/util/time/wait.ts';
 
 const { signal } = new AbortController();
 

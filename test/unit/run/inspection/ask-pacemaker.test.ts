@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import type { Suspect } from '../../../../lab/results/inspection.ts';
+import type { Suspect } from '../../../../lab/results/cluster/inspection.ts';
 import { askPacemaker } from '../../../../lab/run/inspection/ask-pacemaker.ts';
 import {
   ban,

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import type { Topic } from '../../../../lab/results/inspection.ts';
+import type { Topic } from '../../../../lab/results/cluster/inspection.ts';
 import { inspectMachines, type InspectedMachine } from '../../../../lab/run/inspection/inspect-machines.ts';
 import { TimeoutError } from '../../../../lab/util/errors.ts';
 

@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { hostClock, setLabClock } from '../../../../lab/util/lab-clock.ts';
+import { hostClock, setLabClock } from '../../../../lab/util/time/lab-clock.ts';
 import { InterruptedError } from '../../../../lab/util/errors.ts';
 import { startLockContender } from '../../../../lab/run/writers/lock-clients.ts';
 import { startLockWatch, type LockWatch } from '../../../../lab/run/writers/lock-watch.ts';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { InfrastructureError } from '../../../../lab/util/errors.ts';
-import { hostClock, setLabClock } from '../../../../lab/util/lab-clock.ts';
+import { hostClock, setLabClock } from '../../../../lab/util/time/lab-clock.ts';
 import { crcOf, payloadOf } from '../../../../lab/run/writers/written-records.ts';
 import { startWriter } from '../../../../lab/run/writers/start-writer.ts';
 import { failureOf } from '../../../fakes/failure.ts';

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
-import type { Baseline } from '../../../../../lab/results/baseline.ts';
-import type { CellJudgement, Judgement, NightFinding } from '../../../../../lab/results/judgement.ts';
+import type { Baseline } from '../../../../../lab/results/nights/baseline.ts';
+import type { CellJudgement, Judgement, NightFinding } from '../../../../../lab/results/nights/judgement.ts';
 import {
   acceptNight,
   historyOf,

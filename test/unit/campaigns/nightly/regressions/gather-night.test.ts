@@ -4,8 +4,8 @@ import {
   judgedNight,
   type NightSources,
 } from '../../../../../lab/campaigns/nightly/regressions/gather-night.ts';
-import { Rules, type CellJudgement, type Judgement } from '../../../../../lab/results/judgement.ts';
-import type { Night } from '../../../../../lab/results/night.ts';
+import { Rules, type CellJudgement, type Judgement } from '../../../../../lab/results/nights/judgement.ts';
+import type { Night } from '../../../../../lab/results/nights/night.ts';
 import { summaryOf } from '../../../../../lab/results/summarise.ts';
 import { nightOf, type NightRun } from '../../../../fixtures/night-folders.ts';
 

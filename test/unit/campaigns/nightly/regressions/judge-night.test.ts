@@ -4,7 +4,7 @@ import {
   Rules,
   type CellJudgement,
   type NightFinding,
-} from '../../../../../lab/results/judgement.ts';
+} from '../../../../../lab/results/nights/judgement.ts';
 import {
   extraRunsNeeded,
   judgeNight,

@@ -1,6 +1,6 @@
 import { expect } from 'chai';
 import { judgeNight, type JudgeInput } from '../../../../../lab/campaigns/nightly/regressions/judge-night.ts';
-import type { BuiltInFailure } from '../../../../../lab/results/known-failure.ts';
+import type { BuiltInFailure } from '../../../../../lab/results/nights/known-failure.ts';
 import type { RunSummary } from '../../../../../lab/results/run-summary.ts';
 import { key, nightWith, runsOf } from './night-of.ts';
 

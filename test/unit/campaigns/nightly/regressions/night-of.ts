@@ -1,6 +1,6 @@
-import { Rules } from '../../../../../lab/results/judgement.ts';
+import { Rules } from '../../../../../lab/results/nights/judgement.ts';
 import type { JudgeInput } from '../../../../../lab/campaigns/nightly/regressions/judge-night.ts';
-import { cellKey, type Night } from '../../../../../lab/results/night.ts';
+import { cellKey, type Night } from '../../../../../lab/results/nights/night.ts';
 import type { RunSummary } from '../../../../../lab/results/run-summary.ts';
 import { exampleSummary } from '../../../../fixtures/runs.ts';
 

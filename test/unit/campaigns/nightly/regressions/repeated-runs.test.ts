@@ -5,7 +5,7 @@ import {
   type JudgeInput,
 } from '../../../../../lab/campaigns/nightly/regressions/judge-night.ts';
 import { verdictSentence } from '../../../../../lab/campaigns/nightly/regressions/sentence.ts';
-import { Judgement } from '../../../../../lab/results/judgement.ts';
+import { Judgement } from '../../../../../lab/results/nights/judgement.ts';
 import type { RunSummary } from '../../../../../lab/results/run-summary.ts';
 import { recordWithSecondService } from '../../../../fixtures/bad-records.ts';
 import { summaryOf, versionsOfRun, versionsDigest } from '../../../../../lab/results/summarise.ts';

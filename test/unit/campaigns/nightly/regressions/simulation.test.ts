@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { Rules } from '../../../../../lab/results/judgement.ts';
+import { Rules } from '../../../../../lab/results/nights/judgement.ts';
 import { ratesOf, usualSystem, type Rates } from '../../../../fixtures/simulated-nights.ts';
 
 /** What a rule set has to do in a small simulation; `npm run bench -- judgement` is the large one. */

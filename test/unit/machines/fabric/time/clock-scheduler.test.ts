@@ -5,8 +5,8 @@ import {
   hangDetector,
 } from '../../../../../lab/machines/fabric/time/clock-scheduler.ts';
 import type { ClockUsers, ClockScheduler } from '../../../../../lab/machines/fabric/time/clock-scheduler.ts';
-import { hostClock } from '../../../../../lab/util/lab-clock.ts';
-import { waitFor, within } from '../../../../../lab/util/wait.ts';
+import { hostClock } from '../../../../../lab/util/time/lab-clock.ts';
+import { waitFor, within } from '../../../../../lab/util/time/wait.ts';
 import { pretendMachine, socketPair } from './machine.ts';
 
 const quantumNs = 250_000;

@@ -5,8 +5,8 @@ import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { takePart } from '../../../../../lab/machines/fabric/time/take-part.ts';
 import type { ClockParticipation } from '../../../../../lab/machines/fabric/time/take-part.ts';
-import { hasVirtualTime, hostClock, hostWork, labClock } from '../../../../../lab/util/lab-clock.ts';
-import { pause, waitFor, within } from '../../../../../lab/util/wait.ts';
+import { hasVirtualTime, hostClock, hostWork, labClock } from '../../../../../lab/util/time/lab-clock.ts';
+import { pause, waitFor, within } from '../../../../../lab/util/time/wait.ts';
 import { inFolder } from '../../../cli/run-lab.ts';
 
 describe('a process that takes part in virtual time', () => {

@@ -12,8 +12,8 @@ import {
   watchFencing,
 } from '../../../../../lab/providers/vagrant/fencing/client.ts';
 import { fencingFiles } from '../../../../../lab/providers/vagrant/fencing/files.ts';
-import { hostClock } from '../../../../../lab/util/lab-clock.ts';
-import { waitFor } from '../../../../../lab/util/wait.ts';
+import { hostClock } from '../../../../../lab/util/time/lab-clock.ts';
+import { waitFor } from '../../../../../lab/util/time/wait.ts';
 import { startSshServer } from '../../../../fakes/ssh-server.ts';
 import { withPrograms } from '../fake-programs.ts';
 

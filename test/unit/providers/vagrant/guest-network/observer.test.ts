@@ -1,5 +1,5 @@
 import { expect } from 'chai';
-import { hostClock } from '../../../../../lab/util/lab-clock.ts';
+import { hostClock } from '../../../../../lab/util/time/lab-clock.ts';
 import { HostError, InfrastructureError, UsageError } from '../../../../../lab/util/errors.ts';
 import type { NetworkEvent, NetworkEventFilter } from '../../../../../lab/machines/fabric/network-event.ts';
 import { parseFrame } from '../../../../../lab/providers/vagrant/guest-network/capture.ts';

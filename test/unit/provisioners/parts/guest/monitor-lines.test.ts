@@ -3,7 +3,7 @@ import { parseDrbdEvent } from '../../../../../provisioners/parts/cluster/drbd-e
 import { parseHeartbeatLine } from '../../../../../provisioners/parts/heartbeat/heartbeat-log.ts';
 import { parseInitiatorLine } from '../../../../../provisioners/parts/iscsi/iscsi-initiator.ts';
 import { parseKernelLine } from '../../../../../provisioners/parts/guest/kernel-log.ts';
-import { stampOf } from '../../../../../lab/results/log-lines.ts';
+import { stampOf } from '../../../../../lab/results/events/log-lines.ts';
 
 const at = Date.UTC(2026, 10, 21, 15, 4, 5) + 123.456;
 const stamp = '2026-11-21T15:04:05.123456+00:00';

@@ -1,0 +1,41 @@
+import { readFileSync } from 'node:fs';
+import { hostFailure } from '../errors.ts';
+import { shellQuote } from './shell-quote.ts';
+
+const cache = new Map<string, string>();
+
+/**
+ * Returns the text of a program that runs in the guests. The program's file is next to the module that uses it.
+ * @param file e.g. `new URL('fence-agent.pl', import.meta.url)`
+ * @param values the values of the placeholders; e.g. `__tap__` is replaced with `values.tap`
+ * @throws HostError when the file cannot be read
+ */
+export function guestProgram(file: URL, values: Readonly<Record<string, string | number>> = {}): string {
+  const text = cache.get(file.href) ?? readPackagedFile(file);
+  cache.set(file.href, text);
+  // Placeholders start with a lower-case letter, so that Perl's own tokens, such as `__DATA__`, are left alone.
+  return text.replaceAll(/__([a-z][A-Za-z]*)__/g, (_, name: string) => {
+    const value = values[name];
+    if (value === undefined) throw new TypeError(`${file.pathname} needs a value for ${name}`);
+    return String(value);
+  });
+}
+
+/** Returns the lines of a shell program without its comments, to be run directly (e.g. by a plan) rather than installed. */
+export function guestCommands(file: URL, values?: Readonly<Record<string, string | number>>): string[] {
+  const lines = guestProgram(file, values).trimEnd().split('\n');
+  return lines.filter((line) => !line.startsWith('#'));
+}
+
+/** Returns the shell command that runs a Perl program with these arguments. */
+export function perlCommand(program: string, ...args: readonly (string | number)[]): string {
+  return ['perl', '-e', program, '--', ...args].map((word) => shellQuote(String(word))).join(' ');
+}
+
+export function readPackagedFile(file: URL): string {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch (error) {
+    throw hostFailure('a file is missing from this copy of lab', error, 'get a complete copy of lab');
+  }
+}
